@@ -218,7 +218,8 @@ def test_the_locks_agree_with_one_another_and_cover_what_is_asked_for() -> None:
         for lock in [ROOT / f"requirements/{name}.txt"]
     }
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
-    asked = {re.split(r"[\[<>=]", d)[0] for d in project["project"]["dependencies"]}
+    needed = project["project"]["dependencies"] + project["project"]["optional-dependencies"]["bus"]
+    asked = {re.split(r"[\[<>=]", d)[0] for d in needed}
 
     assert asked <= {pin.partition("==")[0] for pin in locks["base"]}
     assert locks["base"] <= locks["dev"]
