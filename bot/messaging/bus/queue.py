@@ -116,7 +116,10 @@ class Queue:
     async def release(self, lease: str) -> Job | None:
         """Give the job back; the attempt does not count."""
         return await self._leased(
-            lease, lambda job: Job(job.id, job.key, job.priority, attempts=job.attempts - 1)
+            lease,
+            lambda job: Job(
+                job.id, job.key, job.priority, attempts=job.attempts - 1, reason=job.reason
+            ),
         )
 
     async def remove(self, job: str) -> None:
@@ -176,13 +179,14 @@ class Queue:
         return replace(job, until=Instant(self._now() + self.terms.lease))
 
     def _failed(self, job: Job, reason: str, at: Instant) -> Job:
-        pause = random.randint(0, self.terms.pause << (job.attempts - 1))  # noqa: S311 jitter
+        doublings = min(max(job.attempts, 1), self.terms.attempts) - 1
+        pause = random.randint(0, self.terms.pause << doublings)  # noqa: S311 jitter
         return replace(
             job,
             state=JobState.DEAD if job.attempts >= self.terms.attempts else JobState.WAITING,
             lease="",
             until=Instant(at + pause),
-            reason=" ".join(reason.split())[:REASON_LIMIT],
+            reason=" ".join(reason.split())[:REASON_LIMIT].encode(errors="replace").decode(),
         )
 
 
