@@ -1,22 +1,25 @@
 """The bus in a SQLite file, which the processes of one machine share, or in the memory of this process."""
 
+import asyncio
 from collections.abc import Sequence
 from pathlib import Path
 from time import monotonic
 
 from bot.config.clock import wall_clock
+from bot.errors import Outage
 from bot.messaging.bell import Bell
 from bot.messaging.bus.port import BATCH, KEPT, Delivery, Message
 from bot.messaging.database import Database
 from bot.vocabulary import Duration
 
-POLL = 0.05
-"""Seconds between two looks for messages that another process published."""
+POLL = 0.004
+"""Seconds between two looks for messages that another process published. All waiting readers share one look."""
 
 _SCHEMA = """
 CREATE TABLE IF NOT EXISTS topics (topic TEXT PRIMARY KEY, last TEXT) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS messages (
     position INTEGER PRIMARY KEY AUTOINCREMENT, topic TEXT, at INTEGER, body BLOB);
+CREATE INDEX IF NOT EXISTS by_topic ON messages (topic);
 CREATE TABLE IF NOT EXISTS groups (
     topic TEXT, name TEXT, confirmed INTEGER, PRIMARY KEY (topic, name)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS queues (name TEXT PRIMARY KEY, jobs BLOB) WITHOUT ROWID;
@@ -25,8 +28,10 @@ _GROUP = "SELECT confirmed FROM groups WHERE topic = ? AND name = ?"
 _NEXT = (
     "SELECT position, body FROM messages WHERE topic = ? AND position > ? ORDER BY position LIMIT ?"
 )
+_NEWEST = "SELECT seq FROM sqlite_sequence"
 _CONFIRM = "UPDATE groups SET confirmed = max(confirmed, ?) WHERE topic = ? AND name = ?"
-_TRIM = """DELETE FROM messages WHERE topic = ?1 AND at < ?2
+_TRIM = """DELETE FROM messages WHERE topic = ?1
+    AND position < coalesce((SELECT min(position) FROM messages WHERE topic = ?1 AND at >= ?2), position + 1)
     AND position <= coalesce((SELECT min(confirmed) FROM groups WHERE topic = ?1), position)"""
 
 
@@ -37,36 +42,40 @@ class SqliteBus:
         self._db = Database(path, _SCHEMA)
         self._shared = path is not None
         self._published = Bell()
+        self._newest: object = None
+        self._waiting = 0
+        self._timer: asyncio.TimerHandle | None = None
 
     async def last(self, topic: str) -> str | None:
         rows = self._db.run("SELECT last FROM topics WHERE topic = ?", topic)
         return rows[0][0] if rows else None
 
     async def publish(self, topic: str, after: str | None, messages: Sequence[Message]) -> bool:
+        if not messages:
+            return await self.last(topic) == after
         with self._db.transaction():
             if await self.last(topic) != after:
                 return False
             now = wall_clock()
             for one in messages:
                 self._db.run("INSERT INTO messages VALUES (NULL, ?, ?, ?)", topic, now, one.body)
-            if messages:
-                self._db.run("REPLACE INTO topics VALUES (?, ?)", topic, messages[-1].id)
+            self._db.run("REPLACE INTO topics VALUES (?, ?)", topic, messages[-1].id)
+            newest = self._db.run(_NEWEST)
+        self._newest = newest
         self._published.ring()
         return True
 
     async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
-        known = self._db.run(_GROUP, topic, group)
-        if not known:
-            self._db.run("INSERT OR IGNORE INTO groups VALUES (?, ?, 0)", topic, group)
         end = monotonic() + wait
         while True:
+            known = self._db.run(_GROUP, topic, group)
+            if not known:
+                self._db.run("INSERT OR IGNORE INTO groups VALUES (?, ?, 0)", topic, group)
             rows = self._db.run(_NEXT, topic, known[0][0] if known else 0, BATCH)
             left = end - monotonic()
             if rows or left <= 0:
                 return [Delivery(str(position), body) for position, body in rows]
-            await self._published.wait(
-                self._published.rung, min(left, POLL) if self._shared else left
-            )
+            await self._wait(left)
 
     async def confirm(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
         if deliveries:
@@ -93,3 +102,24 @@ class SqliteBus:
 
     async def close(self) -> None:
         self._db.close()
+
+    async def _wait(self, seconds: float) -> None:
+        if self._shared and not self._waiting:
+            self._timer = asyncio.get_running_loop().call_later(POLL, self._look)
+        self._waiting += 1
+        try:
+            await self._published.wait(self._published.rung, seconds)
+        finally:
+            self._waiting -= 1
+            if self._timer is not None and not self._waiting:
+                self._timer.cancel()
+
+    def _look(self) -> None:
+        self._timer = asyncio.get_running_loop().call_later(POLL, self._look)
+        try:
+            newest = self._db.run(_NEWEST)
+        except Outage:
+            newest = None  # the readers wake, and get the error from their own queries
+        if newest is None or newest != self._newest:
+            self._newest = newest
+            self._published.ring()
