@@ -86,6 +86,9 @@ class Nodes:
     async def _explained(self, keys: Sequence[str] = ()) -> AsyncIterator[None]:
         try:
             yield
+        except Misconfigured:
+            await self.close()
+            raise
         except _FAILURES as error:
             await self.close()
             said = re.split(r", with args| script: \w{40}", str(error))[0] or "no answer in time"
@@ -176,6 +179,9 @@ async def _exchange(connection: Connection, commands: Sequence[Command]) -> Any:
             await connection.disconnect(nowait=True)
     await connection.send_packed_command(connection.pack_commands(commands))
     for _ in commands[:-1]:
-        with suppress(ResponseError):
+        try:
             await connection.read_response()
+        except ResponseError as error:
+            if not str(error).startswith(("UNBLOCKED", "NOGROUP")):  # the stream was deleted
+                raise
     return await connection.read_response()
