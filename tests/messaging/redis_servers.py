@@ -18,7 +18,7 @@ from urllib.parse import quote
 import pytest
 import redis
 
-MISSING = "no redis-server: install it, or micromamba for `make redis`"
+MISSING = "there is no redis-server (make redis)"
 SLOTS = 16_384
 
 
