@@ -5,7 +5,6 @@
 
 import asyncio
 import os
-import uuid
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import asdict, dataclass, field, replace
@@ -27,27 +26,32 @@ from bot.cluster.snapshots import keep_snapshots
 from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied, replica_id
+from bot.config.messaging import CREWS, IMPORTS
 from bot.config.settings import Settings
 from bot.crews.port import Crews
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
 from bot.crews.title_matcher import TitleMatcher
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.errors import Misconfigured
 from bot.github.app_auth import AppAuth, load_key
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
-from bot.github.registration import ask, may_ask
-from bot.orchestrator import replies
-from bot.orchestrator.audience import Audience
+from bot.messaging.access import Access
+from bot.messaging.bus.choice import open_bus
+from bot.messaging.bus.port import Bus
+from bot.messaging.bus.queue import Terms
+from bot.messaging.jobs.crews import QueuedCrews, performer
+from bot.messaging.jobs.pages import QueuedPages
+from bot.messaging.jobs.worker import Perform
+from bot.messaging.routes import messaging_routes
+from bot.messaging.service import Messaging
+from bot.operator_acts import OperatorActs
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.orchestrator.ports import Ports
-from bot.orchestrator.quoted_input import with_typed
 from bot.orchestrator.recovery import refuse_newer, snapshot_of
 from bot.record import codec
-from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Erased, ParkedChoice, Received, Unparked
 from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
 from bot.replica import ONCE_KINDS, App, Replica
 from bot.state.model import State
@@ -61,9 +65,6 @@ from bot.webhooks.server import Server, listen, url_of
 
 log = structlog.get_logger()
 
-ANSWER_PATIENCE = 30.0
-"""Seconds that the terminal waits for its answer."""
-
 
 @dataclass(frozen=True, slots=True)
 class Tempo:
@@ -76,6 +77,7 @@ class Tempo:
     hook: Callable[[int, tuple[bytes, ...]], Hook] = Hook
     github: GitHubLimits = field(default_factory=GitHubLimits)
     loop: LoopLimits = field(default_factory=LoopLimits)
+    jobs: Terms = Terms()
 
 
 def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
@@ -105,19 +107,32 @@ def _bounded(limits: LoopLimits, crews: CrewSettings | None) -> LoopLimits:
 class Bot:
     """The parts of one replica, connected."""
 
-    def __init__(self, settings: Settings, ledger: Ledger, tempo: Tempo, ground: Ground) -> None:
+    def __init__(
+        self, settings: Settings, ledger: Ledger, bus: Bus, tempo: Tempo, ground: Ground
+    ) -> None:
         self.settings = settings
         self.ledger = ledger
-        self._hook, self._now = tempo.hook, ground.now
+        self._hook = tempo.hook
         auth = AppAuth(
             str(settings.app_id), load_key(settings.private_key, settings.key_variable), ground.now
         )
         self.github = GithubkitClient(settings.github_api_url, auth, timeout=tempo.client_timeout)
         self.agreement = ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
-        self.crews: Crews = TitleMatcher() if settings.crews is None else CrewPool(settings.crews)
+        access = Access(lambda: self.state, self.github, wall_clock)
+        self.messaging = Messaging(settings.data_dir, bus, ledger, access, tempo.jobs)
+        queues = self.messaging.dispatchers
+        pages = QueuedPages(self.github, settings.github_api_url, queues[IMPORTS], ground.now)
+        self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
+        self.crews: Crews = TitleMatcher()
+        queued: Crews = self.crews
+        if settings.crews is not None:
+            self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)
+            self.performers[CREWS] = performer(self.crews, settings.crews.model)
+        github, folded = ground.github(pages), self.messaging.feed.folded
+        self._ports = Ports(ground.now, ledger, self.agreement, github, queued, folded=folded)
         self.replica = Replica(
             App(settings.app_id, settings.pages, settings.github_host),
-            Ports(ground.now, ledger, self.agreement, ground.github(self.github), self.crews),
+            self._ports,
             salt,
             Pacer(tempo.github),
             _bounded(tempo.loop, settings.crews),
@@ -127,6 +142,7 @@ class Bot:
         self.meters = Meters(self.registry)
         self.meters.missing(lambda: len(self.state.missed))
         self.registry.register(self.replica.meters())
+        self.registry.register(self.messaging)
 
     @property
     def state(self) -> State:
@@ -147,56 +163,19 @@ class Bot:
         await self.replica.adopt(self.settings.policy)
         self.shell.lead(fence, await self.agreement.barrier())
 
-    def web(self, token: str) -> Front:
-        """The webhook endpoint, and the routes for health, metrics and the terminal."""
+    def web(self, token: str) -> tuple[Front, Callable[[], None]]:
+        """All routes, and a function that ends the requests that wait for news."""
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
         door = self.replica.door(self._hook(self.settings.app_id, secrets), self.meters.webhook)
         health = Health({"log": self._log_check, "leader": self._leader_check}, self.registry)
-        return Front(door, Starlette(routes=routes(health, Operator(token, self.speak))))
+        acts = OperatorActs(self.replica, self._ports, self.settings.pages, self._report)
+        operator = Operator(token, acts.speak)
+        further, close = messaging_routes(self.messaging, operator)
+        return Front(door, Starlette(routes=routes(health, operator) + further)), close
 
-    async def speak(self, act: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Carry out one request of the terminal: a command, a question, a parked cause, or an erasure."""
-        operator = str(act.get("operator", ""))
-        match act:
-            case {"words": [*words]} if all(isinstance(word, str) for word in words):
-                return await self._command(operator, tuple(words))
-            case {"ask": str(path), "installation": int() | None as installation} if may_ask(path):
-                return {"at": self._now(), **await ask(self.github, path, installation)}
-            case {"report": True}:
-                signatures = asdict(self.meters.signatures)
-                return {"running": True, "signatures": signatures, **self.replica.report()}
-            case {"unpark": str(cause), "verdict": "retry" | "drop" as verdict}:
-                await self._unpark(cause, ParkedChoice(verdict), operator)
-                return {"text": f"{cause}: {verdict}", "done": True}
-            case {"erase": [*texts], "why": str(why)} if all(
-                isinstance(text, str) for text in texts
-            ):
-                erased = Erased(tuple(texts), f"{operator}: {why}")
-                await self.agreement.append([codec.encode(erased, f"terminal:{uuid.uuid4()}")])
-                return {"done": True}
-            case _:
-                raise UserMistake(
-                    "an act has words, a path, a cause and a verdict, or texts to erase"
-                )
-
-    async def _command(self, operator: str, words: tuple[str, ...]) -> Mapping[str, Any]:
-        cause = f"terminal:{uuid.uuid4()}"
-        answer = asyncio.create_task(self.shell.answer(cause))
-        proposal = codec.encode(Received(OperatorSpoke(operator, words)), cause)
-        await self.agreement.append([proposal])
-        try:
-            messages = await asyncio.wait_for(answer, ANSWER_PATIENCE)
-        except TimeoutError:
-            raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
-        audience = Audience(self.state, with_typed(words, self.ledger.text), self.settings.pages)
-        done = not any(message.failed for message in messages)
-        return {"text": replies.reply(messages, audience), "done": done}
-
-    async def _unpark(self, cause: str, verdict: ParkedChoice, operator: str) -> None:
-        waiting = self.state.waiting.get(cause)
-        if waiting is None or waiting.parked is None:
-            raise UserMistake(f"{cause} is not parked; `ecos parked` lists those that are")
-        await self.agreement.append([codec.encode(Unparked(cause, verdict, operator), cause)])
+    def _report(self) -> Mapping[str, Any]:
+        more = {"signatures": asdict(self.meters.signatures), "messaging": self.messaging.report()}
+        return {"running": True, **more, **self.replica.report()}
 
     def _log_check(self) -> Check:
         status = self.agreement.status()
@@ -221,21 +200,27 @@ async def running(
         stack.callback(ledger.close)
         listening = listen(settings.host, settings.port)
         stack.callback(listening.close)
-        bot = Bot(settings, ledger, tempo or Tempo(), ground or Ground())
+        bus = await open_bus(settings.redis_url, settings.data_dir)
+        stack.push_async_callback(bus.close)
+        bot = Bot(settings, ledger, bus, tempo or Tempo(), ground or Ground())
         bot.recover()
         await stack.enter_async_context(bot.github)
         stack.push_async_callback(bot.agreement.close)
         stack.push_async_callback(bot.crews.close)
         after = bot.state.applied
         await bot.claim()
+        bot.messaging.start(bot.performers, settings.local_queues)
+        stack.push_async_callback(bot.messaging.close)
         leading = asyncio.create_task(bot.shell.run(after))
         ending = asyncio.Event()
         keep = keep_snapshots(bot.ledger, lambda: bot.state, snapshot_of, ending)
         keeping = asyncio.create_task(keep)
         stack.push_async_callback(_ended, bot, leading, ending, keeping)
-        server = Server(bot.web(operator_token(settings.data_dir)), bot.meters.connection)
+        front, end_requests = bot.web(operator_token(settings.data_dir))
+        server = Server(front, bot.meters.connection)
         serving = asyncio.create_task(server.serve(sockets=[listening]))
         stack.push_async_callback(_stopped, server, serving)
+        stack.callback(end_requests)
         url = url_of(listening)
         address = address_in(settings.data_dir)
         write_private(address, f"{url}\n")

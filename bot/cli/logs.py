@@ -21,7 +21,7 @@ from bot.crews.settings import HIDDEN
 _SECRETS = re.compile(
     r"-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END [A-Z0-9 ]+-----|\Z)"
     r"|\beyJ[\w-]+\.[\w-]+(?:\.[\w-]*)?"
-    r"|\b(?:gh[a-z]_|github_pat_)\w+"
+    r"|\b(?:gh[a-z]_|github_pat_)\w+|\becos_[0-9a-f]{32,}"
     r"|\b(?:sk-|gsk_|xai-|hf_|AIza)[\w-]{8,}"  # keys of models' providers
     r"|(?<=://)[^\s/@]+(?=@)"
     r"|(?<=\b[Bb]earer )[\w.~+/=-]+",

@@ -25,6 +25,12 @@ def address(environment: Mapping[str, str]) -> str:
     return urlunsplit(parts._replace(netloc=f"{host}:{parts.port}")) if host else parts.geturl()
 
 
+def token(environment: Mapping[str, str]) -> str:
+    """The terminal's token for the bot of the data folder. Raises Outage if it never ran."""
+    folder = data_dir(environment)
+    return _read(token_in(folder), folder).strip()
+
+
 def post(
     url: str, body: bytes, headers: Mapping[str, str], patience: float = PATIENCE
 ) -> httpx.Response:
@@ -52,10 +58,8 @@ def speak(
     environment: Mapping[str, str], act: Mapping[str, Any], patience: float = PATIENCE
 ) -> Mapping[str, Any]:
     """Have the bot carry out ``act`` in this user's name, and return its answer."""
-    folder = data_dir(environment)
     url = f"{address(environment)}/operator"
-    token = _read(token_in(folder), folder).strip()
-    signed = {"authorization": f"Bearer {token}", "content-type": "application/json"}
+    signed = {"authorization": f"Bearer {token(environment)}", "content-type": "application/json"}
     body = httpx.Request("POST", url, json={**act, "operator": _operator()}).content
     answer = post(url, body, signed, patience)
     told: Mapping[str, Any] = answer.json() if _is_json(answer) else {}

@@ -36,8 +36,8 @@ WIDTH = 100
 LATE = {
     name: f"bot.cli.{name}:{name}_command"
     for name in (
-        *("check", "config", "demo", "doctor", "graph"),
-        *("receive", "sandbox", "serve", "setup", "simulate"),
+        *("check", "config", "demo", "doctor", "events", "graph", "jobs"),
+        *("receive", "sandbox", "serve", "setup", "simulate", "token", "worker"),
     )
 }
 """Commands that are imported only when they are used: ``serve`` does not need the sandbox or the simulation, and

@@ -51,7 +51,7 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
     if given["ECOS_LLM_RECORD"] and given["ECOS_LLM_REPLAY"]:
         faults.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
     faults.end()
-    if name != EXTRACTIVE and model.price is None and min(run.micros, day.micros) < UNBOUNDED:
+    if model.unpriced and min(run.micros, day.micros) < UNBOUNDED:
         raise Misconfigured(
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "
             "give dollars for a million tokens, as 2.50/10"

@@ -15,6 +15,19 @@ def ledger_in(folder: Path) -> Path:
     return folder / "ledger.sqlite"
 
 
+def events_in(folder: Path) -> Path:
+    return folder / "events.sqlite"
+
+
+def bus_in(folder: Path) -> Path:
+    return folder / "bus.sqlite"
+
+
+def tokens_in(folder: Path) -> Path:
+    """The hashes of the tokens of readers and workers."""
+    return folder / "tokens.json"
+
+
 def token_in(folder: Path) -> Path:
     """The token that the terminal sends to the running bot."""
     return folder / "operator.token"
@@ -37,9 +50,10 @@ def key_in(folder: Path) -> Path:
 
 def private_files(folder: Path) -> list[Path]:
     """The files in ``folder`` that ecos keeps there, as far as they exist."""
-    ledger = ledger_in(folder)
-    others = (folder / _ID, token_in(folder), address_in(folder), settings_in(folder))
-    return [*sorted(folder.glob(f"{ledger.name}*")), *(one for one in others if one.exists())]
+    databases = (f"{place(folder).name}*" for place in (ledger_in, events_in, bus_in))
+    others = (place(folder) for place in (token_in, tokens_in, address_in, settings_in))
+    found = (path for pattern in databases for path in sorted(folder.glob(pattern)))
+    return [*found, *(one for one in (folder / _ID, *others) if one.exists())]
 
 
 def make_folder(folder: Path) -> None:

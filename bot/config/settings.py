@@ -13,6 +13,7 @@ from bot.config.crews import read_crew_settings
 from bot.config.faults import Faults
 from bot.config.folder import ledger_in
 from bot.config.given import SECRET, webhook_secrets
+from bot.config.messaging import QUEUES, local_queues, read_remote, redis_url
 from bot.config.policy import read_policy
 from bot.config.values import http_address, key_file, repeated, whole_number
 from bot.crews.settings import CrewSettings
@@ -81,6 +82,11 @@ VARIABLES: tuple[Variable, ...] = (
         "ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"
     ),
     Variable("ECOS_CREW_DEADLINE", "180", "seconds after which a crew is stopped"),
+    Variable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
+    Variable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
+    Variable("ECOS_URL", "", "on other machines: address of the bot"),
+    Variable("ECOS_TOKEN", "", "token of a reader or a worker"),
+    Variable("ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"),
 )
 
 
@@ -101,6 +107,8 @@ class Settings:
     policy: Policy | None = None
     crews: CrewSettings | None = None
     key_variable: str = KEY
+    redis_url: str | None = field(default=None, repr=False)
+    local_queues: tuple[str, ...] = QUEUES
 
     @property
     def ledger(self) -> Path:
@@ -166,6 +174,7 @@ def read_settings(
         policy=faults.of(read_policy, Path(ecosystem)) if ecosystem else None,
     )
     if complete:
+        faults.of(read_remote, text)
         settings = replace(
             settings,
             private_key=faults.of(private_key),
@@ -174,6 +183,8 @@ def read_settings(
             port=faults.of(whole_number, "ECOS_PORT", text["ECOS_PORT"], 0, 65_535),
             crews=faults.of(read_crew_settings, text, environment),
             key_variable=key_variable,
+            redis_url=faults.of(redis_url, text["ECOS_REDIS_URL"]),
+            local_queues=faults.of(local_queues, text["ECOS_LOCAL_QUEUES"]),
         )
     if check_folder:
         faults.of(check_folder, settings.data_dir)

@@ -9,8 +9,13 @@ from dataclasses import dataclass
 
 from bot.crews.answers import Part, checked, judged, matched
 from bot.crews.brief import Brief, Pair
-from bot.crews.port import Step
+from bot.crews.matching import alike
+from bot.crews.port import Finished, Step
 from bot.crews.spelling import Misspelt
+from bot.record.draft import CrewFault, Engine
+
+TROUBLE = 300
+"""Maximum length of an error message, in code points."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,3 +76,13 @@ def outcome(done: Sequence[Step]) -> tuple[Pair, ...] | None:
     reviews = zip(done[::2], done[1::2], strict=False)
     right = (matched(found.answer) & judged(review.answer)[0] for found, review in reviews)
     return tuple(sorted(frozenset().union(*right)))
+
+
+def finished(
+    done: Sequence[Step], brief: Brief, trouble: str | None, fault: CrewFault | None
+) -> Finished:
+    """The crew's pairs, even if a second round failed; without any review, those with similar titles."""
+    pairs, line = outcome(done), trouble and " ".join(trouble.split())[:TROUBLE]
+    if pairs is not None:
+        return Finished(pairs, Engine.CREW, line)
+    return Finished(alike(brief), Engine.TEMPLATE, line, fault)

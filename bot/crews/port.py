@@ -25,13 +25,14 @@ class Step:
 class Job:
     """``done``: the steps that were taken before, oldest first; they are not repeated.
 
-    ``allowance``: what all further steps of this run may spend together.
+    ``allowance``: what all further steps of this run may spend together. ``automatic``: nobody waits for it.
     """
 
     draft: DraftId
     brief: Brief
     done: tuple[Step, ...] = ()
     allowance: Spent = Spent()
+    automatic: bool = False
 
 
 @dataclass(frozen=True, slots=True)

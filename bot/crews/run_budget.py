@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from bot.crews.settings import UNBOUNDED, Price
 from bot.record.draft import Spent
 
-_AMPLE = UNBOUNDED // 2
+AMPLE = UNBOUNDED // 2
 """If more money than this is left, no limit was set, however much has been spent."""
 
 
@@ -27,7 +27,7 @@ class RunBudget:
 
     def reserve(self, prompt_tokens: int, answer_tokens: int) -> Spent:
         """The maximum cost of one call; it counts as spent from now on. Raises :class:`Exhausted`."""
-        if self._price is None and self._allowance.micros < _AMPLE:
+        if self._price is None and self._allowance.micros < AMPLE:
             raise Exhausted("there is a budget of money, but nobody said what the model costs")
         asked = self._cost(prompt_tokens, answer_tokens)
         for what, left, needed in self._left(asked):

@@ -61,6 +61,11 @@ class Model:
         return 4 * self.answer_tokens if reasons else self.answer_tokens
 
     @property
+    def unpriced(self) -> bool:
+        """Whether a budget in dollars cannot be checked."""
+        return self.name != EXTRACTIVE and self.price is None
+
+    @property
     def address(self) -> str:
         parts = urlsplit(self.base_url or "")
         return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()

@@ -9,17 +9,13 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from bot.crews.course import due, known, outcome, taken
-from bot.crews.matching import alike
+from bot.crews.course import due, finished, known, taken
 from bot.crews.pipe import Absent, Gone, Pipe
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.spelling import Misspelt
 from bot.crews.wire import Ended, Garbled, Line, Run, Stopped, read_run
-from bot.record.draft import CrewFault, Engine
-
-TROUBLE = 300
-"""Maximum length of an error message, in code points."""
+from bot.record.draft import CrewFault
 
 
 class Failed(Exception):
@@ -50,11 +46,8 @@ class CrewPool:
                     with self._needed():
                         await self._work(job, done, stepped)
         except Failed as failed:
-            trouble, fault = " ".join(str(failed).split())[:TROUBLE], failed.fault
-        pairs = outcome(done)
-        if pairs is not None:  # even if a second round failed
-            return Finished(pairs, Engine.CREW, trouble)
-        return Finished(alike(job.brief), Engine.TEMPLATE, trouble, fault)
+            trouble, fault = str(failed), failed.fault
+        return finished(done, job.brief, trouble, fault)
 
     async def close(self) -> None:
         self._closed = True

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from bot.vocabulary import InstallationId
+from bot.vocabulary import InstallationId, RepoName
 
 
 @dataclass(frozen=True, slots=True)
@@ -12,6 +12,7 @@ class Call:
     """One request. ``path`` starts with ``/`` and is relative to the API's address; no ``installation``: as the App.
 
     ``body`` is JSON. The code that builds a path must quote the segments that come from people.
+    ``imports``: it reads a page of a large import of this repository, which a worker may do.
     """
 
     installation: InstallationId | None
@@ -19,6 +20,7 @@ class Call:
     path: str
     query: tuple[tuple[str, str], ...] = ()
     body: Mapping[str, Any] | None = None
+    imports: RepoName | None = None
 
     @property
     def writes(self) -> bool:

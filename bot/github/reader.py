@@ -160,7 +160,11 @@ def read_app(outcome: Outcome) -> AppRead:
 
 def bot_user_call(installation: InstallationId, slug: str) -> Call:
     """The App's own account, ``slug[bot]``: an App's JWT may not read users, an installation may."""
-    return Call(installation, "GET", f"/users/{segment(f'{slug}[bot]')}")
+    return user_call(installation, f"{slug}[bot]")
+
+
+def user_call(installation: InstallationId, login: str) -> Call:
+    return Call(installation, "GET", f"/users/{segment(login)}")
 
 
 def read_user(outcome: Outcome) -> Actor | None:

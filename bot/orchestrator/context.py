@@ -177,7 +177,8 @@ class Context:
         """Fold one entry. Returns its payload, unless it changes nothing."""
         entry = committed.entry
         payload = codec.decode(entry) if committed.first else None
-        self.state = evolve.fold(self.state, committed, payload)
+        before, self.state = self.state, evolve.fold(self.state, committed, payload)
+        self._ports.folded(before, self.state, payload)
         if isinstance(payload, Received):
             self.inbounds[entry.key] = payload.inbound
             if isinstance(payload.inbound, GOING):

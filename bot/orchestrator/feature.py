@@ -19,6 +19,7 @@ from bot.orchestrator.reversal import Reversal
 from bot.orchestrator.ruleset import Rule
 from bot.orchestrator.trace import Trace
 from bot.orchestrator.write_kind import WriteKind
+from bot.state.events import EventSource
 from bot.state.facts import Fold
 from bot.state.kept import Kept
 from bot.state.receipts import Receipt
@@ -68,3 +69,5 @@ class Feature:
     """Its coroutines, which run while a replica leads."""
     last_rules: tuple[LastRule, ...] = ()
     """What it must do on GitHub after a decision. They are called last, with the state before and after."""
+    events: tuple[EventSource, ...] = ()
+    """What other programs hear of it."""

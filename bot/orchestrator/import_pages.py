@@ -157,7 +157,7 @@ class Importer:
                 news = piece(found)
                 if news is not None:
                     await self.way.say(news)
-            call = reader.next_page(call, outcome)
+            call = reader.next_page(replace(call, imports=repository.snapshot.name), outcome)
         self.lists.read.add(what)
         self.lists.unread.pop(what, None)
 

@@ -10,6 +10,8 @@ from bot.crews.port import Crews
 from bot.crews.title_matcher import TitleMatcher
 from bot.frozen import dataclass, field
 from bot.github.port import GitHub
+from bot.record.payload import Payload
+from bot.state.model import State
 from bot.vocabulary import Instant
 
 
@@ -20,7 +22,7 @@ def _warn(text: str) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Ports:
-    """``history``: what ``log`` committed, on this replica's disk."""
+    """``history``: what ``log`` committed, on this replica's disk. ``folded`` gets the states around each entry."""
 
     now: Callable[[], Instant]
     history: Reading
@@ -28,3 +30,4 @@ class Ports:
     github: GitHub
     crews: Crews = field(default_factory=TitleMatcher)
     warn: Callable[[str], None] = _warn
+    folded: Callable[[State, State, Payload | None], None] = lambda *_: None

@@ -18,6 +18,8 @@ from bot.webhooks.share import Share, address_of
 
 RETRY_AFTER = 10
 """Seconds after which a client that was refused may try again."""
+STREAMS = "ecos.streams"
+"""In the scope of a request for events. These have their own limit, so that they take no room from webhooks."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +92,10 @@ class Connections(ServerState):
 
     def make_room(self, new: Connection) -> None:
         """Close the connection that has waited longest, if ``new`` is one too many."""
-        group = self.limits.connections.exceeded_by(new, self.connections)
+        counted = [
+            one for one in self.connections if not (one.cycle and STREAMS in one.cycle.scope)
+        ]
+        group = self.limits.connections.exceeded_by(new, counted)
         waiting = [one for one in group if one.waits and not one.transport.is_closing()]
         if waiting:
             longest = min(waiting, key=lambda one: one.since)

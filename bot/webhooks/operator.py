@@ -56,6 +56,11 @@ class Operator:
             return _error(400, "an act is a JSON object")
         return await self._carry_out(act)
 
+    def sent(self, request: Request) -> bool:
+        """Whether ``request`` comes from the terminal."""
+        authorization = request.headers.get("authorization", "")
+        return _from_this_terminal(request) and self._holds_token(authorization)
+
     async def _carry_out(self, act: Act) -> Response:
         try:
             return JSONResponse(dict(await self.speak(act)), 202)

@@ -9,7 +9,7 @@ from pathlib import Path
 from bot.app import Running, Tempo, running
 from bot.config.clock import wall_clock
 from bot.config.settings import Settings, read_settings
-from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
+from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.story import parse_story
 from bot.lab.sandbox.wire import Observer
@@ -17,7 +17,7 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import DAY, RepoName
 from tests.sandbox.client import APP_ID, SECRET, private_key, world_from
 
-PATIENT = Tempo(client_timeout=CLIENT_TIMEOUT, hook=HOOK)
+PATIENT = Tempo(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)
 """No limit that a slow machine could miss."""
 WAZAA = RepoName("gerivdb", "WAZAA")
 STORY = """
@@ -56,6 +56,7 @@ def environment(folder: Path, api_url: str) -> dict[str, str]:
         "ECOS_GITHUB_API_URL": api_url,
         "ECOS_DATA_DIR": str(folder),
         "ECOS_PORT": "0",
+        "ECOS_REQUEST_DEADLINE": "600",
     }
 
 
@@ -96,12 +97,12 @@ async def sandbox(
 
 
 @asynccontextmanager
-async def lived_in(life: Life) -> AsyncIterator[Running]:
+async def lived_in(life: Life, tempo: Tempo = PATIENT) -> AsyncIterator[Running]:
     """The bot at work in this very process, its webhooks on, and as patient as a slow machine needs."""
     settings = life.settings()
     assert settings.crews is not None
     crews = replace(settings.crews, background=False, deadline=DAY)
-    async with running(replace(settings, crews=crews), PATIENT) as replica:
+    async with running(replace(settings, crews=crews), tempo) as replica:
         life.box.webhook_url = f"{replica.url}/webhooks"
         yield replica
 

@@ -108,6 +108,7 @@ CALLS = {
     "/repos/acme/WAZAA/pulls/comments/7": comment_call(HERE, WAZAA, at(CommentKind.REVIEW_COMMENT)),
     "/repos/acme/WAZAA": repository_call(HERE, WAZAA),
     "/app": app_call(),
+    "/users/ann": reader.user_call(HERE, "ann"),
     "/users/ecos%5Bbot%5D": bot_user_call(HERE, "ecos"),
     "/app/installations": installations_call(),
     "/installation/repositories": installation_repositories_call(HERE),

@@ -7,6 +7,7 @@ to write it. ``asked`` answers the buttons, "re-run" and merge queues. ``plan`` 
 from bot.features.checks.again import FurtherChecks
 from bot.features.checks.asked import NEEDS, asked
 from bot.features.checks.commands import MEANINGS, ROWS
+from bot.features.checks.events import EVENTS
 from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED, WAIVED
 from bot.features.checks.messages import SENTENCES, WORDINGS
 from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
@@ -48,4 +49,5 @@ CHECKS = Feature(
     works=(FurtherChecks,),
     last_rules=(due,),
     previews=(preview,),
+    events=EVENTS,
 )

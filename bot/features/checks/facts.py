@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from bot.frozen import dataclass
+from bot.github.check_run import Conclusion
 from bot.record.action import Aspect
 from bot.record.detail import Ended
 from bot.record.fact import Fact
@@ -59,6 +60,15 @@ class CircleShown(Ended):
     """The circle that a check shows: its path, or nothing."""
 
     path: tuple[IssueId, ...] = ()
+
+
+@kind("result-shown")
+@dataclass(frozen=True, slots=True)
+class ResultShown(Ended):
+    """The result that a check shows. ``waits``: something is open, whatever the level makes of that."""
+
+    conclusion: Conclusion
+    waits: bool
 
 
 WAIVED = FeatureTable("waived", IssueId, Waiver, moved=_moved)

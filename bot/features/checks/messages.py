@@ -5,6 +5,7 @@ from bot.features.checks.facts import (
     CircleShown,
     DependenciesWaived,
     QueueChanged,
+    ResultShown,
     WaiverWithdrawn,
 )
 from bot.features.checks.report import TEXTS
@@ -67,6 +68,7 @@ SENTENCES = (
     ),
     Sentence(CheckWanted, lambda fact, log: f"the check of {log.item(fact.item)} is written again"),
     Sentence(QueueChanged, _queued),
+    Sentence(ResultShown, lambda ended, log: f"with the result {ended.conclusion}"),
     Sentence(
         CircleShown,
         lambda ended, log: (

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.features.checks.asked import beside, closing, merging, on_commit
-from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, WAIVED, CircleShown
+from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, WAIVED, CircleShown, ResultShown
 from bot.features.checks.findings import findings
 from bot.features.checks.report import TEXTS, report
 from bot.github.check_run import CheckRun, check_run
@@ -58,8 +58,13 @@ def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
     news = {*hidden}.difference(kept.hidden if kept else ())
     cleared = str(TEXTS[audience.language].cleared()) if news else ""
     circle = next((one.circle for one in found if one.circle), ())
+    result = ResultShown(run.conclusion, not all(one.free for one in found))
     return replace(
-        run, known=kept, cleared=cleared, hidden=hidden, details=Details(CircleShown(circle))
+        run,
+        known=kept,
+        cleared=cleared,
+        hidden=hidden,
+        details=Details(CircleShown(circle), result),
     )
 
 

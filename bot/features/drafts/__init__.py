@@ -12,6 +12,7 @@ Read ``commands.py`` and ``facts.py`` first, then ``meanings.py`` and ``rule.py`
 from bot.features.drafts.commands import ROWS
 from bot.features.drafts.draft_runner import DraftRunner
 from bot.features.drafts.due import due
+from bot.features.drafts.events import EVENTS
 from bot.features.drafts.folds import FOLDS, RECEIPTS
 from bot.features.drafts.meanings import MEANINGS
 from bot.features.drafts.needs import NEEDS
@@ -43,4 +44,5 @@ DRAFTS = Feature(
     last_rules=(due,),
     needs=(NEEDS,),
     works=(DraftRunner, ProposalWatcher, SectionUpdater),
+    events=EVENTS,
 )

@@ -53,8 +53,8 @@ class DraftRunner(FeatureWorker):
         asked = self._context.watch(OPEN.of)
         while True:
             drafts = OPEN.of(self._context.state)
-            for name in self._writers.keys() - drafts.keys():
-                del self._writers[name]
+            for name in sorted(self._writers.keys() - drafts.keys()):
+                self._writers.pop(name)()  # its job may still wait for a worker
             for name in sorted(drafts):
                 if drafts[name].body is None and name not in self._writers:
                     writer = self._context.scheduler.start(self._write(name), lasting=True)
@@ -140,7 +140,8 @@ class DraftRunner(FeatureWorker):
         def stepped(step: Step) -> None:
             steps.append(self._context.scheduler.start(self._step(name, step), lasting=True))
 
-        finished = await self._context.crews.run(Job(name, made, done, allowance), stepped)
+        job = Job(name, made, done, allowance, draft.anew)
+        finished = await self._context.crews.run(job, stepped)
         for step in steps:
             await step
         return finished

@@ -4,6 +4,7 @@ The links themselves belong to the core, with their facts: most of them follow f
 """
 
 from bot.features.links.commands import ROWS
+from bot.features.links.events import EVENTS
 from bot.features.links.meanings import MEANINGS
 from bot.features.links.texts import WORDINGS
 from bot.features.links.undo import FOLDS, REVERSALS, SENTENCES, UNLINKED
@@ -17,4 +18,5 @@ LINKS = Feature(
     wordings=WORDINGS,
     sentences=SENTENCES,
     reversals=REVERSALS,
+    events=EVENTS,
 )

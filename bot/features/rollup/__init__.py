@@ -6,6 +6,7 @@ Where ecos only observes, one master issue shows what it would do instead (``orc
 from bot.features.rollup import layout
 from bot.features.rollup.comment import ROLL_UP, roll_up, settle_roll_up
 from bot.features.rollup.due import due
+from bot.features.rollup.events import EVENTS
 from bot.features.rollup.runs import FOLDS, NEEDS, RUNS, observe
 from bot.features.rollup.texts import SENTENCES
 from bot.features.rollup.wanted import preview, rested, worded
@@ -42,4 +43,5 @@ ROLLUP = Feature(
     last_rules=(due,),
     previews=(preview,),
     sentences=SENTENCES,
+    events=EVENTS,
 )

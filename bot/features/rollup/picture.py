@@ -84,6 +84,11 @@ class Picture:
         return not (self.total or self.related or self.mentions)
 
 
+def is_work(link: Link, item: IssueId) -> bool:
+    """Whether the other end of ``link`` is work of ``item``."""
+    return (link.relation, link.source == item) in _WORK
+
+
 def picture(item: IssueId, audience: Audience) -> Picture:
     links = audience.shown(item)
     near = {other_end(link, item): link for link in reversed(links)}
@@ -92,7 +97,7 @@ def picture(item: IssueId, audience: Audience) -> Picture:
     work = {
         one
         for link in links
-        if (one := other_end(link, item)) in listed or (link.relation, link.source == item) in _WORK
+        if (one := other_end(link, item)) in listed or is_work(link, item)
         if audience.state_of(one) is not None
     }
     left = {one for one in work if audience.open(one)}

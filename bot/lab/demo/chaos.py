@@ -16,6 +16,7 @@ from bot.github.task import Patience
 from bot.lab.demo.crashable_bot import Death
 from bot.lab.sandbox.dice import within
 from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates
+from bot.messaging.bus.queue import Terms
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.vocabulary import DAY, Duration
 from bot.webhooks.door import Hook
@@ -29,11 +30,14 @@ FASTER = 100
 
 CLIENT_TIMEOUT = DAY / 1000
 """In seconds. The sandbox, not the bot, ends a call without an answer, so that a slow machine changes nothing."""
+JOBS = Terms(lease=DAY)
+"""No lease ends because the machine is slow."""
 HOOK = partial(Hook, body_patience=DAY, commit_patience=DAY)
 
 TEMPO = Tempo(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
+    jobs=JOBS,
     github=GitHubLimits().faster(FASTER),
     loop=LoopLimits(
         first_retry=Duration(50),

@@ -37,6 +37,7 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         "Type     /ecos help  (then /ecos status, /ecos why, /ecos link …) and watch the answer arrive\n"
         f"{_turning_green(store, url)}"
         f"{_reader(folder, f'status {shlex.quote(typed)}')}\n"
+        f"{_reader(folder, 'events --follow')}\n"
         "Ctrl-C ends it."
     )
 

@@ -25,7 +25,7 @@ from bot.crews.settings import CrewSettings
 from bot.features.drafts.table import OPEN
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.task import Patience
-from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, Chaos
+from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS, Chaos
 from bot.lab.demo.chaos import TEMPO as CHAOS_TEMPO
 from bot.lab.demo.crashable_bot import CrashableBot, never
 from bot.lab.demo.invitation import invitation
@@ -48,6 +48,7 @@ SECRET = "one secret for both sides of the stage"  # noqa: S105 it never leaves 
 TEMPO = app.Tempo(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
+    jobs=JOBS,
     github=GitHubLimits().faster(FASTER),
     loop=LoopLimits(
         first_retry=Duration(50),

@@ -6,6 +6,7 @@ published last. A queue is the string ``ecos:queue:NAME``.
 Even reads are scripts that may write: a replica refuses those, so ecos never reads from a former primary.
 """
 
+import asyncio
 from collections.abc import Sequence
 from math import ceil
 from time import monotonic
@@ -125,6 +126,7 @@ class RedisBus:
 
     async def confirm(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
         if deliveries:
+            await asyncio.sleep(0)  # other readers get their messages first
             positions = (one.position for one in deliveries)
             await self._nodes.run([topic], ("XACK", topic, group, *positions))
 

@@ -24,10 +24,9 @@ CREATE TABLE IF NOT EXISTS groups (
     topic TEXT, name TEXT, confirmed INTEGER, PRIMARY KEY (topic, name)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS queues (name TEXT PRIMARY KEY, jobs BLOB) WITHOUT ROWID;
 """
-_GROUP = "SELECT confirmed FROM groups WHERE topic = ? AND name = ?"
-_NEXT = (
-    "SELECT position, body FROM messages WHERE topic = ? AND position > ? ORDER BY position LIMIT ?"
-)
+_GROUP = "SELECT confirmed FROM groups WHERE topic = ?1 AND name = ?2"
+_NEXT = f"""SELECT position, body FROM messages WHERE topic = ?1
+    AND position > ({_GROUP}) ORDER BY position LIMIT {BATCH}"""  # noqa: S608 no input
 _NEWEST = "SELECT seq FROM sqlite_sequence"
 _CONFIRM = "UPDATE groups SET confirmed = max(confirmed, ?) WHERE topic = ? AND name = ?"
 _TRIM = """DELETE FROM messages WHERE topic = ?1
@@ -68,10 +67,10 @@ class SqliteBus:
     async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
         end = monotonic() + wait
         while True:
-            known = self._db.run(_GROUP, topic, group)
-            if not known:
+            rows = self._db.run(_NEXT, topic, group)
+            if not rows and not self._db.run(_GROUP, topic, group):
                 self._db.run("INSERT OR IGNORE INTO groups VALUES (?, ?, 0)", topic, group)
-            rows = self._db.run(_NEXT, topic, known[0][0] if known else 0, BATCH)
+                continue
             left = end - monotonic()
             if rows or left <= 0:
                 return [Delivery(str(position), body) for position, body in rows]
@@ -79,6 +78,7 @@ class SqliteBus:
 
     async def confirm(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
         if deliveries:
+            await asyncio.sleep(0)  # other readers get their messages first
             self._db.run(_CONFIRM, int(deliveries[-1].position), topic, group)
 
     async def trim(self, topic: str, kept: Duration = KEPT) -> None:

@@ -1,0 +1,44 @@
+"""Finds the bot for commands that also work on other machines, and sends their requests."""
+
+import asyncio
+from collections.abc import Mapping
+from contextlib import aclosing
+
+from bot.cli import loopback
+from bot.config.messaging import read_remote
+from bot.config.settings import texts_of
+from bot.errors import Misconfigured
+from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.wire import Method, Params, Result
+
+
+def address(environment: Mapping[str, str]) -> Address:
+    """``ECOS_URL`` and ``ECOS_TOKEN``; without them the bot of the data folder, and the terminal's own token."""
+    given = read_remote(texts_of(environment))
+    if given.url and not given.token:
+        raise Misconfigured(
+            "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
+        )
+    url = given.url or loopback.address(environment)
+    return Address(url, given.token or loopback.token(environment))
+
+
+def client(environment: Mapping[str, str]) -> Client:
+    return Client(address(environment), read_remote(texts_of(environment)).deadline)
+
+
+def request(
+    environment: Mapping[str, str], method: Method[Params, Result], params: Params
+) -> Result:
+    async def once() -> Result:
+        async with aclosing(client(environment)) as bot:
+            return await bot.call(method, params)
+
+    return asyncio.run(once())
+
+
+def as_operator(
+    environment: Mapping[str, str], method: Method[Params, Result], params: Params
+) -> Result:
+    """To the bot of the data folder, whatever token the environment has."""
+    return request({**environment, "ECOS_URL": "", "ECOS_TOKEN": ""}, method, params)

@@ -1,0 +1,93 @@
+"""Which repositories the holder of a token may see now. GitHub is asked for the roles of users."""
+
+import asyncio
+from collections import defaultdict
+from collections.abc import Callable, Iterable
+
+from bot.config.values import quoted
+from bot.errors import Outage, UserMistake
+from bot.github import reader
+from bot.github.port import GitHub, NoToken
+from bot.messaging.tokens import Grant
+from bot.record.snapshots import Actor
+from bot.state.model import State
+from bot.state.visibility import may_know
+from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
+
+TRUSTED = Duration(60_000)
+"""How long GitHub's answer about a role is used."""
+
+
+class Access:
+    """Its methods raise Outage if GitHub cannot say: then nothing is shown, and nothing is skipped."""
+
+    def __init__(
+        self, state: Callable[[], State], github: GitHub, now: Callable[[], Instant]
+    ) -> None:
+        self.state = state
+        self._github = github
+        self._now = now
+        self._roles: dict[tuple[UserId, RepoId], tuple[Permission, Instant]] = {}
+        self._asking: defaultdict[tuple[UserId, RepoId], asyncio.Lock] = defaultdict(asyncio.Lock)
+
+    async def visible(self, grant: Grant, repos: Iterable[RepoId]) -> frozenset[RepoId]:
+        return frozenset([repo for repo in repos if await self._sees(grant, repo)])
+
+    async def repository(self, grant: Grant, name: str) -> RepoId:
+        """The one called ``owner/name`` or ``name``. Raises UserMistake, the same for hidden and unknown ones."""
+        named = [
+            repo
+            for known, repo in self.state().names.items()
+            if name.casefold() in (str(known), known.name)
+        ]
+        found = await self.visible(grant, named)
+        if len(found) != 1:
+            what = "several repositories" if found else "no repository"
+            raise UserMistake(f"ecos knows {what} {quoted(name)}: write OWNER/NAME as on GitHub")
+        return min(found)
+
+    async def user(self, login: str) -> Actor:
+        """Raises UserMistake if GitHub has none of this name."""
+        state = self.state()
+        installation = next((one for one in state.installations if not state.suspended(one)), None)
+        if installation is None:
+            raise UserMistake("ecos cannot look up users before the App is installed")
+        user = reader.read_user(await self._github.send(reader.user_call(installation, login)))
+        if user is None:
+            raise UserMistake(f"GitHub has no user {quoted(login)}")
+        return user
+
+    async def role(self, user: Actor, repo: RepoId) -> Permission:
+        """Concurrent callers share one request."""
+        key = user.id, repo
+        async with self._asking[key]:
+            known = self._roles.get(key)
+            if known is None or not 0 <= self._now() - known[1] < TRUSTED:
+                known = self._roles[key] = await self._ask(user, repo), self._now()
+        return known[0]
+
+    async def _sees(self, grant: Grant, repo: RepoId) -> bool:
+        state = self.state()
+        known = state.repositories.get(repo)
+        if known is None or grant.everything:
+            return known is not None
+        if grant.repository is not None:
+            return may_know(state, repo, grant.repository)
+        if known.snapshot.visibility is Visibility.PUBLIC:
+            return True
+        return grant.user is not None and await self.role(grant.user, repo) is not Permission.NONE
+
+    async def _ask(self, user: Actor, repo: RepoId) -> Permission:
+        known = self.state().repositories.get(repo)
+        if known is None or known.installation is None:
+            return Permission.NONE
+        call = reader.permission_call(known.installation, known.snapshot.name, user.login)
+        outcome = await self._github.send(call)
+        if isinstance(outcome, NoToken):
+            return Permission.NONE
+        try:
+            return reader.read_permission(outcome, user.id)
+        except reader.NotOffered:
+            return Permission.NONE
+        except Outage as outage:  # its text may name an installation
+            raise Outage(f"GitHub does not say at present what {user.login} may see") from outage

@@ -1,0 +1,30 @@
+"""Opens the bus that the settings name."""
+
+from importlib.util import find_spec
+from pathlib import Path
+
+from bot.config.folder import bus_in
+from bot.errors import Misconfigured, Outage
+from bot.messaging.bus.port import Bus
+from bot.messaging.bus.sqlite import SqliteBus
+
+
+async def open_bus(redis_url: str | None, folder: Path) -> Bus:
+    """Raises Misconfigured for what waiting does not repair. A Redis that is down is reported when it is used."""
+    if redis_url is None:
+        return SqliteBus(bus_in(folder))
+    if find_spec("redis") is None:
+        raise Misconfigured(
+            "ECOS_REDIS_URL is set, but the package redis is missing: install it with `pip install redis`"
+        )
+    from bot.messaging.bus.redis import RedisBus  # noqa: PLC0415 the package is optional
+
+    bus = RedisBus(redis_url)
+    try:
+        await bus.check()
+    except Outage:
+        pass
+    except Misconfigured:
+        await bus.close()
+        raise
+    return bus

@@ -1,0 +1,59 @@
+"""An event as readers get it, and the names of its types."""
+
+from collections.abc import Iterable, Mapping
+
+from bot.config.values import quoted
+from bot.errors import UserMistake
+from bot.frozen import dataclass
+from bot.record.features import with_features
+from bot.state.events import EventSource, Scalar
+from bot.vocabulary import Instant, ItemKind, ItemState, RepoId
+
+TOPIC = "ecosystem_events"
+PREFIX = "ecos."
+
+
+@dataclass(frozen=True, slots=True)
+class Item:
+    """``repository``: ``owner/name``. ``kind`` and ``state`` are ``None`` for an item that ecos does not know."""
+
+    repository: str
+    repository_id: RepoId
+    number: int
+    kind: ItemKind | None
+    state: ItemState | None
+
+    def __str__(self) -> str:
+        return f"{self.repository}#{self.number}"
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """``time``: when ecos received its cause. ``sequence``: the index of its entry, and its place among that entry's
+    events. Gaps in it would show hidden activity, so only readers who see everything get it.
+    """
+
+    id: str
+    type: str
+    time: Instant
+    item: Item
+    other: Item | None
+    data: Mapping[str, Scalar]
+    sequence: str | None = None
+
+
+def sources() -> tuple[EventSource, ...]:
+    return with_features((), "events")
+
+
+def all_types() -> list[str]:
+    return [name for source in sources() for name in source.types]
+
+
+def types_named(names: Iterable[str]) -> frozenset[str]:
+    """The types that somebody asks for, with or without their prefix. Raises UserMistake."""
+    types = frozenset(name.removeprefix(PREFIX) for name in names)
+    if unknown := types.difference(all_types()):
+        known = ", ".join(all_types())
+        raise UserMistake(f"{quoted(min(unknown))} is no type of event: choose from {known}")
+    return types

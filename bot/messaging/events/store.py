@@ -1,0 +1,75 @@
+"""The records of all events in SQLite, so that a reader can go on anywhere without a replay of the log."""
+
+import json
+from collections.abc import Iterable
+from functools import lru_cache
+from hashlib import sha256
+from pathlib import Path
+
+from bot.cluster.history import START, Reading
+from bot.messaging.bus.port import BATCH
+from bot.messaging.database import Database
+from bot.messaging.events.record import Position, Record
+from bot.record import codec
+from bot.record.plain import to_plain
+from bot.vocabulary import Index
+
+VERSION = 1
+"""Raise it when the same log leads to other records: the store is then filled again."""
+
+_SCHEMA = """
+CREATE TABLE IF NOT EXISTS events (
+    idx INTEGER, nth INTEGER, id TEXT UNIQUE, record BLOB, PRIMARY KEY (idx, nth)) WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS progress (one INTEGER PRIMARY KEY, idx INTEGER, digest TEXT);
+"""
+_AFTER = "SELECT record FROM events WHERE (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"
+_BEFORE = "SELECT record FROM events WHERE (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?"
+
+
+class Store:
+    """Its methods raise Outage."""
+
+    def __init__(self, path: Path | None, history: Reading) -> None:
+        self._db = Database(path, _SCHEMA)
+        self._history = history
+        self._page = lru_cache(8)(self._read)  # most readers ask for the same, newest records
+
+    def resume(self) -> Index:
+        """Up to which entry it is complete. It is emptied if it was made from another log, as after a restore."""
+        for index, digest in self._db.run("SELECT idx, digest FROM progress"):
+            if digest == self._digest(index):
+                return Index(index)
+        with self._db.transaction():
+            self._db.run("DELETE FROM events; DELETE FROM progress")
+        self._page.cache_clear()
+        return START
+
+    def add(self, records: Iterable[Record], upto: Index) -> None:
+        """Each record can be found before the next one is taken from ``records``."""
+        with self._db.transaction():
+            for one in records:
+                row = (*one.position, one.id, json.dumps(to_plain(one)).encode())
+                self._db.run("INSERT INTO events VALUES (?, ?, ?, ?)", *row)
+            self._db.run("REPLACE INTO progress VALUES (1, ?, ?)", upto, self._digest(upto))
+        self._page.cache_clear()
+
+    def find(self, event: str) -> Position | None:
+        rows = self._db.run("SELECT idx, nth FROM events WHERE id = ?", event)
+        return rows[0] if rows else None
+
+    def after(self, position: Position) -> tuple[Record, ...]:
+        """The next records, the oldest first."""
+        return self._page(_AFTER, position)
+
+    def before(self, position: Position) -> tuple[Record, ...]:
+        """The previous records, the newest first."""
+        return self._page(_BEFORE, position)
+
+    def close(self) -> None:
+        self._db.close()
+
+    def _read(self, sql: str, position: Position) -> tuple[Record, ...]:
+        return tuple(codec.load(Record, row[0]) for row in self._db.run(sql, *position, BATCH))
+
+    def _digest(self, index: Index) -> str:
+        return sha256(codec.dump((VERSION, self._history.entry(index)))).hexdigest()

@@ -1,0 +1,145 @@
+"""``GET /events``: server-sent events. https://html.spec.whatwg.org/multipage/server-sent-events.html."""
+
+import asyncio
+import resource
+from collections import Counter
+from collections.abc import AsyncIterator, Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from time import monotonic
+
+from starlette.requests import Request
+from starlette.responses import JSONResponse
+from starlette.types import Receive, Scope, Send
+
+from bot.config.values import quoted
+from bot.errors import Outage, UserMistake
+from bot.messaging.access import Access
+from bot.messaging.events.event import types_named
+from bot.messaging.events.feed import Feed
+from bot.messaging.events.formats import Format, format_named
+from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
+from bot.messaging.http import ADVICE, while_connected
+from bot.messaging.tokens import Grant
+from bot.webhooks.connection import STREAMS
+from bot.webhooks.request_body import Hung, Refused
+
+HEARTBEAT = 15.0
+"""Seconds of silence after which a comment is sent, so that both ends notice a dead connection."""
+MOST_READERS = 2_000
+MOST_BY_TOKEN = 100
+_PARAMETERS = ("after", "type", "repository", "format", "follow")
+_HEADERS = (
+    (b"content-type", b"text/event-stream"),
+    (b"cache-control", b"no-store"),
+    (b"x-accel-buffering", b"no"),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class _Asked:
+    request: Request
+    reader: Reader
+    cursor: str
+    format: Format
+    follow: bool
+
+
+class Stream:
+    """An ASGI application. ``caller`` raises Refused. ``readers``: how many are connected, by token."""
+
+    def __init__(self, feed: Feed, access: Access, caller: Callable[[Request], Grant]) -> None:
+        self._feed = feed
+        self._access = access
+        self._caller = caller
+        self._most = min(MOST_READERS, resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 4)
+        self._closed = False
+        self.readers = Counter[str]()
+
+    def close(self) -> None:
+        """End all streams."""
+        self._closed = True
+        self._feed.news.ring()
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        request = Request(scope)
+        try:
+            grant = self._admitted(request)
+            scope[STREAMS] = True
+            self.readers[grant.name] += 1
+            try:
+                with suppress(Hung):
+                    await while_connected(receive, self._serve(request, grant, send))
+            finally:
+                self.readers[grant.name] -= 1
+                del scope[STREAMS]
+        except (Refused, UserMistake, Outage) as error:
+            status = _status(error)
+            answer = JSONResponse({"error": str(error)}, status, ADVICE.get(status))
+            await answer(scope, receive, send)
+
+    def _admitted(self, request: Request) -> Grant:
+        grant = self._caller(request)
+        if grant.queues:
+            raise Refused(403, "a worker's token reads no events: see `ecos token add --help`")
+        if self.readers[grant.name] >= MOST_BY_TOKEN:
+            raise Refused(429, f"{MOST_BY_TOKEN} readers use this token already")
+        if self.readers.total() >= self._most:
+            raise Refused(429, f"{self._most} readers are connected already")
+        return grant
+
+    async def _asked(self, request: Request, grant: Grant) -> _Asked:
+        query = request.query_params
+        if unknown := {*query}.difference(_PARAMETERS):
+            known = ", ".join(_PARAMETERS)
+            raise UserMistake(f"{quoted(min(unknown))} is no parameter: choose from {known}")
+        follow = query.get("follow", "true")
+        if follow not in ("true", "false"):
+            raise UserMistake("follow is true or false")
+        types, names = (
+            sorted({one.strip() for listed in query.getlist(name) for one in listed.split(",")})
+            for name in ("type", "repository")
+        )
+        format_ = format_named(query.get("format", "cloudevents"))
+        repositories = frozenset([await self._access.repository(grant, one) for one in names])
+        reader = Reader(self._feed, self._access, grant, types_named(types), repositories)
+        cursor = request.headers.get("last-event-id") or query.get("after") or BEGINNING
+        follows = follow == "true" and request.method != "HEAD"
+        return _Asked(request, reader, await reader.seek(cursor), format_, follows)
+
+    async def _serve(self, request: Request, grant: Grant, send: Send) -> None:
+        asked = await self._asked(request, grant)
+        await send({"type": "http.response.start", "status": 200, "headers": _HEADERS})
+        end = b"event: end\ndata: no more events at present\n\n"
+        try:
+            async for chunk in self._chunks(asked):
+                await send({"type": "http.response.body", "body": chunk, "more_body": True})
+        except (Outage, Refused) as error:
+            end = f"event: interrupted\ndata: {error}\n\n".encode()
+        await send({"type": "http.response.body", "body": end})
+
+    async def _chunks(self, asked: _Asked) -> AsyncIterator[bytes]:
+        """Hidden events wake it too; they change neither what is sent nor the time of a heartbeat."""
+        yield f"retry: 1000\nid: {asked.cursor}\n\n".encode()
+        news, write, beat = self._feed.news, asked.format.write, monotonic() + HEARTBEAT
+        while not self._closed:
+            seen, events = news.rung, await asked.reader.read()
+            if events or monotonic() >= beat:
+                self._caller(asked.request)  # the token may have been revoked
+                lines = (b"id: %s\ndata: %s\n\n" % (one.id.encode(), write(one)) for one in events)
+                yield b"".join(lines) or b":\n\n"
+                beat = monotonic() + HEARTBEAT
+                await asyncio.sleep(0)
+            elif asked.follow:
+                await news.wait(seen, beat - monotonic())
+            else:
+                return
+        raise Outage("ecos stops")
+
+
+def _status(error: Exception) -> int:
+    if isinstance(error, Refused):
+        return error.status
+    if isinstance(error, Outage):
+        return 503
+    return 410 if isinstance(error, UnknownCursor) else 400

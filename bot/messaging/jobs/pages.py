@@ -1,0 +1,113 @@
+"""Pages of large imports as jobs. The bot still paces them, and decides what they mean.
+
+A worker on another machine gets a token that reads the issues and pull requests of one repository, for an hour. If it
+brings no page, the bot asks GitHub itself: only the bot knows what a refusal means.
+"""
+
+import json
+from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager
+from dataclasses import dataclass, field
+from hashlib import sha256
+from typing import Any
+
+import structlog
+
+from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.messaging.bus.queue import Job
+from bot.messaging.jobs.dispatcher import Dispatcher
+from bot.messaging.jobs.worker import Perform
+from bot.messaging.rpc.wire import BODY_LIMIT
+from bot.record import codec
+from bot.record.plain import from_plain
+from bot.vocabulary import HOUR, InstallationId, Instant, RepoName
+
+_PERMISSIONS = {"issues": "read", "pull_requests": "read"}
+
+
+@dataclass(frozen=True, slots=True)
+class _Order:
+    """``token``: ``None`` if GitHub gave none."""
+
+    api: str
+    token: str | None = field(repr=False)
+    path: str
+    query: tuple[tuple[str, str], ...]
+
+
+@dataclass(slots=True)
+class _Page:
+    pages: "QueuedPages"
+    call: Call
+    repository: RepoName
+    outcome: Outcome | None = None
+
+    async def input(self, *, remote: bool) -> Any:
+        if not remote:
+            return self.call
+        token = await self.pages.token(self.call.installation, self.repository)
+        return _Order(self.pages.api, token, self.call.path, self.call.query)
+
+    def take(self, output: Any) -> None:
+        self.outcome = output if isinstance(output, Outcome) else from_plain(Answer, output)
+
+
+class QueuedPages:
+    """Implements ``GitHub``: calls for a large import go through the queue, all others directly."""
+
+    def __init__(
+        self, github: GitHub, api: str, dispatcher: Dispatcher, now: Callable[[], Instant]
+    ) -> None:
+        self.api = api
+        self._github = github
+        self._dispatcher = dispatcher
+        self._now = now
+        self._tokens: dict[InstallationId | None, tuple[RepoName, str, Instant]] = {}
+
+    async def send(self, call: Call) -> Outcome:
+        if call.imports is None:
+            return await self._github.send(call)
+        page = _Page(self, call, call.imports)
+        name = sha256(codec.dump((call.installation, call.path, call.query))).hexdigest()[:12]
+        await self._dispatcher.do(Job(name, str(call.imports)), page)
+        return page.outcome or await self._github.send(call)
+
+    async def perform(self, call: Call, progress: Callable[[Any], None]) -> Outcome:
+        """For the worker in this process."""
+        return await self._github.send(call)
+
+    async def token(self, installation: InstallationId | None, repository: RepoName) -> str | None:
+        """The last one is used again: an installation imports one repository at a time."""
+        known, token, since = self._tokens.get(installation, (None, None, 0))
+        if known == repository and 0 <= self._now() - since < HOUR // 2:
+            return token
+        path = f"/app/installations/{installation}/access_tokens"
+        scope = {"repositories": [repository.name], "permissions": _PERMISSIONS}
+        match await self._github.send(Call(None, "POST", path, body=scope)):
+            case Answer(status=201, body={"token": str(token)}):
+                self._tokens[installation] = (repository, token, self._now())
+                return token
+            case _:
+                return None
+
+
+def performer(connect: Callable[[str, str], AbstractAsyncContextManager[GitHub]]) -> Perform:
+    """For a worker on another machine. ``connect`` takes the API's address and a token."""
+
+    async def perform(given: Any, progress: Callable[[Any], None]) -> Answer | None:
+        order, why = from_plain(_Order, given), "GitHub gave no token"
+        if order.token is not None:
+            async with connect(order.api, order.token) as github:
+                outcome = await github.send(Call(None, "GET", order.path, order.query))
+            if not isinstance(outcome, Answer):
+                why = f"no answer from {order.api}: {outcome.reason}"
+            elif outcome.status != 200:
+                why = f"GitHub answered {outcome.status}"
+            elif len(json.dumps(outcome.body)) > BODY_LIMIT // 2:
+                why = "it is too large to pass on"
+            else:
+                return outcome
+        structlog.get_logger().warning(f"the bot reads a page of {order.path} itself: {why}")
+        return None
+
+    return perform

@@ -1,0 +1,127 @@
+"""Takes one job after another and shows signs of life while it works. The same code runs in the bot and elsewhere."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Coroutine
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from typing import Any, Protocol
+
+from bot.errors import EcosError, Outage, UserMistake
+from bot.messaging.bell import Bell
+from bot.vocabulary import Duration
+
+SLOTS = 2
+"""Jobs of one queue that a process runs at once."""
+WAIT = 3.0
+"""Seconds that one request for a job waits."""
+PAUSE = 1.0
+"""Seconds before the next try after an outage."""
+
+
+@dataclass(frozen=True, slots=True)
+class Assignment:
+    """The worker reports at least once in each ``interval``."""
+
+    job: str
+    lease: str
+    interval: Duration
+    input: Any
+
+
+class Stage(StrEnum):
+    WORKING = "working"
+    DONE = "done"
+    FAILED = "failed"
+    STOPPED = "stopped"
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """``output``: all that was found so far, so that a report may be lost or repeated."""
+
+    lease: str
+    stage: Stage = Stage.WORKING
+    output: Any = None
+    reason: str = ""
+
+
+class Source(Protocol):
+    """A ``Dispatcher``, here or on another machine."""
+
+    def claim(self, worker: str, wait: float) -> Awaitable[Assignment | None]: ...
+
+    def report(self, report: Report) -> Awaitable[bool]: ...
+
+
+Perform = Callable[[Any, Callable[[Any], None]], Coroutine[Any, Any, Any]]
+"""Gets the input, and a function to call with the output so far. Returns the whole output."""
+
+
+@dataclass(slots=True)
+class Worker:
+    """``tell`` gets a line for each job and each outage."""
+
+    name: str
+    source: Source
+    perform: Perform
+    tell: Callable[[str], None] = lambda _: None
+    fault: str | None = None
+
+    async def run(self) -> None:
+        """Until it is cancelled; its job is then given back. Raises Misconfigured if its token is refused."""
+        while True:
+            try:
+                assignment = await self.source.claim(self.name, WAIT)
+            except Outage as outage:
+                await self._pause(outage)
+                continue
+            self.fault = None
+            if assignment is not None:
+                self.tell(f"job {assignment.job}: started")
+                self.tell(f"job {assignment.job}: {await self._work(assignment)}")
+
+    async def _work(self, assignment: Assignment) -> str:
+        report, news = Report(assignment.lease), Bell()
+
+        def update(**changes: Any) -> None:
+            nonlocal report
+            report = replace(report, **changes)
+            news.ring()
+
+        task, seen = asyncio.create_task(self._perform(assignment, update)), news.rung
+        try:
+            while True:
+                await news.wait(seen, assignment.interval / 1000)
+                sent, rung = report, news.rung
+                try:
+                    if not await self.source.report(sent):
+                        taken = sent.stage is Stage.WORKING
+                        return "taken back" if taken else f"{sent.stage} {sent.reason}".strip()
+                    seen = rung
+                except Outage as outage:
+                    await self._pause(outage)
+                except UserMistake as refused:
+                    if sent.output is None:
+                        raise
+                    update(stage=Stage.FAILED, output=None, reason=str(refused))
+        except asyncio.CancelledError:
+            with suppress(EcosError):  # the lease then ends by itself
+                await self.source.report(replace(report, stage=Stage.STOPPED))
+            raise
+        finally:
+            task.cancel()
+            await asyncio.wait({task})
+
+    async def _perform(self, assignment: Assignment, update: Callable[..., None]) -> None:
+        try:
+            output = await self.perform(assignment.input, lambda part: update(output=part))
+        except Exception as error:  # noqa: BLE001 one job must not end the worker; the queue keeps the reason
+            reason = str(error) if isinstance(error, EcosError) else type(error).__name__
+            update(stage=Stage.FAILED, reason=reason)
+        else:
+            update(stage=Stage.DONE, output=output)
+
+    async def _pause(self, outage: Outage) -> None:
+        self.tell(f"{outage} (trying again until it works)")
+        await asyncio.sleep(PAUSE)

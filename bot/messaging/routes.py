@@ -1,0 +1,32 @@
+"""The routes for other programs."""
+
+from collections.abc import Callable
+from functools import partial
+
+from starlette.routing import BaseRoute, Route
+
+from bot.messaging.events.stream import Stream
+from bot.messaging.jobs import remote
+from bot.messaging.rpc.server import Endpoint
+from bot.messaging.service import Messaging
+from bot.messaging.terminal import TerminalRequests
+from bot.webhooks.operator import Operator
+
+
+def messaging_routes(
+    messaging: Messaging, operator: Operator
+) -> tuple[list[BaseRoute], Callable[[], None]]:
+    """The routes, and a function that ends their waiting requests, so that the server can stop."""
+    caller = partial(messaging.tokens.caller, operator=operator)
+    stream = Stream(messaging.feed, messaging.access, caller)
+    handlers = (*TerminalRequests(messaging).handlers(), *remote.handlers(messaging.dispatchers))
+
+    def close() -> None:
+        stream.close()
+        for dispatcher in messaging.dispatchers.values():
+            dispatcher.close()
+
+    return [
+        Route("/events", stream, methods=["GET"]),
+        Route("/rpc", Endpoint(handlers, caller).answer, methods=["POST"]),
+    ], close

@@ -1,0 +1,134 @@
+"""``POST /rpc``: checks a request, and calls its method until the caller's deadline passes or the caller is gone."""
+
+import asyncio
+import json
+import zlib
+from collections.abc import Awaitable, Callable, Iterable
+from dataclasses import dataclass
+from typing import Any, Generic
+
+from starlette.requests import Request
+from starlette.responses import Response
+
+from bot.config.values import quoted
+from bot.errors import Outage, UserMistake
+from bot.messaging.http import ADVICE, while_connected
+from bot.messaging.rpc import wire
+from bot.messaging.rpc.wire import Method, Params, Result
+from bot.messaging.tokens import OPERATOR, Grant
+from bot.record.plain import from_plain
+from bot.vocabulary import Duration
+from bot.webhooks.request_body import Hung, Refused, read_body
+
+SMALL = 256_000
+"""Bytes of a request by others than workers."""
+
+
+@dataclass(frozen=True, slots=True)
+class Who:
+    """Who may call a method. ``words``: for those who may not."""
+
+    allows: Callable[[Grant], bool]
+    words: str
+
+
+TERMINAL = Who(lambda grant: grant == OPERATOR, "the terminal on the machine of ecos")
+
+
+@dataclass(frozen=True, slots=True)
+class Handler(Generic[Params, Result]):
+    """``run`` may raise UserMistake or Outage."""
+
+    method: Method[Params, Result]
+    run: Callable[[Grant, Params], Awaitable[Result]]
+    who: Who = TERMINAL
+
+
+class Endpoint:
+    """``caller`` raises Refused."""
+
+    def __init__(
+        self, handlers: Iterable[Handler[Any, Any]], caller: Callable[[Request], Grant]
+    ) -> None:
+        self._handlers = {one.method.name: one for one in handlers}
+        self._caller = caller
+
+    async def answer(self, request: Request) -> Response:
+        status, sent = 200, None
+        try:
+            grant, deadline = self._caller(request), _deadline(request)
+            async with asyncio.timeout(deadline / 1000):
+                sent = await _document(request, wire.BODY_LIMIT if grant.queues else SMALL)
+                outcome = await while_connected(request.receive, self._outcome(grant, sent))
+            self._caller(request)  # the token may have been revoked meanwhile
+        except _NotJson:
+            outcome = _error(wire.NOT_JSON, "the body is not JSON")
+        except Refused as refused:
+            status, outcome = refused.status, _error(wire.INVALID, str(refused))
+        except TimeoutError:
+            outcome = _error(wire.UNAVAILABLE, "the deadline passed before ecos had an answer")
+        except Hung:
+            return Response(status_code=400)
+        if _is_request(sent) and "id" not in (sent or ()):
+            return Response(status_code=204)
+        number = sent.get("id") if isinstance(sent, dict) and _is_request(sent) else None
+        zipped = "gzip" in request.headers.get("accept-encoding", "")
+        body, headers = wire.packed({"jsonrpc": "2.0", "id": number, **outcome}, zipped=zipped)
+        return Response(body, status, headers | ADVICE.get(status, {}))
+
+    async def _outcome(self, grant: Grant, sent: Any) -> dict[str, Any]:
+        if not _is_request(sent):
+            return _error(wire.INVALID, 'send one object with "jsonrpc": "2.0", "id" and "method"')
+        handler = self._handlers.get(sent["method"])
+        if handler is None:
+            return _error(wire.NO_METHOD, f"this ecos has no method {quoted(sent['method'])}")
+        if not handler.who.allows(grant):
+            return _error(wire.FORBIDDEN, f"this needs {handler.who.words}")
+        try:
+            params = from_plain(handler.method.params, sent.get("params", {}))
+        except ValueError as error:
+            return _error(wire.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
+        try:
+            return {"result": await handler.run(grant, params)}
+        except UserMistake as mistake:
+            return _error(wire.MISTAKE, str(mistake))
+        except Outage as outage:
+            return _error(wire.UNAVAILABLE, str(outage))
+
+
+class _NotJson(Exception):
+    pass
+
+
+def _is_request(sent: Any) -> bool:
+    match sent:
+        case {"jsonrpc": "2.0", "method": str()}:
+            return isinstance(sent.get("id"), str | int | None)
+        case _:
+            return False
+
+
+def _error(code: int, message: str) -> dict[str, Any]:
+    return {"error": {"code": code, "message": message}}
+
+
+def _deadline(request: Request) -> Duration:
+    text = request.headers.get(wire.DEADLINE_HEADER, str(wire.DEADLINE))
+    if not (text.isascii() and text.isdigit() and len(text) < 9 and 0 < int(text) <= wire.LONGEST):
+        raise Refused(400, f"Ecos-Deadline is a number of milliseconds, from 1 to {wire.LONGEST}")
+    return Duration(int(text))
+
+
+async def _document(request: Request, limit: int) -> Any:
+    encoding = request.headers.get("content-encoding", "identity").lower()
+    if encoding not in ("gzip", "identity"):
+        raise Refused(415, "send the body as it is, or with gzip")
+    body = await read_body(request.scope, request.receive, limit, wire.LONGEST)
+    try:
+        if encoding == "gzip":
+            body = zlib.decompressobj(wbits=31).decompress(body, limit + 1)
+        if len(body) > limit:
+            raise Refused(413, f"the body has more than {limit:,} bytes when it is unpacked")
+        return json.loads(body)
+    except (zlib.error, ValueError, RecursionError):
+        raise _NotJson from None

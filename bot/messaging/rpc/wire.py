@@ -1,0 +1,48 @@
+"""What client and server agree on. https://www.jsonrpc.org/specification."""
+
+import gzip
+import json
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar
+
+from bot.config.messaging import LONGEST_REQUEST
+from bot.record.plain import to_plain
+from bot.vocabulary import Duration
+
+DEADLINE = Duration(5_000)
+LONGEST = Duration(1000 * LONGEST_REQUEST)
+DEADLINE_HEADER = "ecos-deadline"
+"""The milliseconds that are left, so that the two clocks need not agree."""
+GZIP_ABOVE = 1024
+BODY_LIMIT = 16_000_000
+"""Bytes of a request, before and after it is unpacked."""
+
+NOT_JSON, INVALID, NO_METHOD, WRONG_PARAMS = -32700, -32600, -32601, -32602
+MISTAKE, UNAVAILABLE, FORBIDDEN = 1, 2, 3
+
+Params = TypeVar("Params")
+Result = TypeVar("Result")
+
+
+@dataclass(frozen=True, slots=True)
+class Nothing:
+    """No parameters, or no result."""
+
+
+@dataclass(frozen=True, slots=True)
+class Method(Generic[Params, Result]):
+    """``repeatable``: a second call with the same parameters does no harm."""
+
+    name: str
+    params: type[Params]
+    result: type[Result]
+    repeatable: bool = False
+
+
+def packed(document: Any, *, zipped: bool = True) -> tuple[bytes, dict[str, str]]:
+    """A body and its headers. It is ASCII, since texts from GitHub may contain lone surrogates."""
+    body = json.dumps(to_plain(document), separators=(",", ":")).encode()
+    headers = {"content-type": "application/json"}
+    if zipped and len(body) > GZIP_ABOVE:
+        return gzip.compress(body, 1, mtime=0), headers | {"content-encoding": "gzip"}
+    return body, headers

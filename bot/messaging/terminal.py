@@ -1,0 +1,125 @@
+"""The requests of the terminal on the bot's machine: tokens, and the jobs in the queues."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from bot.config.values import quoted
+from bot.errors import Outage, UserMistake
+from bot.messaging.bus.queue import JobState
+from bot.messaging.bus.sqlite import SqliteBus
+from bot.messaging.events.relay import topic_of
+from bot.messaging.jobs.dispatcher import Dispatcher
+from bot.messaging.rpc.server import Handler
+from bot.messaging.rpc.wire import Method, Nothing
+from bot.messaging.service import Messaging
+from bot.messaging.tokens import OPERATOR, Grant
+
+
+@dataclass(frozen=True, slots=True)
+class TokenRow:
+    """A ``Grant`` with names as people write them."""
+
+    name: str
+    everything: bool = False
+    user: str | None = None
+    repository: str | None = None
+    queues: tuple[str, ...] = ()
+    stream: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class JobRow:
+    id: str
+    queue: str
+    key: str
+    state: JobState
+    attempts: int
+    worker: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class Named:
+    name: str
+
+
+ADD_TOKEN = Method("tokens.add", TokenRow, str)
+LIST_TOKENS = Method("tokens.list", Nothing, list[TokenRow], repeatable=True)
+REVOKE_TOKEN = Method("tokens.revoke", Named, Nothing)
+LIST_JOBS = Method("jobs.list", Nothing, list[JobRow], repeatable=True)
+RETRY_JOB = Method("jobs.retry", Named, Nothing)
+DROP_JOB = Method("jobs.drop", Named, Nothing)
+
+
+@dataclass(frozen=True, slots=True)
+class TerminalRequests:
+    messaging: Messaging
+
+    def handlers(self) -> tuple[Handler[Any, Any], ...]:
+        return (
+            Handler(ADD_TOKEN, self._add),
+            Handler(LIST_TOKENS, self._tokens),
+            Handler(REVOKE_TOKEN, self._revoke),
+            Handler(LIST_JOBS, self._jobs),
+            Handler(RETRY_JOB, self._retry),
+            Handler(DROP_JOB, self._drop),
+        )
+
+    async def _add(self, _: Grant, row: TokenRow) -> str:
+        messaging, access = self.messaging, self.messaging.access
+        if row.stream and isinstance(messaging.bus, SqliteBus):
+            raise UserMistake("--stream needs Redis: set ECOS_REDIS_URL and restart ecos")
+        user = await access.user(row.user) if row.user else None
+        repo = await access.repository(OPERATOR, row.repository) if row.repository else None
+        grant = Grant(row.name, row.everything, user, repo, row.queues, row.stream)
+        if grant.stream and all(one.name != row.name for one in messaging.tokens.grants()):
+            await messaging.bus.delete(topic_of(grant))  # an earlier token may have seen more
+        token = messaging.tokens.add(grant)
+        if grant.stream:
+            messaging.publish(grant)
+        return token
+
+    async def _tokens(self, _: Grant, __: Nothing) -> list[TokenRow]:
+        return [self._row(grant) for grant in self.messaging.tokens.grants()]
+
+    def _row(self, grant: Grant) -> TokenRow:
+        user, repository = grant.user.login if grant.user else None, None
+        if grant.repository is not None:
+            known = self.messaging.feed.state().repositories.get(grant.repository)
+            repository = str(known.snapshot.name) if known else "(removed)"
+        return TokenRow(grant.name, grant.everything, user, repository, grant.queues, grant.stream)
+
+    async def _revoke(self, _: Grant, named: Named) -> Nothing:
+        grant = self.messaging.tokens.revoke(named.name)
+        try:
+            if grant.stream:
+                await self.messaging.unpublish(grant)
+        except Outage as outage:
+            left = f"the token is revoked, but delete {topic_of(grant)} in Redis yourself"
+            raise Outage(f"{left}: {outage}") from outage
+        return Nothing()
+
+    async def _jobs(self, _: Grant, __: Nothing) -> list[JobRow]:
+        return [
+            JobRow(job.id, name, job.key, job.state, job.attempts, job.worker, job.reason)
+            for name, dispatcher in self.messaging.dispatchers.items()
+            for job in await dispatcher.jobs()
+        ]
+
+    async def _retry(self, _: Grant, named: Named) -> Nothing:
+        dispatcher, state = await self._find(named.name)
+        if state is not JobState.DEAD:
+            raise UserMistake(f"job {named.name} is {state}: only dead jobs need a retry")
+        await dispatcher.retry(named.name)
+        return Nothing()
+
+    async def _drop(self, _: Grant, named: Named) -> Nothing:
+        dispatcher, _state = await self._find(named.name)
+        await dispatcher.drop(named.name)
+        return Nothing()
+
+    async def _find(self, name: str) -> tuple[Dispatcher, JobState]:
+        for row in await self._jobs(OPERATOR, Nothing()):
+            if row.id == name:
+                return self.messaging.dispatchers[row.queue], row.state
+        raise UserMistake(f"there is no job {quoted(name)}; `ecos jobs` lists them")

@@ -1,0 +1,95 @@
+"""What one entry of the log changes, as far as other programs hear of it. Features say which events follow.
+
+Events contain no texts of people, so the log always leads to the same ones, also after texts were erased.
+"""
+
+from collections.abc import Callable, Iterable, Mapping
+
+from bot.frozen import dataclass, field
+from bot.record.fact import ItemObserved
+from bot.record.link import Link
+from bot.record.payload import Decided, Done, Payload
+from bot.state import evolve, keys
+from bot.state.model import State
+from bot.vocabulary import IssueId, ItemState, RepoId
+
+Scalar = str | int | bool | None
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """An event at ``item``, for readers who may see its repository, that of ``other``, and ``through``.
+
+    Whether there is a change, and its ``data``, must depend on these alone. What depends on further repositories:
+    readers who see one of ``unless`` do not get it, and ``sums`` are added up over those that the reader sees.
+    """
+
+    type: str
+    item: IssueId
+    other: IssueId | None = None
+    data: Mapping[str, Scalar] = field(default_factory=dict)
+    through: RepoId | None = None
+    unless: frozenset[RepoId] = frozenset()
+    sums: Mapping[str, Mapping[RepoId, int]] = field(default_factory=dict)
+
+    @property
+    def needs(self) -> set[RepoId]:
+        return {self.item.repo, (self.other or self.item).repo, self.through or self.item.repo}
+
+
+@dataclass(frozen=True, slots=True)
+class Transition:
+    """An entry that took effect. ``links``, sorted: those that began or ended, or with an end whose state changed."""
+
+    before: State
+    after: State
+    payload: Decided | Done
+    links: tuple[Link, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class EventSource:
+    """``changes`` finds the events of these ``types``."""
+
+    types: tuple[str, ...]
+    changes: Callable[[Transition], Iterable[Change]]
+
+
+def transition(before: State, after: State, payload: Payload | None) -> Transition | None:
+    """``None`` for an entry that cannot lead to events."""
+    if isinstance(payload, Done) and payload.action in before.outbox:
+        return Transition(before, after, payload)
+    if not isinstance(payload, Decided):
+        return None
+    if payload.cause not in before.waiting or payload.cause in after.waiting:
+        return None
+    return Transition(before, after, payload, _links(before, after, payload))
+
+
+def confirmed(state: State, link: Link) -> bool:
+    record = state.links.get(link)
+    return record is not None and record.confirmed
+
+
+def state_of(state: State, item: IssueId) -> ItemState | None:
+    known = state.items.get(item)
+    return known.state if known else None
+
+
+def _links(before: State, after: State, decided: Decided) -> tuple[Link, ...]:
+    found: set[Link] = set()
+    for item in (fact.item.id for fact in decided.facts if isinstance(fact, ItemObserved)):
+        if state_of(before, item) is not state_of(after, item):
+            found.update(after.links_of.get(item, ()))
+    if before.links is not after.links:
+        written = map(keys.parse_item_key, evolve.writes(before, decided))
+        touched = {item for item in written if item is not None}
+        found.update(
+            link
+            for item in touched
+            for state in (before, after)
+            for link in state.links_of.get(item, ())
+            if link.source == item and link.target in touched
+            if confirmed(before, link) is not confirmed(after, link)
+        )
+    return tuple(sorted(found))

@@ -1,0 +1,56 @@
+"""A reader that uses nothing of ecos. It appends each event to a file, and is killed at any moment.
+
+Arguments: the file, then the address of Redis, or the file with the bot's address and a token.
+"""
+
+import sys
+import time
+from pathlib import Path
+from typing import Any
+
+import httpx
+import redis
+from cloudevents.core.formats.json import JSONFormat
+from cloudevents.core.v1.event import CloudEvent
+
+TOPIC = "ecosystem_events"
+
+
+def handle(file: Path, body: str | bytes) -> None:
+    event = JSONFormat().read(CloudEvent, body)
+    with file.open("a") as out:
+        out.write(f"{event.get_id()} {event.get_type()}\n")
+
+
+def over_http(file: Path, address: str, token: str) -> None:
+    last = ["0", "", *file.read_text().split()][-2]
+    headers = {"authorization": f"Bearer {token}", "last-event-id": last}
+    url = f"{Path(address).read_text().strip()}/events"
+    with httpx.stream("GET", url, headers=headers, trust_env=False) as answer:
+        for line in answer.iter_lines():
+            if line.startswith("data: {"):
+                handle(file, line.removeprefix("data: "))
+
+
+def from_redis(file: Path, url: str) -> None:
+    client: Any = redis.Redis.from_url(url, protocol=2)
+    try:
+        client.xgroup_create(TOPIC, "mine", "0", mkstream=True)
+    except redis.ResponseError as error:
+        if "BUSYGROUP" not in str(error):
+            raise
+    while True:
+        for start in ("0", ">"):  # first what it received and has not confirmed
+            for _, entries in client.xreadgroup("mine", "me", {TOPIC: start}, block=1000):
+                for position, fields in entries:
+                    handle(file, fields[b"event"])
+                    client.xack(TOPIC, "mine", position)
+
+
+if __name__ == "__main__":
+    name, *where = sys.argv[1:]
+    while True:
+        try:
+            (from_redis if len(where) == 1 else over_http)(Path(name), *where)
+        except (OSError, httpx.HTTPError, redis.RedisError):
+            time.sleep(0.05)

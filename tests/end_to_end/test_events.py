@@ -1,0 +1,145 @@
+"""``ecos events`` and ``ecos token`` with a running bot, on SQLite and on Redis."""
+
+import json
+from contextlib import AsyncExitStack
+from pathlib import Path
+
+import httpx
+import pytest
+
+from bot.app import Running
+from bot.messaging.events.event import TOPIC
+from bot.messaging.tokens import Grant
+from bot.webhooks.connection import Limits
+from bot.webhooks.share import Share
+from tests.cli.living import STORY, Life, lived_in, sandbox, settled
+from tests.end_to_end.process import Served, begin, ecos, until
+from tests.messaging.redis_servers import RedisServer
+
+pytestmark = pytest.mark.anyio
+
+
+async def link(life: Life, replica: Running, text: str) -> None:
+    await settled(life, replica)
+    life.say("anna", text)
+    await settled(life, replica)
+
+
+async def test_a_follower_goes_on_after_a_restart_until_its_token_is_revoked(
+    tmp_path: Path,
+) -> None:
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as replica:
+            await link(life, replica, "Uses FLUENCE#20")
+            _, token, _ = await ecos(life.environment, "token", "add", "r", "--user", "rita")
+            follower = await begin(
+                life.environment | {"ECOS_TOKEN": token}, "events", "-f", "--json"
+            )
+            assert follower.stdout is not None
+            lines = [await follower.stdout.readline()]
+        async with lived_in(life) as replica:
+            await link(life, replica, "Uses FLUENCE#21")
+            lines.append(await follower.stdout.readline())
+            assert (await ecos(life.environment, "token", "list"))[
+                1
+            ] == "r  reads what rita may see\n"
+            await ecos(life.environment, "token", "revoke", "r")
+            await link(life, replica, "Feeds FLUENCE#21")
+            ended = Served(follower, "")
+            assert (await ended.ends(), ended.out) == (2, "")
+
+    assert [json.loads(line)["data"]["other"]["number"] for line in lines] == [20, 21]
+    assert "ECOS_TOKEN: the token is wrong or revoked" in ended.err
+
+
+async def test_each_token_does_only_what_it_is_for(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica, httpx.AsyncClient() as client:
+        tokens, folder = replica.bot.messaging.tokens, life.settings().data_dir
+        reader, worker = map(tokens.add, (Grant("r", True), Grant("w", queues=("crews",))))
+        operator = (folder / "operator.token").read_text()
+        assert reader not in (folder / "tokens.json").read_text()
+        for token, status in ((reader, 200), (worker, 403), (operator, 401), ("ecos_0", 401)):
+            client.headers = {"authorization": f"Bearer {token}", "x-forwarded-for": "proxy"}
+            assert (await client.get(f"{replica.url}/events?follow=false")).status_code == status
+            for method in ("tokens.list", "worker.queues"):
+                request, patient = (
+                    {"jsonrpc": "2.0", "id": 1, "method": method},
+                    {"ecos-deadline": "600000"},
+                )
+                answer = await client.post(f"{replica.url}/rpc", json=request, headers=patient)
+                assert ("result" in answer.json()) == ((token, method) == (worker, "worker.queues"))
+
+
+async def test_readers_take_no_room_from_webhooks(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.webhooks.server.usual_limits", lambda: Limits(Share(3, 3), 3_600))
+    monkeypatch.setattr("bot.messaging.events.stream.MOST_BY_TOKEN", 5)
+    async with sandbox(tmp_path) as life, lived_in(life) as replica, AsyncExitStack() as stack:
+        token = replica.bot.messaging.tokens.add(Grant("r", True))
+        client = await stack.enter_async_context(httpx.AsyncClient(base_url=replica.url))
+        client.headers["authorization"] = f"Bearer {token}"
+        answers = [
+            await stack.enter_async_context(client.stream("GET", "/events")) for _ in range(6)
+        ]
+        await link(life, replica, "Uses FLUENCE#20")
+
+        assert [one.status_code for one in answers] == [200] * 5 + [429]
+        assert replica.bot.state.links
+
+
+async def test_a_group_goes_on_where_it_stopped_and_skips_what_is_foreign(
+    tmp_path: Path, redis_server: RedisServer
+) -> None:
+    async with sandbox(tmp_path) as life:
+        life.environment["ECOS_REDIS_URL"] = redis_server.url
+        async with lived_in(life) as replica:
+            await link(life, replica, "Uses FLUENCE#20")
+            for entry in (("a", "b"), ("event", "{}"), ("event", "x" * 5_000_000)):
+                redis_server.call("XADD", TOPIC, "*", *entry)
+            await link(life, replica, "Uses FLUENCE#21")
+            await until(lambda: redis_server.call("XLEN", TOPIC) == 5)
+        code, out, err = await ecos(life.environment, "events", "--group", "g")
+        assert await ecos(life.environment, "events", "--group", "g") == (0, "", "")
+
+    assert [line[-10:] for line in out.splitlines()] == ["FLUENCE#20", "FLUENCE#21"]
+    assert (code, err.count("skipped entry")) == (0, 3)
+
+
+async def test_the_stream_of_a_token_has_what_its_user_may_see(
+    tmp_path: Path, redis_server: RedisServer
+) -> None:
+    story = STORY.replace(
+        "public\n      roles: {anna: admin, rita: read}", "private\n      roles: {anna: admin}"
+    )
+    async with sandbox(tmp_path, story=story) as life:
+        life.environment["ECOS_REDIS_URL"] = redis_server.url
+        async with lived_in(life) as replica:
+            await link(life, replica, "Uses FLUENCE#20")
+            await ecos(life.environment, "link", "FLUENCE#20", "from", "FLUENCE#21")
+            await ecos(life.environment, "token", "add", "r", "--user", "rita", "--stream")
+            await until(lambda: redis_server.call("XLEN", f"{TOPIC}:r"))
+            ((_, (_, event)),) = redis_server.call("XRANGE", f"{TOPIC}:r", "-", "+")
+            assert b"WAZAA" not in event
+            await ecos(life.environment, "token", "revoke", "r")
+            assert redis_server.call("KEYS", f"*{TOPIC}:r*") == []
+
+
+async def test_webhooks_go_on_while_redis_is_down_but_a_wrong_password_is_refused(
+    tmp_path: Path,
+) -> None:
+    async with sandbox(tmp_path) as life:
+        with RedisServer(password="right-one") as server:
+            wrong = {"ECOS_REDIS_URL": server.url.replace("right", "other")}
+            code, _, err = await ecos(life.environment | wrong, "serve")
+            assert (code, "password" in err, "other-one" in err) == (2, True, False)
+            server.kill()
+            life.environment["ECOS_REDIS_URL"] = server.url
+            async with lived_in(life) as replica:
+                await link(life, replica, "Uses FLUENCE#20")
+                await until(lambda: TOPIC in replica.bot.messaging.report()["faults"])
+                assert "uses gerivdb/FLUENCE#20" in (await ecos(life.environment, "events"))[1]
+                assert f"{TOPIC}: ECOS_REDIS_URL" in (await ecos(life.environment, "doctor"))[1]
+                server.start()
+                await until(lambda: not replica.bot.messaging.report()["faults"])
+                assert server.call("XLEN", TOPIC) == 1

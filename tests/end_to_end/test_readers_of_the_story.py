@@ -1,0 +1,99 @@
+"""Readers with the library of CloudEvents follow a story, while they, the bot and Redis are killed or flushed."""
+
+import asyncio
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.lab.demo.theatre import theatre
+from bot.lab.sandbox.story import load_story
+from bot.messaging.events.event import PREFIX, all_types
+from bot.messaging.events.formats import CLOUD_EVENTS
+from bot.messaging.tokens import Grant
+from tests.end_to_end.process import ROOT, ecos, until
+from tests.messaging.redis_servers import RedisServer
+
+pytestmark = pytest.mark.anyio
+
+
+class Reader:
+    def __init__(self, file: Path, *where: str) -> None:
+        self.file, self.where = file, where
+        file.touch()
+
+    async def start(self) -> None:
+        program = Path(__file__).with_name("cloudevents_reader.py")
+        self.process = await asyncio.create_subprocess_exec(
+            sys.executable, "-P", program, self.file, *self.where
+        )
+
+    async def kill(self) -> None:
+        self.process.kill()
+        await self.process.wait()
+
+    def lines(self) -> list[str]:
+        return self.file.read_text().splitlines()
+
+    async def reach(self, line: str) -> None:
+        await until(lambda: line in self.lines(), self.process)
+
+
+async def all_events(folder: Path) -> list[str]:
+    code, out, err = await ecos({"ECOS_DATA_DIR": str(folder)}, "events", "--json")
+    assert (code, err) == (0, "")
+    return [f"{one.id} {PREFIX}{one.type}" for one in map(CLOUD_EVENTS.read, out.splitlines())]
+
+
+@pytest.mark.parametrize("name", ["first", pytest.param("ecosystem", marks=pytest.mark.long)])
+async def test_nothing_is_lost_and_all_is_in_order(
+    name: str, tmp_path: Path, redis_server: RedisServer
+) -> None:
+    story, folder = load_story(ROOT / f"bot/lab/sandbox/stories/{name}.yml"), tmp_path
+    async with theatre(story, folder, 0) as play:
+        token = play.run.bot.messaging.tokens.add(Grant("reader", everything=True))
+        play.bot.settings = replace(play.bot.settings, redis_url=redis_server.url)
+        play.bot.kill()
+        await play.rest()
+        http = Reader(tmp_path / "http", str(folder / "address"), token)
+        group = Reader(tmp_path / "group", redis_server.url)
+        try:
+            for reader in (http, group):
+                await reader.start()
+            for nth, act in enumerate(story.acts, 1):
+                play.perform(act)
+                await play.rest()
+                turn, rest = divmod(nth, len(story.acts) // 8)
+                if rest:
+                    continue
+                if turn % 4 == 0:
+                    play.bot.kill()
+                    await play.rest()
+                elif turn % 4 == 1:
+                    for reader in (http, group):
+                        await reader.reach((await all_events(folder))[-1])
+                        await reader.kill()
+                elif turn % 4 == 2:  # with events that the group has not confirmed
+                    redis_server.flush()
+                    for reader in (http, group):
+                        await reader.start()
+                else:
+                    redis_server.kill()
+                    redis_server.start()
+            wanted = await all_events(folder)
+            for reader in (http, group):
+                await reader.reach(wanted[-1])
+        finally:
+            for reader in (http, group):
+                if reader.process.returncode is None:
+                    await reader.kill()
+        await play.bot.end()
+        (folder / "events.sqlite").unlink()
+        await play.bot.begin()
+        assert await all_events(folder) == wanted, "the log alone leads to the same events"
+
+    assert http.lines() == wanted
+    assert [*dict.fromkeys(group.lines())] == wanted != group.lines()
+    types = {line.split()[1].removeprefix(PREFIX) for line in wanted}
+    assert types >= ({*all_types()} if name == "ecosystem" else {"linked", "blocked", "free"})

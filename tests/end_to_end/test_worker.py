@@ -1,0 +1,100 @@
+"""``ecos worker`` in a process that has only the bot's address and a token."""
+
+import json
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.app import Running
+from bot.config.clock import wall_clock
+from bot.features.drafts.table import OPEN
+from bot.lab.sandbox import acts
+from bot.messaging.bus.queue import Terms
+from bot.record.draft import CrewFault, Engine
+from bot.vocabulary import Duration
+from tests.cli.living import PATIENT, STORY, WAZAA, Life, lived_in, sandbox, settled
+from tests.end_to_end.process import FRESH, Served, begin, ecos, until
+from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
+
+pytestmark = pytest.mark.anyio
+
+
+@asynccontextmanager
+async def worker(life: Life, replica: Running, name: str, queue: str) -> AsyncIterator[Served]:
+    """From when it has started its first job."""
+    _, token, _ = await ecos(life.environment, "token", "add", name, "--work", queue)
+    given = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_REQUEST_DEADLINE": "600"}
+    served = Served(await begin(given, "worker", command=FRESH), "")
+    try:
+        assert served.process.stdout is not None
+        assert b"takes jobs" in await served.process.stdout.readline()
+        assert b"started" in await served.process.stdout.readline()
+        yield served
+    finally:
+        if served.process.returncode is None:
+            served.process.terminate()
+            assert (await served.ends(), served.err) == (0, "")
+
+
+async def ask_for_a_draft(life: Life, replica: Running) -> str:
+    await settled(life, replica)
+    life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
+    life.box.touched()
+    await settled(life, replica)
+    await ecos(life.environment, *DOCS)
+    await until(lambda: bool(replica.bot.messaging.dispatchers["crews"].listed))
+    (job,) = json.loads((await ecos(life.environment, "jobs", "--json"))[1])
+    assert (job["key"], job["state"]) == ("gerivdb/WAZAA#29", "waiting")
+    return str(job["id"])
+
+
+@pytest.mark.parametrize("local", ["none", "imports"])
+async def test_a_large_import_goes_through_its_queue(tmp_path: Path, local: str) -> None:
+    many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
+    async with sandbox(tmp_path, story=STORY.replace("acts:", f"{many}acts:")) as life:
+        life.environment["ECOS_LOCAL_QUEUES"] = local
+        async with lived_in(life) as replica:
+            if local == "none":
+                async with worker(life, replica, "w", "imports"):
+                    await settled(life, replica)
+            await settled(life, replica)
+            assert len(replica.bot.state.items) == 213
+    narrow = [one for one in life.world.store.tokens.values() if one.repositories]
+
+    assert [(len(one.repositories or ()), {*one.permissions.values()}) for one in narrow] == (
+        [(1, {"read"})] if local == "none" else []
+    )
+
+
+async def test_a_dropped_job_leads_to_a_draft_by_titles(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life:
+        life.environment["ECOS_LOCAL_QUEUES"] = "none"
+        async with lived_in(life) as replica:
+            job = await ask_for_a_draft(life, replica)
+            assert "1 waiting, none running" in (await ecos(life.environment, "doctor"))[1]
+            assert "only dead jobs" in (await ecos(life.environment, "jobs", "retry", job))[2]
+            await ecos(life.environment, "jobs", "drop", job)
+            await settled(life, replica)
+            (draft,) = OPEN.of(replica.bot.state).values()
+
+    assert (draft.engine, draft.fault) == (Engine.TEMPLATE, CrewFault.BROKEN)
+
+
+@pytest.mark.long
+async def test_a_crew_goes_to_another_worker_when_its_own_is_killed(tmp_path: Path) -> None:
+    tempo = replace(PATIENT, jobs=Terms(Duration(3_000), attempts=30, pause=Duration(0)))
+    async with sandbox(tmp_path) as life:
+        life.environment["ECOS_LOCAL_QUEUES"] = "none"
+        async with lived_in(life, tempo) as replica:
+            await ask_for_a_draft(life, replica)
+            async with worker(life, replica, "first", "crews") as first:
+                first.process.kill()
+                await first.ends()
+            async with worker(life, replica, "second", "crews"):
+                await settled(life, replica)
+            (draft,) = OPEN.of(replica.bot.state).values()
+
+    assert draft.engine is Engine.CREW

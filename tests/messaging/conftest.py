@@ -1,0 +1,2 @@
+from tests.messaging.redis_servers import redis_server as redis_server
+from tests.sandbox.conftest import anyio_backend as anyio_backend

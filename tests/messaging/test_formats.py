@@ -1,0 +1,86 @@
+"""From GitHub's webhooks to events, and from each format to each other. ``REWRITE=1`` writes the golden files."""
+
+import json
+import os
+from functools import cache
+from itertools import product
+from pathlib import Path
+
+import pytest
+from cloudevents.core.formats.json import JSONFormat
+from cloudevents.core.v1.event import CloudEvent
+from hypothesis import given
+from hypothesis import strategies as st
+
+from bot.errors import UserMistake
+from bot.frozen import replace
+from bot.messaging.events.event import Event, all_types
+from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
+from bot.vocabulary import Instant
+from tests.messaging.heard import events_in, sent
+from tests.messaging.test_events import close, written
+
+GOLDEN = Path(__file__).with_name("golden")
+
+
+@cache
+def examples() -> list[Event]:
+    """The last event of each type. Ids, times and indexes depend on the whole replica, so they are fixed here."""
+    village = written(
+        ("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)\n\nCoordinates FLUENCE#20"),
+        ("WAZAA#30", "Depends-On: FLUENCE#20"),
+    )
+    close(village, "FLUENCE#20")
+    village.rewrite("anna", "WAZAA#30", "")
+    for command in ("docs --link-theory", "approve"):
+        village.say("anna", "WAZAA#29", f"/ecos {command}")
+        village.wait(60_000)
+    last = {one.type: one for one in events_in(sent(village))}
+    return [
+        replace(one, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
+        for n, one in enumerate((last[name] for name in all_types()), 1)
+    ]
+
+
+def golden(name: str) -> list[bytes]:
+    path = GOLDEN / f"{name}.jsonl"
+    if os.environ.get("REWRITE"):
+        path.write_bytes(b"".join(FORMATS[name].write(one) + b"\n" for one in examples()))
+    return path.read_bytes().splitlines()
+
+
+@pytest.mark.parametrize(("source", "target"), [*product(FORMATS, FORMATS)])
+def test_each_direction(source: str, target: str) -> None:
+    events = [*map(FORMATS[source].read, golden(source))]
+
+    assert events == examples()
+    assert [*map(FORMATS[target].write, events)] == golden(target)
+
+
+def test_the_webhook_for_a_dispatch_is_read_as_its_event() -> None:
+    for line, event in zip(golden("github"), examples(), strict=True):
+        request = json.loads(line)
+        webhook = {"action": request["event_type"], "client_payload": request["client_payload"]}
+        assert FORMATS["github"].read(json.dumps(webhook | {"branch": "main"})) == event
+
+
+def test_a_round_trip_through_the_library_of_cloudevents() -> None:
+    for line, event in zip(golden("cloudevents"), examples(), strict=True):
+        assert CLOUD_EVENTS.read(JSONFormat().write(JSONFormat().read(CloudEvent, line))) == event
+
+
+@given(st.sampled_from([*FORMATS]), st.text(), st.integers(0, 2**42))
+def test_any_text_stays_one_line_and_comes_back(name: str, text: str, time: Instant) -> None:
+    event = replace(examples()[0], data={"by": text}, time=time, sequence=None)
+    (line,) = FORMATS[name].write(event).splitlines()
+
+    assert FORMATS[name].read(line) == event
+
+
+@pytest.mark.parametrize("name", FORMATS)
+def test_what_is_no_event_is_refused(name: str) -> None:
+    line = golden(name)[0]
+    changes = ((b"ecos.", b"com."), (b"250Z", b"250"), (b'"item"', b'"x"'), (b'"1.0"', b'"0.3"'))
+    for wrong in (b"", b"\xff", b"[]", b"[" * 99_999, *(line.replace(*one) for one in changes)):
+        with pytest.raises(UserMistake, match="no event of ecos"):
+            FORMATS[name].read(wrong)

@@ -1,0 +1,144 @@
+"""Requests over real HTTP: deadline, tries, gzip, and what is no request."""
+
+import asyncio
+import gzip
+import json
+from collections.abc import Iterator
+from contextlib import aclosing
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+import httpx
+import pytest
+from starlette.applications import Starlette
+from starlette.datastructures import Headers
+from starlette.requests import Request
+from starlette.routing import Route
+
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.server import SMALL, Endpoint, Handler
+from bot.messaging.rpc.wire import LONGEST, Method
+from bot.messaging.tokens import OPERATOR, Grant
+from bot.vocabulary import Duration
+from bot.webhooks.server import listen, url_of
+from tests.webhooks.serving import serving
+
+ECHO = Method("echo", list[str], str, repeatable=True)
+PATIENT = {"ecos-deadline": str(LONGEST)}
+
+
+@dataclass
+class Echo:
+    url: str = ""
+    outages: int = 0
+    calls: list[Headers] = field(default_factory=list)
+    headers: Headers = field(default_factory=Headers)
+
+    def caller(self, request: Request) -> Grant:
+        self.headers = request.headers
+        return OPERATOR
+
+    async def run(self, _: Grant, words: list[str]) -> str:
+        self.calls.append(self.headers)
+        if len(self.calls) <= self.outages:
+            raise Outage("not now")
+        if words == ["hang"]:
+            await asyncio.Event().wait()
+        if not words:
+            raise UserMistake("say something")
+        return words[0]
+
+
+@pytest.fixture(scope="module")
+def served() -> Iterator[Echo]:
+    echo = Echo()
+    endpoint = Endpoint([Handler(ECHO, echo.run)], echo.caller)
+    with serving(Starlette(routes=[Route("/rpc", endpoint.answer, methods=["POST"])])) as echo.url:
+        yield echo
+
+
+@pytest.fixture
+def echo(served: Echo) -> Echo:
+    served.calls, served.outages = [], 0
+    return served
+
+
+def call(url: str, *words: str, repeatable: bool = True, deadline: Duration = LONGEST) -> str:
+    async def once() -> str:
+        async with aclosing(Client(Address(url, "token"), deadline)) as client:
+            return await client.call(replace(ECHO, repeatable=repeatable), [*words])
+
+    return asyncio.run(once())
+
+
+def request(**changes: Any) -> bytes:
+    return json.dumps(
+        {"jsonrpc": "2.0", "id": 7, "method": "echo", "params": ["a"]} | changes
+    ).encode()
+
+
+def test_each_try_says_how_much_of_the_deadline_is_left(echo: Echo) -> None:
+    echo.outages = 2
+    assert call(echo.url, "é\ud800") == "é\ud800"
+    first, second, third = (int(one["ecos-deadline"]) for one in echo.calls)
+    assert LONGEST >= first >= second >= third != first
+
+
+@pytest.mark.parametrize(("repeatable", "tries"), [(True, 3), (False, 1)])
+def test_only_what_is_harmless_is_repeated(echo: Echo, repeatable: bool, tries: int) -> None:
+    echo.outages = 9
+    with pytest.raises(Outage, match="not now"):
+        call(echo.url, "a", repeatable=repeatable)
+    assert len(echo.calls) == tries
+
+
+def test_a_mistake_is_not_repeated(echo: Echo) -> None:
+    with pytest.raises(UserMistake, match="say something"):
+        call(echo.url)
+    assert len(echo.calls) == 1
+
+
+def test_both_ends_stop_at_the_deadline(echo: Echo) -> None:
+    hanging, soon = request(params=["hang"]), {"ecos-deadline": "20"}
+    assert (
+        "the deadline passed" in httpx.post(f"{echo.url}/rpc", content=hanging, headers=soon).text
+    )
+    with listen("127.0.0.1", 0) as silent, pytest.raises(Outage, match=r"within 0\.05 s"):
+        call(url_of(silent), "a", deadline=Duration(50))
+
+
+@pytest.mark.parametrize(("size", "encoding"), [(900, None), (1_100, "gzip")])
+def test_gzip_above_a_kilobyte(echo: Echo, size: int, encoding: str | None) -> None:
+    assert call(echo.url, "a" * size) == "a" * size
+    answer = httpx.post(f"{echo.url}/rpc", content=request(params=["a" * size]), headers=PATIENT)
+
+    assert (
+        echo.calls[0].get("content-encoding") == answer.headers.get("content-encoding") == encoding
+    )
+
+
+def test_another_server_is_recognised(echo: Echo) -> None:
+    with pytest.raises(Misconfigured, match="answered 404, and not as ecos does"):
+        call(f"{echo.url}/other", "a")
+
+
+ZIPPED = {"content-encoding": "gzip"}
+WRONG = {
+    "no JSON": (b"{", {}, 200, -32700),
+    "no gzip": (request(), ZIPPED, 200, -32700),
+    "a batch": (b"[]", {}, 200, -32600),
+    "no method": (request(method="x"), {}, 200, -32601),
+    "wrong params": (request(params=[1]), {}, 200, -32602),
+    "too large when unpacked": (gzip.compress(bytes(100 * SMALL)), ZIPPED, 413, -32600),
+    "another encoding": (request(), {"content-encoding": "br"}, 415, -32600),
+    "no deadline": (request(), {"ecos-deadline": "soon"}, 400, -32600),
+}
+
+
+@pytest.mark.parametrize("case", WRONG)
+def test_what_is_no_request_is_refused(echo: Echo, case: str) -> None:
+    body, headers, status, code = WRONG[case]
+    answer = httpx.post(f"{echo.url}/rpc", content=body, headers=PATIENT | headers)
+
+    assert (answer.status_code, answer.json()["error"]["code"], echo.calls) == (status, code, [])

@@ -1,0 +1,89 @@
+"""P6 for events: two worlds that differ only in what a reader may not see give that reader the same bytes."""
+
+import pytest
+from hypothesis import example, given
+from hypothesis import strategies as st
+
+from bot.frozen import replace
+from bot.messaging.events.event import Event
+from bot.messaging.events.record import Record
+from bot.messaging.tokens import Grant
+from bot.orchestrator.audience import Audience
+from bot.record.link import Link
+from bot.state.model import State
+from bot.vocabulary import IssueId, Relation, RepoId
+from tests.messaging.heard import as_user, events_in, sent
+from tests.properties.test_hidden_traffic import (
+    DOINGS,
+    FOLLOWS,
+    OPENLY,
+    Turn,
+    World,
+    does,
+    doings,
+    hidden,
+    opened,
+    played,
+    says,
+)
+from tests.properties.test_who_may_know import Open
+from tests.replica.village import Village
+
+LINKING = tuple(one for one in OPENLY if "#" in one)
+openly = st.lists(doings(DOINGS, (29, 30, 7), LINKING), min_size=2, max_size=4).map(tuple)
+FREED = ((), says("Depends on #7"), does("close", 7))
+BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
+
+
+def received(village: Village) -> list[bytes]:
+    user, repository = as_user(village, "rita"), Grant("r", repository=village.id("WAZAA#29").repo)
+    asked = ((user, ""), (repository, ""), (user, "after=now"), (user, "repository=Vault"))
+    return [sent(village, grant, query).content for grant, query in asked]
+
+
+def check_that_events_add_up_to_the_state(village: Village) -> None:
+    links, blocked = set[Link](), set[IssueId]()
+    for one in events_in(sent(village, query="type=linked,unlinked,blocked,free")):
+        item, other = (
+            IssueId(end.repository_id, end.number) for end in (one.item, one.other) if end
+        )
+        if one.type.endswith("linked"):
+            link = Link(item, Relation(str(one.data["relation"])), other)
+            assert (link in links) == (one.type == "unlinked")
+            links ^= {link}
+        elif one.item.repository.endswith("WAZAA"):
+            assert (item in blocked) == (one.type == "free")
+            blocked ^= {item}
+    state = village.state
+    here = (item for item in state.items if item.repo == village.id("WAZAA#29").repo)
+    assert links == {link for link, record in state.links.items() if record.confirmed}
+    assert blocked == {*filter(Audience(state, village.history.text, "").blocked, here)}
+
+
+@given(opened, openly, hidden, hidden, st.booleans())
+@example(Open(), FREED, BLOCKER, (), False)
+@example(Open(), FOLLOWS, ((), says("Part of WAZAA#29", 7), (), does("close", 7)), (), False)
+def test_what_is_hidden_changes_no_byte(
+    opened: Open, turns: tuple[Turn, ...], one: World, other: World, exists: bool
+) -> None:
+    first = played(opened, turns, one, exists=True)
+
+    assert received(first) == received(played(opened, turns, other, exists=exists))
+    check_that_events_add_up_to_the_state(first)
+
+
+@pytest.mark.parametrize("leak", ["index", "sums", "blockers"])
+def test_it_shows_when_something_leaks(leak: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    real = Record.event
+
+    def leaking(record: Record, visible: frozenset[RepoId], state: State) -> Event | None:
+        event, whole = real(record, visible, state), real(record, None, state)
+        if event is None or whole is None:
+            return None if leak == "blockers" else event
+        fields = {"index": {"sequence": whole.sequence}, "sums": {"data": whole.data}}
+        return replace(event, **fields.get(leak, {}))  # type: ignore[arg-type]
+
+    monkeypatch.setattr(Record, "event", leaking)
+    one, other = (played(Open(), FREED, BLOCKER, exists=exists) for exists in (True, False))
+
+    assert received(one) != received(other)
