@@ -9,6 +9,8 @@ CHECKED := bot tests $(wildcard benchmarks)
 CONFORMANCE := .conformance/github
 PEERS := .peers
 CLIENTS := .clients
+REDIS := .redis
+CONDA := $(shell command -v micromamba || command -v mamba || command -v conda)
 # Each process begins with its own half of the files, in order, so that what a folder's tests share is made once.
 PYTEST := $(BIN)/pytest -q -n $(JOBS) --dist worksteal
 
@@ -17,7 +19,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test test-long links coverage reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test test-long test-redis redis links coverage reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -82,11 +84,44 @@ test: setup ## everything that must hold: lint, format, types, layers, tests
 	@$(BIN)/mypy --strict --num-workers $(JOBS) $(CHECKED)
 	@echo '· lint-imports: packages import only those below them'
 	@$(BIN)/lint-imports --no-logo
+	@$(TRY_REDIS)
 	@echo '· pytest: $(JOBS) processes'
 	@$(PYTEST)
 
 test-long: setup clients ## all tests, with every seed, fault and crash that make test leaves out (hours)
+	@$(TRY_REDIS)
 	ECOS_LONG=1 $(PYTEST)
+
+# Without a redis-server, pytest skips the tests that need one and says so. With REDIS_SERVER=PROGRAM it never skips.
+TRY_REDIS = $(MAKE) --silent redis || true
+CONDA_REDIS = "$(CONDA)" create --quiet --yes --override-channels --channel conda-forge 'redis-server>=7' --prefix
+
+redis: ## if there is no redis-server, put one into .redis, without root (needs micromamba, conda or apt)
+	@command -v "$${REDIS_SERVER:-redis-server}" >/dev/null || $(MAKE) --silent $(REDIS)/bin/redis-server
+
+$(REDIS)/bin/redis-server:
+	@echo 'Installing redis-server into $(REDIS)'
+	@rm -rf $(REDIS)
+ifneq ($(CONDA),)
+	@$(CONDA_REDIS) "$(CURDIR)/$(REDIS)" >/dev/null
+else
+	@command -v apt-get >/dev/null || { echo 'Install Redis 7.0 or later, or micromamba' >&2; exit 1; }
+	@set -e; mkdir -p $(@D); cd $(REDIS); \
+	apt-get -qq download redis-server redis-tools \
+	  $$(apt-get --simulate --no-install-recommends install redis-tools | awk '/^Inst lib/ { print $$2 }'); \
+	for package in *.deb; do dpkg --extract "$$package" .; rm "$$package"; done; \
+	printf '#!/bin/sh\nLD_LIBRARY_PATH="%s" exec "%s" "$$@"\n' \
+	  "$$PWD/usr/lib/$$(uname -m)-linux-gnu" "$$PWD/usr/bin/redis-server" > bin/redis-server
+	@chmod +x $@
+endif
+	@$@ --version | grep -E ' v=([7-9]|[1-9][0-9])' || { echo 'Install Redis 7.0 or later, or micromamba' >&2; exit 1; }
+
+test-redis: setup ## all tests of the bus with the newest Redis of conda-forge (needs micromamba or conda)
+	@[ -n "$(CONDA)" ] || { echo 'make test-redis needs micromamba, mamba or conda' >&2; exit 1; }
+	@rm -rf $(REDIS)/newest
+	@$(CONDA_REDIS) "$(CURDIR)/$(REDIS)/newest" >/dev/null
+	@$(REDIS)/newest/bin/redis-server --version
+	@REDIS_SERVER="$(CURDIR)/$(REDIS)/newest/bin/redis-server" ECOS_LONG=1 $(PYTEST) tests/messaging/bus
 
 links: setup ## how many links of labelled texts are found: TEXTS=FILE for another file or story
 	@$(BIN)/python -m tests.text.judge $(TEXTS)
@@ -113,10 +148,12 @@ $(CLIENTS)/.installed: Makefile | $(BIN)/python
 	@touch $@
 
 # Probot: its newest release; it runs on Node 20.18 and from 22 on.
-bench-peers: setup ## install what the benchmarks compare ecos with (needs npm)
+bench-peers: setup redis ## install what the benchmarks compare ecos with (needs npm)
 	npm install --silent --no-save --no-audit --no-fund --prefix $(PEERS) probot@14.3.2
 	@$(BIN)/python -m venv $(PEERS)/venv
 	@$(PEERS)/venv/bin/python -m pip install --quiet eventsourcing==9.5.6
+	@$(BIN)/python -m venv $(PEERS)/taskiq
+	@$(PEERS)/taskiq/bin/python -m pip install --quiet taskiq-redis==1.2.4 $$(grep -Eo '^(redis|uvloop)==[^ ]+' requirements/base.txt)
 	@$(BIN)/python -m venv $(PEERS)/ecos # ecos as it is deployed, without the tools for its development
 	@$(PEERS)/ecos/bin/python -m pip install --quiet --no-deps --require-hashes --only-binary :all: -r requirements/base.txt
 
@@ -148,5 +185,5 @@ lock: | $(BIN)/python ## choose the newest allowed versions again and write requ
 	wc -l requirements/*.txt
 
 clean: ## remove .venv, .venv-crew and every cache
-	rm -rf $(VENV) $(CREW) .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis .coverage .coverage.*
+	rm -rf $(VENV) $(CREW) $(REDIS) .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis .coverage .coverage.*
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +

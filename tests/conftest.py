@@ -16,6 +16,7 @@ from httpx._config import DEFAULT_TIMEOUT_CONFIG
 from hypothesis import HealthCheck, settings
 
 from tests.choice import left_out
+from tests.messaging import redis_servers
 from tests.simulation.tally import PROPERTY, told
 
 CONFORMANCE = "ECOS_CONFORMANCE_DATA"
@@ -64,6 +65,8 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
             "(make conformance-data)",
             yellow=True,
         )
+    if redis_servers.program() is None:
+        terminalreporter.write_line(f"NOT tested with Redis: {redis_servers.MISSING}", yellow=True)
 
     for outcome in ("passed", "failed"):
         for report in terminalreporter.getreports(outcome):

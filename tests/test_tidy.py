@@ -45,6 +45,7 @@ GENERATED_OR_FOREIGN = {
     ".conformance",
     ".peers",
     ".clients",
+    ".redis",
     ".hypothesis",
     "node_modules",
     "__pycache__",
@@ -245,6 +246,11 @@ def test_what_make_test_leaves_out_runs_each_night() -> None:
     assert "make test-long JOBS=4" in [step.get("run") for step in steps]
     assert workflow["permissions"] == {"contents": "read"}
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
+
+
+def test_ci_does_not_skip_the_tests_that_need_redis() -> None:
+    for name in (".ci/run", ".github/workflows/ci.yml", ".github/workflows/long.yml"):
+        assert "REDIS_SERVER" in (ROOT / name).read_text("utf-8")
 
 
 def test_the_app_asks_for_what_it_needs_and_no_more() -> None:

@@ -52,7 +52,11 @@ class RedisServer:
         self._folder = TemporaryDirectory(prefix="redis-")
         self.folder = Path(self._folder.name)
         self.socket = self.folder / "socket"
-        self.start()
+        try:
+            self.start()
+        except BaseException:
+            self._folder.cleanup()
+            raise
         return self
 
     def __exit__(self, *_: object) -> None:
