@@ -22,6 +22,7 @@ from benchmarks import (
     growth,
     ingest,
     machine,
+    messaging,
     reading,
     reply,
 )
@@ -37,6 +38,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "growth": growth.run,
     "reading": reading.run,
     "checks": checks.run,
+    "messaging": messaging.run,
 }
 
 

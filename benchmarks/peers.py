@@ -32,6 +32,12 @@ def eventsourcing() -> Path | None:
     return python if python.exists() else None
 
 
+def taskiq() -> Path | None:
+    """A Python that has ``taskiq-redis``."""
+    python = PEERS / "taskiq/bin/python"
+    return python if python.exists() else None
+
+
 def as_deployed() -> tuple[str, str]:
     """A Python with ecos as its users install it, if there is one, else the one in use; and a description of it."""
     python = PEERS / "ecos/bin/python"

@@ -72,8 +72,8 @@ async def _run(size: Size) -> Rows:
             box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
             environment = there.environment(box.api_url, data, port)
             async with (
-                _beside(Process(python("river"), environment)) as server,
-                _beside(Process(python("synced", floor, data / "floor"))),
+                beside(Process(python("river"), environment)) as server,
+                beside(Process(python("synced", floor, data / "floor"))),
             ):
                 play = _Play(there, box, watch, floor)
                 await play.round(1, WARM_UP, min(size.tempo, 0.2))
@@ -81,13 +81,13 @@ async def _run(size: Size) -> Rows:
                     others = machine.Others.watch(server.pid)
                     first = 1 + WARM_UP + repetition * size.commands
                     taken, bare = await play.round(first, size.commands, size.tempo)
-                    rows.add("reply", _latencies(taken) | {"cores_used_by_others": others.cores()})
-                    rows.add(FLOOR, _latencies(bare))
+                    rows.add("reply", latencies(taken) | {"cores_used_by_others": others.cores()})
+                    rows.add(FLOOR, latencies(bare))
     return rows
 
 
 @asynccontextmanager
-async def _beside(process: Process) -> AsyncIterator[Process]:
+async def beside(process: Process) -> AsyncIterator[Process]:
     """In threads, since starting and stopping wait for the process, which may wait for the GitHub in this one."""
     await asyncio.to_thread(process.__enter__)
     try:
@@ -132,7 +132,7 @@ class _Play:
         return (time.perf_counter() - at) * 1000
 
 
-def _latencies(taken: list[float]) -> Measures:
+def latencies(taken: list[float]) -> Measures:
     ordered = sorted(taken)
     return {
         "p50_ms": percentile(ordered, 0.5),

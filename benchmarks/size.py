@@ -19,6 +19,8 @@ class Size:
     commits: int = 10_240
     drafts: int = 20
     dependants: int = 1_000
+    fanouts: tuple[tuple[int, int], ...] = ((1, 198), (100, 50), (1_000, 10))
+    """Numbers of readers, each with a number of messages."""
     folder: Path | None = None
 
 
@@ -35,4 +37,5 @@ TINY = Size(
     commits=256,
     drafts=3,
     dependants=20,
+    fanouts=((3, 2),),
 )

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from benchmarks.reading import TEXTS
+from tests.messaging import redis_servers
 
 ROOT = Path(__file__).parent.parent
 ROWS = {
@@ -39,6 +40,17 @@ ROWS = {
     "reading": set(TEXTS),
     "checks": {"first checks of all", "the issue is closed: checks of its dependants"},
     "growth": {"after 1,000 events", "roll-up of 2,000 children"},
+    "messaging": {
+        f"{name}, 3 readers"
+        for name in (
+            "memory, same process",
+            "SQLite, same process",
+            "SQLite",
+            "GET /events",
+            "GET /events, from the comment",
+            *(("Redis", "Redis Cluster") if redis_servers.program() else ()),
+        )
+    },
 }
 
 

@@ -1,0 +1,66 @@
+"""The rows of ``messaging`` for ``GET /events``: comments link issues, and readers of the whole bot get the events."""
+
+import asyncio
+import json
+from bisect import bisect
+from contextlib import ExitStack
+from pathlib import Path
+from time import monotonic
+
+from benchmarks import town
+from benchmarks.process import Process, free_port, python
+from benchmarks.reply import beside
+from benchmarks.servers.fanout import PATIENCE, WARM_UP, idle
+from bot.config.clock import wall_clock
+from bot.config.folder import tokens_in
+from bot.lab.sandbox import acts, shell
+from bot.messaging.events.stream import MOST_BY_TOKEN
+from bot.messaging.tokens import Grant, Tokens
+
+_REQUEST = "GET /events?type=linked HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer {}\r\n\r\n"
+
+
+async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], list[float]]:
+    """Milliseconds until each delivery: from the stored event, and from the comment on GitHub."""
+    there, port = town.found(town.private_key()), free_port()
+    tokens, repo = Tokens(tokens_in(data)), there.places()["repository"]
+    issued = [tokens.add(Grant(str(n), repository=repo)) for n in range(0, readers, MOST_BY_TOKEN)]
+    rounds: list[tuple[float, list[float]]] = []
+    async with shell.running(there.world, None, None, wall_clock) as box:
+        box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
+        bot = Process(python("events", data / "times"), there.environment(box.api_url, data, port))
+        async with beside(bot):
+            with ExitStack() as stack:
+                streams = [
+                    await _open(stack, port, issued[n // MOST_BY_TOKEN]) for n in range(readers)
+                ]
+                for number in range(1, town.ISSUES, 2)[: WARM_UP + messages]:
+                    arrivals = asyncio.gather(*map(_arrival, streams))
+                    await idle()
+                    said, text = monotonic(), f"Depends on #{number + 1}"
+                    there.world.act(
+                        acts.Comment(town.SPEAKER, town.REPO, number, text), wall_clock()
+                    )
+                    box.touched()
+                    rounds.append((said, await asyncio.wait_for(arrivals, PATIENCE)))
+                    await asyncio.sleep(0.05)  # ecos writes the link on GitHub
+    stored = json.loads((data / "times").read_bytes())
+    pairs = [(said, at) for said, times in rounds[WARM_UP:] for at in times]
+    return (
+        [(at - stored[bisect(stored, said)]) * 1000 for said, at in pairs],
+        [(at - said) * 1000 for said, at in pairs],
+    )
+
+
+async def _open(stack: ExitStack, port: int, token: str) -> asyncio.StreamReader:
+    reader, writer = await asyncio.open_connection("127.0.0.1", port)
+    stack.callback(writer.close)
+    writer.write(_REQUEST.format(token).encode())
+    assert b" 200 " in await reader.readline(), await reader.read(1_000)
+    return reader
+
+
+async def _arrival(stream: asyncio.StreamReader) -> float:
+    await stream.readuntil(b"\ndata: {")
+    await stream.readuntil(b"\n\n")
+    return monotonic()
