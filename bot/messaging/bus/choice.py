@@ -15,7 +15,7 @@ async def open_bus(redis_url: str | None, folder: Path) -> Bus:
         return SqliteBus(bus_in(folder))
     if find_spec("redis") is None:
         raise Misconfigured(
-            "ECOS_REDIS_URL is set, but the package redis is missing: install it with `pip install redis`"
+            "ECOS_REDIS_URL is set, but the package redis is missing: install requirements/base.txt"
         )
     from bot.messaging.bus.redis import RedisBus  # noqa: PLC0415 the package is optional
 

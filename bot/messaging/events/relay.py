@@ -56,7 +56,7 @@ class Relay:
         except UnknownCursor:
             if self._published:  # the two would repeat all their events without end
                 raise Outage(
-                    "another ecos publishes there: give each its own database in ECOS_REDIS_URL, and restart"
+                    "another ecos publishes there: give each its own Redis or database, and restart"
                 ) from None
             structlog.get_logger().warning(
                 f"{self._topic} ends with an event of another log; all events are published again"
