@@ -4,7 +4,7 @@ import asyncio
 import re
 import signal
 import socket
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import AsyncExitStack, aclosing, suppress
 from dataclasses import replace
 from functools import lru_cache
@@ -18,12 +18,13 @@ from bot.config.crews import read_crew_settings
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.settings import texts_of
 from bot.crews.shell import CrewPool
-from bot.errors import Misconfigured
+from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import given_token
 from bot.github.client import GithubkitClient
 from bot.messaging.jobs import crews, pages
 from bot.messaging.jobs.remote import QUEUES, RemoteSource
-from bot.messaging.jobs.worker import SLOTS, Worker
+from bot.messaging.jobs.worker import SLOTS, Worker, pause
+from bot.messaging.rpc.client import Client
 from bot.messaging.rpc.wire import Nothing
 
 
@@ -56,7 +57,8 @@ async def _work(environment: Mapping[str, str], slots: int) -> None:
         asyncio.get_running_loop().add_signal_handler(sign, main.cancel)
     async with AsyncExitStack() as stack:
         client = await stack.enter_async_context(aclosing(remote.client(environment)))
-        queues = await client.call(QUEUES, Nothing())
+        tell = lru_cache(1)(show)  # a line that repeats the last one is left out
+        queues = await _queues(client, tell)
         performers = {IMPORTS: pages.performer(_github)}
         if CREWS in queues:
             settings = read_crew_settings(texts_of(environment), environment)
@@ -66,7 +68,6 @@ async def _work(environment: Mapping[str, str], slots: int) -> None:
             stack.push_async_callback(pool.close)
             performers[CREWS] = crews.performer(pool, settings.model)
         host = re.sub(r"[^A-Za-z0-9.-]", "", socket.gethostname()).strip(".-")[:40] or "worker"
-        tell = lru_cache(1)(show)  # a line that repeats the last one is left out
         tell(f"ecos worker takes jobs for {' and '.join(queues)}")
         try:
             async with asyncio.TaskGroup() as group:
@@ -75,6 +76,14 @@ async def _work(environment: Mapping[str, str], slots: int) -> None:
                     group.create_task(worker.run())
         except ExceptionGroup as failed:
             raise failed.exceptions[0] from None
+
+
+async def _queues(client: Client, tell: Callable[[str], None]) -> list[str]:
+    while True:
+        try:
+            return await client.call(QUEUES, Nothing())
+        except Outage as outage:
+            await pause(outage, tell)
 
 
 def _github(api: str, token: str) -> GithubkitClient:

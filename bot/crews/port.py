@@ -4,7 +4,7 @@ Every job returns pairs: if a crew fails, they are found by comparing titles, an
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Protocol
 
 from bot.crews.brief import Brief, Pair
@@ -22,6 +22,17 @@ class Step:
 
 
 @dataclass(frozen=True, slots=True)
+class Reservation:
+    """For a job that waits in a queue. ``release`` lets other drafts use its allowance meanwhile.
+
+    ``renew`` returns a new allowance; ``None`` if the brief was erased, or may not be shown any more.
+    """
+
+    release: Callable[[], object]
+    renew: Callable[[], Spent | None]
+
+
+@dataclass(frozen=True, slots=True)
 class Job:
     """``done``: the steps that were taken before, oldest first; they are not repeated.
 
@@ -33,6 +44,7 @@ class Job:
     done: tuple[Step, ...] = ()
     allowance: Spent = Spent()
     automatic: bool = False
+    reservation: Reservation | None = field(default=None, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)

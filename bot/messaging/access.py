@@ -3,11 +3,12 @@
 import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Iterable
+from dataclasses import dataclass
 
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.github import reader
-from bot.github.port import GitHub, NoToken
+from bot.github.port import GitHub
 from bot.messaging.tokens import Grant
 from bot.record.snapshots import Actor
 from bot.state.model import State
@@ -16,6 +17,17 @@ from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibi
 
 TRUSTED = Duration(60_000)
 """How long GitHub's answer about a role is used."""
+PAUSE = Duration(15_000)
+"""How long GitHub is not asked again after it gave none."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Role:
+    """Not ``sure``: GitHub did not answer ``at`` this time, and ``permission`` is the last one known, if any."""
+
+    permission: Permission | None
+    at: Instant
+    sure: bool = True
 
 
 class Access:
@@ -25,9 +37,9 @@ class Access:
         self, state: Callable[[], State], github: GitHub, now: Callable[[], Instant]
     ) -> None:
         self.state = state
-        self._github = github
+        self.github = github
         self._now = now
-        self._roles: dict[tuple[UserId, RepoId], tuple[Permission, Instant]] = {}
+        self._roles: dict[tuple[UserId, RepoId], _Role] = {}
         self._asking: defaultdict[tuple[UserId, RepoId], asyncio.Lock] = defaultdict(asyncio.Lock)
 
     async def visible(self, grant: Grant, repos: Iterable[RepoId]) -> frozenset[RepoId]:
@@ -40,7 +52,8 @@ class Access:
             for known, repo in self.state().names.items()
             if name.casefold() in (str(known), known.name)
         ]
-        found = await self.visible(grant, named)
+        # All are looked at, so that an outage does not show which names exist.
+        found = (await self.visible(grant, self.state().repositories)).intersection(named)
         if len(found) != 1:
             what = "several repositories" if found else "no repository"
             raise UserMistake(f"ecos knows {what} {quoted(name)}: write OWNER/NAME as on GitHub")
@@ -52,19 +65,24 @@ class Access:
         installation = next((one for one in state.installations if not state.suspended(one)), None)
         if installation is None:
             raise UserMistake("ecos cannot look up users before the App is installed")
-        user = reader.read_user(await self._github.send(reader.user_call(installation, login)))
+        user = reader.read_user(await self.github.send(reader.user_call(installation, login)))
         if user is None:
             raise UserMistake(f"GitHub has no user {quoted(login)}")
         return user
 
     async def role(self, user: Actor, repo: RepoId) -> Permission:
-        """Concurrent callers share one request."""
+        """Concurrent callers share one request. What was hidden stays so during an outage, and causes no error."""
         key = user.id, repo
         async with self._asking[key]:
             known = self._roles.get(key)
-            if known is None or not 0 <= self._now() - known[1] < TRUSTED:
-                known = self._roles[key] = await self._ask(user, repo), self._now()
-        return known[0]
+            if known is None or not 0 <= self._now() - known.at < (
+                TRUSTED if known.sure else PAUSE
+            ):
+                last = known.permission if known else None
+                known = self._roles[key] = await self._ask(user, repo, last)
+        if known.permission is None or not (known.sure or known.permission is Permission.NONE):
+            raise Outage(f"GitHub does not say at present what {user.login} may see")
+        return known.permission
 
     async def _sees(self, grant: Grant, repo: RepoId) -> bool:
         state = self.state()
@@ -77,17 +95,14 @@ class Access:
             return True
         return grant.user is not None and await self.role(grant.user, repo) is not Permission.NONE
 
-    async def _ask(self, user: Actor, repo: RepoId) -> Permission:
-        known = self.state().repositories.get(repo)
+    async def _ask(self, user: Actor, repo: RepoId, last: Permission | None) -> _Role:
+        known, now = self.state().repositories.get(repo), self._now()
         if known is None or known.installation is None:
-            return Permission.NONE
+            return _Role(Permission.NONE, now)
         call = reader.permission_call(known.installation, known.snapshot.name, user.login)
-        outcome = await self._github.send(call)
-        if isinstance(outcome, NoToken):
-            return Permission.NONE
         try:
-            return reader.read_permission(outcome, user.id)
-        except reader.NotOffered:
-            return Permission.NONE
-        except Outage as outage:  # its text may name an installation
-            raise Outage(f"GitHub does not say at present what {user.login} may see") from outage
+            return _Role(reader.read_permission(await self.github.send(call), user.id), now)
+        except reader.NotOffered:  # as in a suspended installation, which must not stop all readers
+            return _Role(last or Permission.NONE, now, sure=False)
+        except Outage:
+            return _Role(last, now, sure=False)

@@ -24,7 +24,8 @@ _NAME = re.compile(r"[A-Za-z0-9][\w.-]{0,39}", re.ASCII)
 @dataclass(frozen=True, slots=True)
 class Grant:
     """What a token allows: to read ``everything``, what a ``user`` sees or what a ``repository`` may name; or to take
-    the jobs of ``queues``. ``stream``: its events are also published as a topic of their own.
+    the jobs of ``queues``. ``stream``: its events are also published as a topic of their own. ``agent``: it has the
+    rights of the agent with this name.
     """
 
     name: str
@@ -33,6 +34,7 @@ class Grant:
     repository: RepoId | None = None
     queues: tuple[str, ...] = ()
     stream: bool = False
+    agent: bool = False
 
 
 OPERATOR = Grant("(terminal)", everything=True)

@@ -10,6 +10,7 @@ import pytest
 
 from bot.app import Running
 from bot.config.clock import wall_clock
+from bot.features.drafts.draft_runner import DraftRunner
 from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import Terms
@@ -51,8 +52,13 @@ async def ask_for_a_draft(life: Life, replica: Running) -> str:
     return str(job["id"])
 
 
-@pytest.mark.parametrize("local", ["none", "imports"])
-async def test_a_large_import_goes_through_its_queue(tmp_path: Path, local: str) -> None:
+@pytest.mark.parametrize(
+    ("local", "patience"), [("none", None), ("imports", None), ("crews", 0.01)]
+)
+async def test_a_large_import_is_read_by_a_worker_or_by_the_bot(
+    tmp_path: Path, local: str, patience: float | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.messaging.jobs.pages.PATIENCE", patience)
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
     async with sandbox(tmp_path, story=STORY.replace("acts:", f"{many}acts:")) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = local
@@ -81,6 +87,19 @@ async def test_a_dropped_job_leads_to_a_draft_by_titles(tmp_path: Path) -> None:
             (draft,) = OPEN.of(replica.bot.state).values()
 
     assert (draft.engine, draft.fault) == (Engine.TEMPLATE, CrewFault.BROKEN)
+
+
+async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life:
+        life.environment["ECOS_LOCAL_QUEUES"] = "none"
+        async with lived_in(life) as replica:
+            await ask_for_a_draft(life, replica)
+            workers = replica.bot.replica.leader._features
+            assert [one._reserved for one in workers if isinstance(one, DraftRunner)] == [{}]
+            await ecos(life.environment, "erase", "WAZAA#29", "--yes")
+            assert await replica.bot.messaging.dispatchers["crews"].claim("w", 0) is None
+            await settled(life, replica)
+            assert not OPEN.of(replica.bot.state)
 
 
 @pytest.mark.long

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from bot.errors import Misconfigured
 from bot.messaging.bus.queue import Job, JobState, Queue, Terms
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.jobs.dispatcher import Dispatcher
@@ -33,6 +34,9 @@ class Desk:
 
     async def input(self, *, remote: bool) -> Any:
         return [*self.taken]
+
+    def waits(self) -> None:
+        pass
 
     def take(self, output: Any) -> None:
         if output == "nonsense":
@@ -148,3 +152,12 @@ async def test_work_that_nobody_waits_for_is_stopped(desk: Desk) -> None:
     await stopped.wait()
 
     assert await desk.dispatcher.jobs() == []
+
+
+async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(desk: Desk) -> None:
+    async def unfit(*_: object) -> None:
+        raise Misconfigured("no price")
+
+    with pytest.raises(Misconfigured):
+        await desk.work(unfit)
+    assert await desk.dispatcher.jobs() == [Job("a", "key")]

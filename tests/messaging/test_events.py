@@ -1,12 +1,15 @@
 """Which events follow from what people do, and who gets them."""
 
+import asyncio
 import re
 from pathlib import Path
 
 import pytest
 
+from bot.errors import Outage
 from bot.github.port import NoAnswer
 from bot.lab.sandbox import acts
+from bot.messaging.access import TRUSTED, Access
 from bot.messaging.tokens import Grant
 from bot.vocabulary import Visibility
 from tests.messaging.heard import GitHubOf, as_user, events_in, heard, sent
@@ -183,3 +186,20 @@ def test_a_wrong_query_is_explained(query: str, error: str) -> None:
 
     assert answer.status_code == 400
     assert error in answer.json()["error"]
+
+
+def test_during_a_suspension_only_those_wait_who_saw_the_repository() -> None:
+    village = written()
+    access = Access(lambda: village.state, GitHubOf(village), lambda: village.now)
+
+    def sees(login: str) -> bool:
+        return bool(
+            asyncio.run(access.visible(as_user(village, login), [village.id("Vault#7").repo]))
+        )
+
+    assert (sees("tom"), sees("rita")) == (True, False)
+    village.act(acts.Suspend("anna", "gerivdb"))
+    village.wait(TRUSTED)
+    assert not sees("rita")
+    with pytest.raises(Outage):
+        sees("tom")

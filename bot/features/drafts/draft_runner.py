@@ -9,7 +9,7 @@ from collections.abc import Awaitable, Callable
 from bot.crews import spelling
 from bot.crews.brief import Brief
 from bot.crews.findings import findings
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts import theory
 from bot.features.drafts.briefing import brief
@@ -140,11 +140,19 @@ class DraftRunner(FeatureWorker):
         def stepped(step: Step) -> None:
             steps.append(self._context.scheduler.start(self._step(name, step), lasting=True))
 
-        job = Job(name, made, done, allowance, draft.anew)
+        reservation = Reservation(lambda: self._reserved.pop(name, None), lambda: self._renew(name))
+        job = Job(name, made, done, allowance, draft.anew, reservation)
         finished = await self._context.crews.run(job, stepped)
         for step in steps:
             await step
         return finished
+
+    def _renew(self, name: DraftId) -> Spent | None:
+        draft = self._open(name)
+        self._reserved.pop(name, None)
+        if draft is not None and self._brief_of(draft) is not None:
+            self._reserved[name] = self._allowance(draft)
+        return self._reserved.get(name)
 
     async def _step(self, name: DraftId, step: Step) -> None:
         """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""

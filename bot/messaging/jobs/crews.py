@@ -27,15 +27,23 @@ class _Output:
 
 @dataclass(slots=True)
 class _Run:
-    """``job``: what is left, so that the next attempt repeats no step and has only the rest of the allowance."""
+    """``job``: what is left, so that the next attempt repeats no step."""
 
     job: Job
     stepped: Callable[[Step], None]
     trouble: str | None = None
     fault: CrewFault | None = None
 
-    async def input(self, *, remote: bool) -> str:
-        return wire.order_line(wire.Start(wire.Run(0), self.job)).decode()
+    async def input(self, *, remote: bool) -> str | None:
+        job = self.job
+        allowance = job.reservation.renew() if job.reservation else job.allowance
+        if allowance is None:
+            return None
+        return wire.order_line(wire.Start(wire.Run(0), replace(job, allowance=allowance))).decode()
+
+    def waits(self) -> None:
+        if self.job.reservation is not None:
+            self.job.reservation.release()
 
     def take(self, output: Any) -> None:
         told = from_plain(_Output, output)
@@ -52,8 +60,7 @@ class _Run:
     def _step(self, step: Step) -> None:
         job = self.job
         course.taken(job.done, step, job.brief)
-        left = job.allowance.less(step.spent)
-        self.job = replace(job, done=(*job.done, step), allowance=left)
+        self.job = replace(job, done=(*job.done, step))
         self.stepped(step)
 
 

@@ -31,7 +31,10 @@ class Work(Protocol):
     """The bot's side of a job."""
 
     async def input(self, *, remote: bool) -> Any:
-        """What a worker needs for the rest of it; as JSON for a ``remote`` one."""
+        """What a worker needs for the rest of it; as JSON for a ``remote`` one. ``None`` ends the job."""
+
+    def waits(self) -> None:
+        """No worker has it at present."""
 
     def take(self, output: Any) -> None:
         """Keep what a worker has found so far; it may come twice. Raises ValueError if it is not valid."""
@@ -62,6 +65,7 @@ class Dispatcher:
     async def do(self, job: Job, work: Work) -> None:
         """Return when a worker has finished ``job``, or when a person has dropped it."""
         wanted = self._wanted[job.id] = _Wanted(job, work, asyncio.Event())
+        work.waits()
         self._changed.ring()
         try:
             await wanted.ended.wait()
@@ -144,6 +148,9 @@ class Dispatcher:
             wanted.lease = job.lease
         self._changed.ring()
         given = await wanted.work.input(remote=worker != LOCAL)
+        if given is None:
+            self._end(wanted)
+            return None
         interval = Duration(min(REPORTS, self._queue.terms.lease // 4))
         return Assignment(job.id, job.lease, interval, given)
 
@@ -156,6 +163,8 @@ class Dispatcher:
                 await self._queue.remove(job.id)
                 continue
             kept.add(job.id)
+            if wanted and job.state is not JobState.RUNNING:
+                wanted.work.waits()
             if job.state is JobState.DEAD and job not in self.listed:
                 dead = f"job {job.id} for {job.key} failed {job.attempts} times: see `ecos jobs`"
                 structlog.get_logger().warning(dead)

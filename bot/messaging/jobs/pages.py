@@ -4,6 +4,7 @@ A worker on another machine gets a token that reads the issues and pull requests
 brings no page, the bot asks GitHub itself: only the bot knows what a refusal means.
 """
 
+import asyncio
 import json
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager
@@ -22,6 +23,8 @@ from bot.record import codec
 from bot.record.plain import from_plain
 from bot.vocabulary import HOUR, InstallationId, Instant, RepoName
 
+PATIENCE = 45.0
+"""Seconds to wait for a worker, since all imports of the installation wait, too."""
 _PERMISSIONS = {"issues": "read", "pull_requests": "read"}
 
 
@@ -48,6 +51,9 @@ class _Page:
         token = await self.pages.token(self.call.installation, self.repository)
         return _Order(self.pages.api, token, self.call.path, self.call.query)
 
+    def waits(self) -> None:
+        pass
+
     def take(self, output: Any) -> None:
         self.outcome = output if isinstance(output, Outcome) else from_plain(Answer, output)
 
@@ -69,7 +75,14 @@ class QueuedPages:
             return await self._github.send(call)
         page = _Page(self, call, call.imports)
         name = sha256(codec.dump((call.installation, call.path, call.query))).hexdigest()[:12]
-        await self._dispatcher.do(Job(name, str(call.imports)), page)
+        try:
+            await asyncio.wait_for(
+                self._dispatcher.do(Job(name, str(call.imports)), page), PATIENCE
+            )
+        except TimeoutError:
+            structlog.get_logger().warning(
+                f"no worker brought a page of {call.imports}, so ecos reads it"
+            )
         return page.outcome or await self._github.send(call)
 
     async def perform(self, call: Call, progress: Callable[[Any], None]) -> Outcome:

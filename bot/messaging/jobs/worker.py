@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any, Protocol
 
-from bot.errors import EcosError, Outage, UserMistake
+from bot.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.messaging.bell import Bell
 from bot.vocabulary import Duration
 
@@ -69,12 +69,12 @@ class Worker:
     fault: str | None = None
 
     async def run(self) -> None:
-        """Until it is cancelled; its job is then given back. Raises Misconfigured if its token is refused."""
+        """Until it is cancelled; its job is then given back. Raises Misconfigured for wrong settings."""
         while True:
             try:
                 assignment = await self.source.claim(self.name, WAIT)
             except Outage as outage:
-                await self._pause(outage)
+                await pause(outage, self.tell)
                 continue
             self.fault = None
             if assignment is not None:
@@ -100,7 +100,7 @@ class Worker:
                         return "taken back" if taken else f"{sent.stage} {sent.reason}".strip()
                     seen = rung
                 except Outage as outage:
-                    await self._pause(outage)
+                    await pause(outage, self.tell)
                 except UserMistake as refused:
                     if sent.output is None:
                         raise
@@ -112,16 +112,22 @@ class Worker:
         finally:
             task.cancel()
             await asyncio.wait({task})
+            if not task.cancelled():
+                task.result()
 
     async def _perform(self, assignment: Assignment, update: Callable[..., None]) -> None:
         try:
             output = await self.perform(assignment.input, lambda part: update(output=part))
+        except Misconfigured:  # not the fault of the job
+            update(stage=Stage.STOPPED)
+            raise
         except Exception as error:  # noqa: BLE001 one job must not end the worker; the queue keeps the reason
             reason = str(error) if isinstance(error, EcosError) else type(error).__name__
             update(stage=Stage.FAILED, reason=reason)
         else:
             update(stage=Stage.DONE, output=output)
 
-    async def _pause(self, outage: Outage) -> None:
-        self.tell(f"{outage} (trying again until it works)")
-        await asyncio.sleep(PAUSE)
+
+async def pause(outage: Outage, tell: Callable[[str], None]) -> None:
+    tell(f"{outage} (trying again until it works)")
+    await asyncio.sleep(PAUSE)
