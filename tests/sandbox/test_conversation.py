@@ -81,6 +81,15 @@ def test_an_issues_life_is_told_event_by_event(world: World) -> None:
     ]
 
 
+def test_an_assignment_is_told_once_with_its_assignee(world: World) -> None:
+    for kind in (acts.Assign, acts.Assign, acts.Unassign, acts.Unassign):
+        world.act(kind("anna", WAZAA, 29, "tom"), START)
+    assert [
+        (one["action"], one["assignee"]["login"], len(one["issue"]["assignees"]))
+        for one in payloads(world, START)
+    ] == [("assigned", "tom", 1), ("unassigned", "tom", 0)]
+
+
 def test_a_pull_request_is_told_of_as_one_and_merges_once(world: World, client: Client) -> None:
     world.act(acts.MergePull("anna", WAZAA, 30), START)
     payload, _ = payloads(world, START)

@@ -125,6 +125,14 @@ def test_an_issue_is_opened_closed_and_reopened_from_the_page(world: World) -> N
     assert post(world, page, **{"as": "tom", "do": "comment", "body": " "}).status == 422
 
 
+def test_people_are_assigned_and_unassigned_from_the_page(world: World) -> None:
+    assert post(world, PAGE, **{"as": "rita", "do": "assign"}).status == 422
+    post(world, PAGE, **{"as": "tom", "do": "assign"})
+    assert 'value="unassign tom"' in text(get(world, PAGE))
+    post(world, PAGE, **{"as": "anna", "do": "unassign tom"})
+    assert "assigned to" not in text(get(world, PAGE))
+
+
 def test_no_text_becomes_code_and_comments_stay_hidden(world: World) -> None:
     hostile = "<script>alert(1)</script> <!-- unseen --> <img src=x onerror=alert(1)> [x](javascript:alert(1))"
     world.act(acts.Comment("tom", WAZAA, 29, hostile), START)

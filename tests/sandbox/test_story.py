@@ -202,6 +202,8 @@ EVERYTHING = """
   - {at: 2026-03-02, by: anna, edit: new, title: Newer}
   - {at: 2026-03-02, by: tom, label: new, name: bug}
   - {at: 2026-03-02, by: tom, unlabel: new, name: bug}
+  - {at: 2026-03-02, by: tom, assign: new}
+  - {at: 2026-03-02, by: anna, unassign: new, user: tom}
   - {at: 2026-03-02, by: tom, close: new, completed: false}
   - {at: 2026-03-02, by: tom, reopen: new}
   - {at: 2026-03-02, by: tom, sub-issue: new, of: "WAZAA#29"}
@@ -253,6 +255,7 @@ def test_every_keyword_of_a_story_can_be_played(observer: GitHubObserver | None)
         told += [f"{one.event}.{one.action}" for one in world.due_webhooks(act.at)]
     assert {act.verb for act in story.acts} | {"comment"} >= stories.VERBS.keys()
     assert told[0] == "issues.opened"
+    assert {"issues.assigned", "issues.unassigned"} <= set(told)
     assert told[-1] == "installation.created"
     assert {"issues.transferred", "issues.deleted", "repository.renamed"} <= set(told)
     assert {"sub_issues.sub_issue_removed", "issue_dependencies.blocking_removed"} <= set(told)

@@ -18,7 +18,7 @@ def fields_of(body: bytes) -> dict[str, str]:
 
 
 def issue_acts(repo: RepoName, number: int, form: Mapping[str, str]) -> tuple[acts.Act, ...]:
-    """A comment if there is text, then closing or reopening if that button was pressed."""
+    """A comment if there is text, then what the pressed button does."""
     by, text = form.get("as", ""), form.get("body", "")
     made: list[acts.Act] = []
     if text.strip():
@@ -28,6 +28,10 @@ def issue_acts(repo: RepoName, number: int, form: Mapping[str, str]) -> tuple[ac
             made.append(acts.CloseIssue(by, repo, number))
         case "reopen":
             made.append(acts.ReopenIssue(by, repo, number))
+        case "assign":
+            made.append(acts.Assign(by, repo, number, by))
+        case str(do) if do.startswith("unassign "):
+            made.append(acts.Unassign(by, repo, number, do.removeprefix("unassign ")))
         case "comment":
             if not made:
                 raise UserMistake("There is nothing to say yet: the comment is empty.")

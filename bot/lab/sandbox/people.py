@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes import (
+    assignees,
     code,
     comments,
     dependencies,
@@ -29,6 +30,7 @@ from bot.vocabulary import (
     Permission,
     RepoId,
     RepoName,
+    UserId,
 )
 
 
@@ -175,6 +177,17 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
             return marks.add_labels(store, by, item, now, (act.label,))
         case acts.RemoveLabel():
             return marks.remove_label(store, by, item, now, act.label)
+        case acts.Assign() | acts.Unassign():
+            return assignees.set_assignees(store, by, item, now, _assigned(store, item, act))
+
+
+def _assigned(store: Store, item: Issue, act: acts.Assign | acts.Unassign) -> list[UserId]:
+    person = _account(store, act.login)
+    if isinstance(act, acts.Unassign):
+        return [one for one in item.assignees if one != person.id]
+    if person not in assignees.assignable(store, store.repositories[item.at.repo]):
+        raise Refusal(422, f"{person.login} has no role in {act.repo} and cannot be assigned")
+    return [*item.assignees, person.id]
 
 
 def _on_relation(store: Store, user: User, act: acts.RelationAct, now: Instant) -> Change:

@@ -18,6 +18,8 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.ReopenIssue: Permission.TRIAGE,
     acts.AddLabel: Permission.TRIAGE,
     acts.RemoveLabel: Permission.TRIAGE,
+    acts.Assign: Permission.TRIAGE,
+    acts.Unassign: Permission.TRIAGE,
     acts.AddSubIssue: Permission.TRIAGE,
     acts.RemoveSubIssue: Permission.TRIAGE,
     acts.Block: Permission.TRIAGE,

@@ -226,6 +226,9 @@ def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
             made = acts.AddLabel(by, repo, number, given["name"])
         case "unlabel":
             made = acts.RemoveLabel(by, repo, number, given["name"])
+        case "assign" | "unassign" as verb:
+            kind = acts.Assign if verb == "assign" else acts.Unassign
+            made = kind(by, repo, number, given.get("user", by))
         case verb:
             made = simple[verb](by, repo, number)
     return made

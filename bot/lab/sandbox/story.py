@@ -100,6 +100,8 @@ VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "transfer": (("to",), ()),
     "label": (("name",), ()),
     "unlabel": (("name",), ()),
+    "assign": ((), ("user",)),
+    "unassign": ((), ("user",)),
     "sub-issue": (("of",), ("replace",)),
     "un-sub-issue": (("of",), ()),
     "block": (("on",), ()),

@@ -25,6 +25,7 @@ from bot.lab.sandbox.acts.installations import (
 )
 from bot.lab.sandbox.acts.items import (
     AddLabel,
+    Assign,
     CloseIssue,
     Comment,
     DeleteComment,
@@ -40,6 +41,7 @@ from bot.lab.sandbox.acts.items import (
     ReopenIssue,
     Review,
     TransferIssue,
+    Unassign,
     UnpinComment,
     Unreact,
 )
@@ -55,20 +57,20 @@ from bot.lab.sandbox.acts.repositories import (
 )
 
 __all__ = [
-    "ACT_TYPES", "Act", "AddLabel", "AddSubIssue", "ArchiveRepository", "Block", "ChangeVisibility",
+    "ACT_TYPES", "Act", "AddLabel", "AddSubIssue", "ArchiveRepository", "Assign", "Block", "ChangeVisibility",
     "ChooseRepositories", "CloseIssue", "CodeAct", "Comment", "CommentAct", "DeleteComment", "DeleteIssue",
     "DeleteRepository", "EditComment", "EditIssue", "EndWorkflow", "Install", "InstallationAct", "ItemAct",
     "MergePull", "OpenIssue", "OpenPull", "PinComment", "PressButton", "PullAct", "Push", "QueuePull",
     "React", "ReactionAct", "RelationAct",
     "RemoveLabel", "RemoveSubIssue", "RenameAccount", "RenameRepository",
     "ReopenIssue", "RepositoryAct", "RequireCheck", "RerunCheck", "Review",
-    "SetRole", "Suspend", "Texts", "TransferIssue", "TransferRepository", "UnarchiveRepository", "Unblock", "Uninstall",
-    "UnpinComment", "Unreact", "Unsuspend", "WriteFile",
+    "SetRole", "Suspend", "Texts", "TransferIssue", "TransferRepository", "UnarchiveRepository", "Unassign",
+    "Unblock", "Uninstall", "UnpinComment", "Unreact", "Unsuspend", "WriteFile",
 ]  # fmt: skip
 
 ItemAct = (
     CloseIssue | ReopenIssue | MergePull | DeleteIssue | TransferIssue | EditIssue
-    | AddLabel | RemoveLabel | Comment | Review
+    | AddLabel | RemoveLabel | Assign | Unassign | Comment | Review
 )  # fmt: skip
 RepositoryAct = (
     OpenIssue | OpenPull | RenameRepository | ChangeVisibility | ArchiveRepository

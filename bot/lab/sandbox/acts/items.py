@@ -154,3 +154,19 @@ class RemoveLabel:
     repo: RepoName
     number: int
     label: str
+
+
+@dataclass(frozen=True, slots=True)
+class Assign:
+    by: str
+    repo: RepoName
+    number: int
+    login: str
+
+
+@dataclass(frozen=True, slots=True)
+class Unassign:
+    by: str
+    repo: RepoName
+    number: int
+    login: str
