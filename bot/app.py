@@ -16,7 +16,12 @@ import apsw
 import structlog
 from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
+from starlette.routing import Route
 
+from bot.agents.calls import Calls
+from bot.agents.desk import Desk
+from bot.agents.mcp_route import McpEndpoint
+from bot.agents.registry import Registry
 from bot.cluster.collector import resting_collector
 from bot.cluster.ledger import Ledger
 from bot.cluster.port import Agreement, Role
@@ -138,6 +143,9 @@ class Bot:
             _bounded(tempo.loop, settings.crews),
         )
         self.shell = self.replica.shell
+        calls = Calls(self.replica, self._ports, salt)
+        self.desk = Desk(calls, access, self.messaging.feed)
+        self._agents = Registry(calls, access, self.messaging.tokens)
         self.registry = CollectorRegistry()
         self.meters = Meters(self.registry)
         self.meters.missing(lambda: len(self.state.missed))
@@ -161,6 +169,7 @@ class Bot:
         """Become the leader, and adopt the policy if it changed. The HTTP server starts only after that."""
         fence = await self.agreement.claim()
         await self.replica.adopt(self.settings.policy)
+        await self.replica.upgrade(self.ledger.newest("decided"))
         self.shell.lead(fence, await self.agreement.barrier())
 
     def web(self, token: str) -> tuple[Front, Callable[[], None]]:
@@ -170,7 +179,10 @@ class Bot:
         health = Health({"log": self._log_check, "leader": self._leader_check}, self.registry)
         acts = OperatorActs(self.replica, self._ports, self.settings.pages, self._report)
         operator = Operator(token, acts.speak)
-        further, close = messaging_routes(self.messaging, operator)
+        methods = (*self.desk.handlers(), *self._agents.handlers())
+        further, close = messaging_routes(self.messaging, operator, methods)
+        mcp = McpEndpoint(self.desk.call, self.messaging.tokens, operator, self.settings.mcp)
+        further.append(Route("/mcp", mcp))
         return Front(door, Starlette(routes=routes(health, operator) + further)), close
 
     def _report(self) -> Mapping[str, Any]:

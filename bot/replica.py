@@ -20,11 +20,12 @@ from bot.orchestrator.reconcile_worker import Inbox
 from bot.orchestrator.recovery import received, recorded_at, recover
 from bot.orchestrator.shell import Shell
 from bot.record import codec
-from bot.record.entry import Proposal
+from bot.record.entry import Committed, Proposal
 from bot.record.inbound import Inbound
-from bot.record.payload import PolicyAdopted, Received, cause_of
+from bot.record.payload import Decided, PolicyAdopted, Received, Reconciled, cause_of
 from bot.record.policy import Policy
 from bot.record.text import Place
+from bot.state.agents import bot_works_in
 from bot.state.backlog import What, backlog
 from bot.state.model import State
 from bot.vocabulary import Duration, IssueId, TextId
@@ -35,6 +36,8 @@ from bot.webhooks.translate.table import handles
 
 NOTICEABLE = Duration(5_000)
 """Shorter pauses between calls are usual."""
+MARKS_SINCE = 5
+"""The version of the rules from which on assignees and priorities are known."""
 ONCE_KINDS = frozenset({codec.kind_of(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
 
@@ -119,6 +122,13 @@ class Replica:
         adopted = PolicyAdopted(policy_hash(policy), policy)
         await self._ports.log.append([codec.encode(adopted, adopted.hash)])
 
+    async def upgrade(self, newest: Committed | None) -> None:
+        """List all issues again if the ``newest`` decision is from before ecos kept assignees and priorities."""
+        decided = codec.decode(newest.entry) if newest else None
+        if isinstance(decided, Decided) and decided.rules < MARKS_SINCE:
+            again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
+            await self._ports.log.append([codec.encode(again, "upgrade")])
+
     def door(self, hook: Hook, count: Callable[[str, str], None] = lambda *_: None) -> Door:
         """``count`` is called with the event and the outcome of each delivery."""
 
@@ -131,7 +141,9 @@ class Replica:
             hook,
             self._propose,
             admits,
-            Texts(self._salt, self._standing),
+            Texts(
+                self._salt, self._standing, lambda bot, repo: bot_works_in(bot, repo, self.state)
+            ),
             count,
         )
 

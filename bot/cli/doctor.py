@@ -11,7 +11,7 @@ from bot.cli.checkup.crews import crews
 from bot.cli.checkup.files import files
 from bot.cli.checkup.finding import Finding, Status, ok, warn, wrong
 from bot.cli.checkup.gates import gates
-from bot.cli.checkup.messaging import messaging
+from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
 from bot.cli.formatting import show
 from bot.cli.loopback import speak
@@ -67,6 +67,8 @@ def _findings(environment: Mapping[str, str], fault: Finding | None) -> Iterator
             yield from gates(ask, state)
         except (Outage, UserMistake) as error:
             yield warn("GitHub", f"not all was checked: {error}")
+    else:
+        yield from before_start(environment)
     yield from policy(state, environment.get("ECOS_ECOSYSTEM", "").strip(), running=running)
     yield from crews(environment, state, wall_clock())
 

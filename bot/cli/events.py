@@ -9,6 +9,7 @@ import click
 
 from bot.cli import remote
 from bot.cli.formatting import show
+from bot.cli.service import told_by_the_bot
 from bot.cli.terminal import pass_settings
 from bot.config.folder import bus_in
 from bot.config.messaging import redis_url
@@ -44,7 +45,7 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
     wanted, group = types_named(types), options["group"]
 
     def handle(event: Event) -> None:
-        if group is None or _matches(event, wanted, names):
+        if not wanted or event.type in wanted:
             show(FORMATS[form].write(event).decode() if form else line(event))
 
     follower = Follower(handle, partial(click.echo, err=True), options["follow"])
@@ -52,8 +53,8 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
         query = [("after", options["after"] or "")]
         query += [("type", one) for one in types] + [("repository", one) for one in names]
         asyncio.run(follower.stream(partial(remote.address, environment), query))
-    elif options["after"]:
-        raise click.UsageError("A group has its own cursor: leave out --after or --group.")
+    elif options["after"] or names:
+        raise click.UsageError("--group goes with neither --after nor --repository.")
     else:
         asyncio.run(_as_group(environment, follower, group))
 
@@ -68,6 +69,8 @@ async def _as_group(environment: Mapping[str, str], follower: Follower, group: s
         raise Misconfigured(
             f"--group finds no bus in {folder}: set ECOS_REDIS_URL or ECOS_DATA_DIR as for `ecos serve`"
         )
+    if url is None and told_by_the_bot(environment).get("messaging", {}).get("bus") == "Redis":
+        raise Misconfigured("the bot publishes in Redis: set ECOS_REDIS_URL here, too")
     bus = await open_bus(url, folder)
     try:
         await follower.group(bus, group)
@@ -75,18 +78,11 @@ async def _as_group(environment: Mapping[str, str], follower: Follower, group: s
         await bus.close()
 
 
-def _matches(event: Event, types: frozenset[str], names: list[str]) -> bool:
-    """The bus does not filter."""
-    homes = [f"/{one.repository}".casefold() for one in (event.item, event.other) if one]
-    named = any(home.endswith(f"/{name}".casefold()) for home in homes for name in names)
-    return (not types or event.type in types) and (not names or named)
-
-
 def line(event: Event) -> str:
     data = dict(event.data)
     words = [str(event.item)]
     if event.other is not None:
-        between = data.pop("relation", "by" if event.type == "blocked" else "of")
+        between = data.pop("relation", {"blocked": "by", "free": "of"}.get(event.type, "with"))
         words += [str(between), str(event.other)]
     words += [f"{name}={codec.dump(one).decode().strip(chr(34))}" for name, one in data.items()]
     return f"{timestamp(event.time)[:19]}Z  {event.type:<15}  {' '.join(words)}"

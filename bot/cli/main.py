@@ -36,8 +36,21 @@ WIDTH = 100
 LATE = {
     name: f"bot.cli.{name}:{name}_command"
     for name in (
-        *("check", "config", "demo", "doctor", "events", "graph", "jobs"),
+        *("agent", "check", "config", "demo", "doctor", "events", "graph", "jobs", "mcp"),
         *("receive", "sandbox", "serve", "setup", "simulate", "token", "worker"),
+    )
+} | {
+    name: f"bot.cli.work:{name}_command"
+    for name in (
+        "ready",
+        "next",
+        "claim",
+        "context",
+        "note",
+        "discovered",
+        "release",
+        "done",
+        "inbox",
     )
 }
 """Commands that are imported only when they are used: ``serve`` does not need the sandbox or the simulation, and

@@ -82,8 +82,9 @@ class Sentences(LogText):
             case MergeGroupChanged(_, pull, commit, present=present):
                 verb = "tries out" if present else "no longer tries out"
                 return f"the merge queue {verb} {self.item(pull)} as {commit[:7]}"
-            case Pushed(source, files):
-                return f"{source.sender.login} pushed changes of {', '.join(files)}"
+            case Pushed(source, files, numbers):
+                changed = files or [f"#{number}" for number in numbers]
+                return f"{source.sender.login} pushed changes of {', '.join(changed)}"
             case WorkflowRan(_, run):
                 name = f" {self.text(run.name)}" if run.name else ""
                 return f"workflow{name} {'failed' if run.failed else 'passed'} on {run.commit[:7]}"

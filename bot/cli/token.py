@@ -60,6 +60,8 @@ def revoke_command(environment: Mapping[str, str], name: str) -> None:
 
 
 def _allows(row: TokenRow) -> str:
+    if row.agent:
+        return "is an agent: see `ecos agent list`"
     if row.queues:
         return f"takes jobs for {' and '.join(row.queues)}"
     what = "all events" if row.everything else f"what {row.user or row.repository} may see"

@@ -29,6 +29,7 @@ class Group(Enum):
     HELP = "help"
     LINKS = "links"
     VIEWS = "views"
+    WORK = "work"
     CHECKS = "checks"
     DRAFTS = "drafts"
     WRITING = "where ecos writes"

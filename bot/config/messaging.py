@@ -1,7 +1,7 @@
-"""The environment variables for events and queues."""
+"""The environment variables for events, queues and MCP."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
@@ -12,6 +12,11 @@ from bot.vocabulary import Duration
 CREWS, IMPORTS = QUEUES = ("crews", "imports")
 LONGEST_REQUEST = 600
 """Seconds."""
+TOOL_DEADLINE = Duration(30_000)
+"""The least for a call over MCP, which may wait for GitHub."""
+MCP_HOSTS, MCP_ORIGINS = "ECOS_MCP_HOSTS", "ECOS_MCP_ORIGINS"
+LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
+_HOST = r"([\w.-]+|\[[0-9a-f:.]+\])(?::[0-9]{1,5})?"
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,10 +34,52 @@ def read_remote(text: Mapping[str, str]) -> Remote:
     if "@" in url:
         raise Misconfigured("ECOS_URL has a user name or a password: use ECOS_TOKEN instead")
     if token and not re.fullmatch(r"ecos_[0-9a-f]+", token):
-        raise Misconfigured("ECOS_TOKEN is no token of ecos: those begin with ecos_")
+        raise Misconfigured("ECOS_TOKEN is no token of ecos: copy the whole line that ecos printed")
     seconds = whole_number(name, text[name], 1, LONGEST_REQUEST)
     url = url and http_address("ECOS_URL", url, "https://ecos.example.org")
     return Remote(url, token, Duration(seconds * 1000))
+
+
+@dataclass(frozen=True, slots=True)
+class McpSettings:
+    """What ``/mcp`` accepts in the headers Host and Origin, and how long a call may take."""
+
+    hosts: frozenset[str] = LOOPBACK
+    origins: frozenset[str] = frozenset()
+    deadline: Duration = TOOL_DEADLINE
+
+
+def read_mcp(text: Mapping[str, str]) -> McpSettings:
+    """Checks the variables of :func:`read_remote`, too. Raises Misconfigured."""
+
+    def listed(name: str, read: Callable[[str], str], such_as: str) -> frozenset[str]:
+        found = frozenset(map(read, text[name].replace(",", " ").split()))
+        if "" in found:
+            raise Misconfigured(
+                f"{name} is {repeated(text[name])}: give {such_as}, with commas between and without *"
+            )
+        return found
+
+    remote = read_remote(text)
+    own = {host_in(urlsplit(remote.url).netloc)} - {""}
+    return McpSettings(
+        LOOPBACK | own | listed(MCP_HOSTS, host_in, "names such as ecos.example.org"),
+        listed(MCP_ORIGINS, origin_in, "origins such as https://app.example.org"),
+        max(remote.deadline, TOOL_DEADLINE),
+    )
+
+
+def host_in(text: str) -> str:
+    """The host without its port; empty if ``text`` is none."""
+    found = re.fullmatch(_HOST, text.lower())
+    return found[1].strip("[]") if found else ""
+
+
+def origin_in(text: str) -> str:
+    """The origin as a browser writes it; empty if ``text`` is none."""
+    origin = text.lower().removesuffix("/")
+    usual = ":443" if origin.startswith("https:") else ":80"
+    return origin.removesuffix(usual) if re.fullmatch(rf"[a-z][\w+.-]*://{_HOST}", origin) else ""
 
 
 def redis_url(text: str) -> str | None:

@@ -13,7 +13,7 @@ from bot.config.crews import read_crew_settings
 from bot.config.faults import Faults
 from bot.config.folder import ledger_in
 from bot.config.given import SECRET, webhook_secrets
-from bot.config.messaging import QUEUES, local_queues, read_remote, redis_url
+from bot.config.messaging import QUEUES, McpSettings, local_queues, read_mcp, redis_url
 from bot.config.policy import read_policy
 from bot.config.values import http_address, key_file, repeated, whole_number
 from bot.crews.settings import CrewSettings
@@ -84,9 +84,11 @@ VARIABLES: tuple[Variable, ...] = (
     Variable("ECOS_CREW_DEADLINE", "180", "seconds after which a crew is stopped"),
     Variable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
     Variable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
-    Variable("ECOS_URL", "", "on other machines: address of the bot"),
-    Variable("ECOS_TOKEN", "", "token of a reader or a worker"),
+    Variable("ECOS_URL", "", "address of the bot for other machines"),
+    Variable("ECOS_TOKEN", "", "token of a reader, a worker or an agent"),
     Variable("ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"),
+    Variable("ECOS_MCP_HOSTS", "", "hosts that /mcp accepts besides loopback and that of ECOS_URL"),
+    Variable("ECOS_MCP_ORIGINS", "", "origins that /mcp accepts, for clients that send one"),
 )
 
 
@@ -109,6 +111,7 @@ class Settings:
     key_variable: str = KEY
     redis_url: str | None = field(default=None, repr=False)
     local_queues: tuple[str, ...] = QUEUES
+    mcp: McpSettings = McpSettings()
 
     @property
     def ledger(self) -> Path:
@@ -174,7 +177,6 @@ def read_settings(
         policy=faults.of(read_policy, Path(ecosystem)) if ecosystem else None,
     )
     if complete:
-        faults.of(read_remote, text)
         settings = replace(
             settings,
             private_key=faults.of(private_key),
@@ -185,6 +187,7 @@ def read_settings(
             key_variable=key_variable,
             redis_url=faults.of(redis_url, text["ECOS_REDIS_URL"]),
             local_queues=faults.of(local_queues, text["ECOS_LOCAL_QUEUES"]),
+            mcp=faults.of(read_mcp, text),
         )
     if check_folder:
         faults.of(check_folder, settings.data_dir)

@@ -2,6 +2,7 @@
 
 from bot.features.adoption import ADOPTION
 from bot.features.checks import CHECKS
+from bot.features.claims import CLAIMING
 from bot.features.config_files import CONFIG_FILES
 from bot.features.drafts import DRAFTS
 from bot.features.labels import LABELS
@@ -23,4 +24,5 @@ FEATURES: tuple[Feature, ...] = (
     NATIVE,
     UNDO,
     CONFIG_FILES,
+    CLAIMING,
 )

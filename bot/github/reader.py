@@ -10,6 +10,8 @@ from urllib.parse import parse_qsl, quote, urlsplit
 
 from bot.errors import Outage
 from bot.github.fields import Fields, objects
+from bot.github.item_read import ItemRead as ItemRead  # noqa: PLC0414 modules import it from here
+from bot.github.item_read import marks_of
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.github.sunset import ENDED, ended
@@ -35,27 +37,6 @@ _PAGE = (("per_page", "100"),)
 _NEXT = re.compile(r"<([^<>]*)>\s*;[^,]*\brel=\"?next\b")
 ABSENT = frozenset({403, 404, 410, 451})
 """Hidden, blocked, or withheld by law: a 403 that is no rate limit does not go away when the call is repeated."""
-
-
-@dataclass(frozen=True, slots=True)
-class ItemRead:
-    """The current state of an issue or pull request. ``repository`` and ``number`` are its current place.
-
-    ``closed_at``: absent while it is open. Only lists have the rest: its parent, and how many issues it is blocked by.
-    """
-
-    repository: RepoName
-    number: int
-    kind: ItemKind
-    state: ItemState
-    title: str
-    body: str | None
-    author: Actor
-    created_at: Instant
-    updated_at: Instant
-    closed_at: Instant | None = None
-    parent: IssueRef | None = None
-    blockers: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,6 +111,7 @@ def read_item(outcome: Outcome) -> ItemRead | None:
         created_at=found.instant("created_at"),
         updated_at=found.instant("updated_at"),
         closed_at=found.instant("closed_at") if found.has("closed_at") else None,
+        marks=marks_of(found),
     )
 
 

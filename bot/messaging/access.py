@@ -10,13 +10,17 @@ from bot.errors import Outage, UserMistake
 from bot.github import reader
 from bot.github.port import GitHub
 from bot.messaging.tokens import Grant
+from bot.record.policy import Agent
 from bot.record.snapshots import Actor
+from bot.state.agents import agent_named, repositories_of, user_of
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
 
 TRUSTED = Duration(60_000)
 """How long GitHub's answer about a role is used."""
+AT_ONCE = 12
+"""Requests to GitHub."""
 PAUSE = Duration(15_000)
 """How long GitHub is not asked again after it gave none."""
 
@@ -39,21 +43,55 @@ class Access:
         self.state = state
         self.github = github
         self._now = now
+        self._room = asyncio.Semaphore(AT_ONCE)
         self._roles: dict[tuple[UserId, RepoId], _Role] = {}
         self._asking: defaultdict[tuple[UserId, RepoId], asyncio.Lock] = defaultdict(asyncio.Lock)
 
     async def visible(self, grant: Grant, repos: Iterable[RepoId]) -> frozenset[RepoId]:
+        if grant.agent:
+            roles = await self.roles(grant, repos)
+            return frozenset(repo for repo, role in roles.items() if role is not Permission.NONE)
         return frozenset([repo for repo in repos if await self._sees(grant, repo)])
+
+    def agent(self, grant: Grant) -> tuple[Agent, Actor | None]:
+        """The agent with this token, and its user. Raises UserMistake if it may do nothing."""
+        name, state = grant.name, self.state()
+        agent = agent_named(name, state)
+        if agent is None:
+            raise UserMistake(f"the agent {name} is not registered any more: see `ecos agent list`")
+        user = user_of(agent, state)
+        if agent.user and user is None:
+            raise UserMistake(
+                f"{agent.user} has to comment `/ecos agent {name}` on any issue first"
+            )
+        return agent, user
+
+    async def roles(self, grant: Grant, repos: Iterable[RepoId]) -> dict[RepoId, Permission]:
+        """An agent's roles: in its own repositories its user's, or triage without one. It reads all public ones."""
+        (agent, user), state = self.agent(grant), self.state()
+        homes = {repo: home for repo in repos if (home := state.repositories.get(repo))}
+        own = [*repositories_of(agent, state).intersection(homes)]
+        roles = dict.fromkeys(own, Permission.TRIAGE)
+        if user is not None:
+            await asyncio.gather(
+                *(self.role(user, one) for one in own if not self._known(user, one))
+            )
+            roles = {repo: await self.role(user, repo) for repo in own}
+        for repo, home in homes.items():
+            public = home.snapshot.visibility is Visibility.PUBLIC
+            if public and roles.get(repo, Permission.NONE) is Permission.NONE:
+                roles[repo] = Permission.READ
+        return roles
 
     async def repository(self, grant: Grant, name: str) -> RepoId:
         """The one called ``owner/name`` or ``name``. Raises UserMistake, the same for hidden and unknown ones."""
-        named = [
-            repo
-            for known, repo in self.state().names.items()
-            if name.casefold() in (str(known), known.name)
-        ]
         # All are looked at, so that an outage does not show which names exist.
-        found = (await self.visible(grant, self.state().repositories)).intersection(named)
+        visible, wanted = await self.visible(grant, self.state().repositories), name.casefold()
+        current, former = (
+            visible & {repo for known, repo in table.items() if wanted in (str(known), known.name)}
+            for table in (self.state().names, self.state().former)
+        )
+        found = current or former
         if len(found) != 1:
             what = "several repositories" if found else "no repository"
             raise UserMistake(f"ecos knows {what} {quoted(name)}: write OWNER/NAME as on GitHub")
@@ -72,17 +110,21 @@ class Access:
 
     async def role(self, user: Actor, repo: RepoId) -> Permission:
         """Concurrent callers share one request. What was hidden stays so during an outage, and causes no error."""
-        key = user.id, repo
-        async with self._asking[key]:
-            known = self._roles.get(key)
-            if known is None or not 0 <= self._now() - known.at < (
-                TRUSTED if known.sure else PAUSE
-            ):
-                last = known.permission if known else None
-                known = self._roles[key] = await self._ask(user, repo, last)
+        key, known = (user.id, repo), self._known(user, repo)
+        if known is None:
+            async with self._asking[key], self._room:
+                last = self._roles[key].permission if key in self._roles else None
+                known = self._roles[key] = self._known(user, repo) or await self._ask(
+                    user, repo, last
+                )
         if known.permission is None or not (known.sure or known.permission is Permission.NONE):
             raise Outage(f"GitHub does not say at present what {user.login} may see")
         return known.permission
+
+    def _known(self, user: Actor, repo: RepoId) -> _Role | None:
+        known = self._roles.get((user.id, repo))
+        fresh = known and 0 <= self._now() - known.at < (TRUSTED if known.sure else PAUSE)
+        return known if fresh else None
 
     async def _sees(self, grant: Grant, repo: RepoId) -> bool:
         state = self.state()

@@ -1,20 +1,21 @@
 """The routes for other programs."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
+from typing import Any
 
 from starlette.routing import BaseRoute, Route
 
 from bot.messaging.events.stream import Stream
 from bot.messaging.jobs import remote
-from bot.messaging.rpc.server import Endpoint
+from bot.messaging.rpc.server import Endpoint, Handler
 from bot.messaging.service import Messaging
 from bot.messaging.terminal import TerminalRequests
 from bot.webhooks.operator import Operator
 
 
 def messaging_routes(
-    messaging: Messaging, operator: Operator
+    messaging: Messaging, operator: Operator, further: Iterable[Handler[Any, Any]] = ()
 ) -> tuple[list[BaseRoute], Callable[[], None]]:
     """The routes, and a function that ends their waiting requests, so that the server can stop."""
     caller = partial(messaging.tokens.caller, operator=operator)
@@ -28,5 +29,5 @@ def messaging_routes(
 
     return [
         Route("/events", stream, methods=["GET"]),
-        Route("/rpc", Endpoint(handlers, caller).answer, methods=["POST"]),
+        Route("/rpc", Endpoint((*handlers, *further), caller).answer, methods=["POST"]),
     ], close

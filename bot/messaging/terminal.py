@@ -25,6 +25,7 @@ class TokenRow:
     repository: str | None = None
     queues: tuple[str, ...] = ()
     stream: bool = False
+    agent: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +88,9 @@ class TerminalRequests:
         if grant.repository is not None:
             known = self.messaging.feed.state().repositories.get(grant.repository)
             repository = str(known.snapshot.name) if known else "(removed)"
-        return TokenRow(grant.name, grant.everything, user, repository, grant.queues, grant.stream)
+        return TokenRow(
+            grant.name, grant.everything, user, repository, grant.queues, grant.stream, grant.agent
+        )
 
     async def _revoke(self, _: Grant, named: Named) -> Nothing:
         grant = self.messaging.tokens.revoke(named.name)

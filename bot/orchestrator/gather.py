@@ -198,7 +198,7 @@ async def _answer(
     away = questions.rights_elsewhere()
     outcomes = await _ask(asking, tuple(away.values()), own)
     for place, outcome in zip(away, outcomes, strict=True):
-        questions.learn_right_elsewhere(place, outcome)
+        questions.learn_right_in(place, outcome)
     unknown = questions.unknown_items()
     outcomes = await _ask(asking, tuple(unknown.values()), own)
     for ref, outcome in zip(unknown, outcomes, strict=True):

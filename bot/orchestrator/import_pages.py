@@ -35,9 +35,10 @@ from bot.record.inbound import (
     SweepDue,
 )
 from bot.record.text import Place
+from bot.state.claims import marked
 from bot.state.kept import own_comment
 from bot.state.model import Repository, State
-from bot.vocabulary import Index, Instant, IssueId, RepoId, UserId
+from bot.vocabulary import Index, Instant, IssueId, ItemKind, RepoId, UserId
 
 NOBODY = Actor(UserId(0), "")
 ITEMS = "issues"
@@ -169,7 +170,9 @@ class Importer:
             return None
         texts = Texts(self.around.salt, Place(self.repo, found.number))
         item, since = texts.item(found), found.closed_at
-        inbound = ItemWritten(self._source(), item, ItemChange.OTHER, imported=True, since=since)
+        inbound = ItemWritten(
+            self._source(), item, ItemChange.OTHER, imported=True, since=since, marks=found.marks
+        )
         return Piece(self._cause(f"{found.number}@{found.updated_at}"), inbound, texts.all)
 
     def _comment(self, found: CommentRead) -> Piece | None:
@@ -219,9 +222,11 @@ class Importer:
 
 
 def _is_news(found: ItemRead, id_: IssueId, state: State) -> bool:
-    """Whether ``found`` is newer than the known item, or brings a body or the day of its end that is not known yet."""
+    """Whether ``found`` is newer than the known item, or brings a body, marks or the day of its end."""
     known = state.items.get(id_)
     if known is None or known.updated_at < found.updated_at:
+        return True
+    if found.kind is ItemKind.ISSUE and found.marks != marked(id_, state).marks:
         return True
     read = (known.body is None) == (found.body is None)
     dated = found.closed_at in (None, state.since.get(id_))

@@ -1,12 +1,12 @@
 """Which texts an inbound contains, who is responsible for them, and whether they are new.
 
 Pure; it never looks at what a text says. Texts of bots are mute: they prove nothing and ask for nothing, and what a
-person had written there before does not count any more. Texts of ecos itself are skipped.
+person had written there before does not count any more. Registered agents count as people. Texts of ecos are skipped.
 """
 
 from typing import assert_never
 
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.record.fact import GONE
 from bot.record.inbound import (
     Actor,
@@ -35,6 +35,7 @@ from bot.record.inbound import (
     WorkflowRan,
 )
 from bot.record.link import Origin
+from bot.state.agents import bot_works_in
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, IssueId, RepoId, TextId, UserId
 
@@ -59,10 +60,11 @@ class IncomingText:
     owed: bool = False
     edited: bool = False
     replaced: TextId | None = None
+    by_agent: bool = False
 
     @property
     def mute(self) -> bool:
-        return self.by.bot
+        return self.by.bot and not self.by_agent
 
 
 _WITH_SOURCE = Webhook | TextDue  # made once: that takes longer than the check
@@ -163,7 +165,12 @@ def _reached(source: Source, known: State) -> bool:
 
 def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, ...]:
     """The texts of ``inbound`` that may be new compared with ``known``, the item's body first."""
-    return () if is_late(inbound, known) else _spoken(inbound, known, me)
+    return tuple(
+        replace(one, by_agent=True)
+        if one.by.bot and one.by.id != me and bot_works_in(one.by, one.origin.item.repo, known)
+        else one
+        for one in (() if is_late(inbound, known) else _spoken(inbound, known, me))
+    )
 
 
 def brought(inbound: Inbound, text: TextId) -> IncomingText | None:

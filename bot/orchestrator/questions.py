@@ -28,6 +28,7 @@ from bot.record.link import Origin
 from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
 from bot.record.text import Place, Text, salted
 from bot.state import keys
+from bot.state.agents import bot_works_in
 from bot.state.model import State, Statement
 from bot.state.slice import ALWAYS
 from bot.text.mentions import Mention
@@ -112,9 +113,12 @@ class Questions:
             if repository.installation is not None
         }
 
-    def learn_right_elsewhere(self, place: tuple[Actor, RepoId], outcome: Outcome) -> None:
+    def learn_right_in(self, place: tuple[Actor, RepoId], outcome: Outcome) -> None:
         actor, repo = place
         permission = reader.read_permission(outcome, actor.id)
+        if actor.bot:  # its right comes from its registration alone
+            works = bot_works_in(actor, repo, self._state)
+            permission = Permission.TRIAGE if works else Permission.NONE
         self.permissions.append(PermissionSeen(repo, actor.id, permission))
 
     def rights(self, remembered: Mapping[tuple[RepoId, UserId], Permission]) -> dict[Actor, Call]:
@@ -133,8 +137,7 @@ class Questions:
 
     def learn_right(self, actor: Actor, outcome: Outcome) -> None:
         assert self._where is not None
-        permission = reader.read_permission(outcome, actor.id)
-        self.permissions.append(PermissionSeen(self._where.id, actor.id, permission))
+        self.learn_right_in((actor, self._where.id), outcome)
 
     def unclear_comment(self) -> tuple[Call, ...]:
         """A call for the comment, if the known version has the same second and other words."""

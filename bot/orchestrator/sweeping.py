@@ -11,6 +11,7 @@ from bot.orchestrator.repo_settings import level_of
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record.inbound import SweepDue
 from bot.state import keys
+from bot.state.claims import CLAIMS
 from bot.state.model import State
 from bot.state.native import MIRRORED
 from bot.vocabulary import CheckLevel, IssueId
@@ -35,6 +36,7 @@ def _kept(state: State) -> set[IssueId]:
     """The items where ecos keeps something on GitHub, or should."""
     kept = {item for item, _ in state.own} | repo_settings.masters(state)
     kept |= {link.source for link in state.links if link.relation in MIRRORED}
+    kept.update(CLAIMS.of(state))
     gates = {repo for repo in state.repositories if level_of(state, repo) is CheckLevel.GATE}
     # a required check must be on every pull request
     return kept | {

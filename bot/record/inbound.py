@@ -13,6 +13,7 @@ from bot.record.link import Link, Origin
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414
 from bot.record.snapshots import ItemSnapshot as ItemSnapshot  # noqa: PLC0414
+from bot.record.snapshots import Marks
 from bot.record.snapshots import RepositorySnapshot as RepositorySnapshot  # noqa: PLC0414
 from bot.record.snapshots import RunSnapshot as RunSnapshot  # noqa: PLC0414
 from bot.record.snapshots import Source as Source  # noqa: PLC0414
@@ -82,7 +83,7 @@ class ItemWritten:
     ``imported``: it was there before, and GitHub listed it. ``replaced``: what people had written in the body before a
     bot edited it, possibly the empty text; not kept for other edits. ``moved_from``: the repository from which the
     issue was transferred, if that opened it. ``head``: the newest commit of a pull request. ``since``: when it got its
-    state, if a list said so.
+    state, if a list said so. ``marks``: of an issue. ``assignee``: whom the sender assigned or unassigned.
     """
 
     source: Source
@@ -94,6 +95,8 @@ class ItemWritten:
     moved_from: RepositorySnapshot | None = None
     head: str | None = None
     since: Instant | None = None
+    marks: Marks | None = None
+    assignee: str | None = None
 
 
 @kind("item-deleted")
@@ -188,10 +191,11 @@ class MergeGroupChanged:
 @kind("pushed")
 @dataclass(frozen=True, slots=True)
 class Pushed:
-    """The default branch changed. ``files``: those of the changed files that ecos reads."""
+    """``files``: those that ecos reads, changed on the default branch. ``numbers``: in the name of another branch."""
 
     source: Source
     files: tuple[str, ...]
+    numbers: tuple[int, ...] = ()
 
 
 @kind("workflow-ran")

@@ -1,5 +1,6 @@
 """The policy as it is in the log; decisions contain the hash of the one that they followed."""
 
+import re
 from enum import StrEnum
 
 from bot.frozen import dataclass
@@ -31,6 +32,25 @@ class Levels:
     named: tuple[tuple[RepoName, CheckLevel], ...] = ()
 
 
+AGENT_NAME = re.compile(r"(?!(?:terminal|stop)$)[a-z][a-z0-9-]{0,38}")
+"""Not the holder of the terminal's claims, nor a keyword of ``/ecos agent``."""
+LOGIN = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,38}(?:\[bot\])?")
+
+
+@dataclass(frozen=True, slots=True)
+class Agent:
+    """A program that takes work in ``repositories``; without any, wherever its ``user`` may.
+
+    ``user``: the login whose rights it has, once that person has confirmed it. ``bot``: its own account on GitHub.
+    Invariant: it has a ``user`` or ``repositories``, and not both a ``user`` and a ``bot``.
+    """
+
+    name: str
+    repositories: tuple[RepoName, ...] = ()
+    user: str | None = None
+    bot: str | None = None
+
+
 @dataclass(frozen=True, slots=True)
 class Policy:
     """Owners and aliases are compared without case. Empty ``owners``: the owner of the first installation.
@@ -47,6 +67,7 @@ class Policy:
     language: Language = Language.ENGLISH
     adopted: tuple[str, ...] = ()
     checks: Levels = Levels()
+    agents: tuple[Agent, ...] = ()
 
 
 class FileKind(StrEnum):

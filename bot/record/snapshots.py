@@ -56,6 +56,17 @@ class ItemSnapshot:
         return self.kind is ItemKind.PULL_REQUEST and self.state is ItemState.OPEN
 
 
+USUAL_PRIORITY = 2
+
+
+@dataclass(frozen=True, slots=True)
+class Marks:
+    """The logins that an issue is assigned to, sorted, and the priority that its labels give it; 0 is the highest."""
+
+    assignees: tuple[str, ...] = ()
+    priority: int = USUAL_PRIORITY
+
+
 @dataclass(frozen=True, slots=True)
 class CommentSnapshot:
     id: CommentId

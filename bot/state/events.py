@@ -22,6 +22,7 @@ class Change:
 
     Whether there is a change, and its ``data``, must depend on these alone. What depends on further repositories:
     readers who see one of ``unless`` do not get it, and ``sums`` are added up over those that the reader sees.
+    ``inbox``: the holder of a claim, if this is news for it.
     """
 
     type: str
@@ -31,6 +32,7 @@ class Change:
     through: RepoId | None = None
     unless: frozenset[RepoId] = frozenset()
     sums: Mapping[str, Mapping[RepoId, int]] = field(default_factory=dict)
+    inbox: str | None = None
 
     @property
     def needs(self) -> set[RepoId]:
@@ -58,7 +60,7 @@ class EventSource:
 def transition(before: State, after: State, payload: Payload | None) -> Transition | None:
     """``None`` for an entry that cannot lead to events."""
     if isinstance(payload, Done) and payload.action in before.outbox:
-        return Transition(before, after, payload)
+        return Transition(before, after, payload, _links(before, after, payload))
     if not isinstance(payload, Decided):
         return None
     if payload.cause not in before.waiting or payload.cause in after.waiting:
@@ -76,13 +78,14 @@ def state_of(state: State, item: IssueId) -> ItemState | None:
     return known.state if known else None
 
 
-def _links(before: State, after: State, decided: Decided) -> tuple[Link, ...]:
+def _links(before: State, after: State, payload: Decided | Done) -> tuple[Link, ...]:
+    facts = payload.facts if isinstance(payload, Decided) else ()
     found: set[Link] = set()
-    for item in (fact.item.id for fact in decided.facts if isinstance(fact, ItemObserved)):
+    for item in (fact.item.id for fact in facts if isinstance(fact, ItemObserved)):
         if state_of(before, item) is not state_of(after, item):
             found.update(after.links_of.get(item, ()))
     if before.links is not after.links:
-        written = map(keys.parse_item_key, evolve.writes(before, decided))
+        written = map(keys.parse_item_key, evolve.writes(before, payload))
         touched = {item for item in written if item is not None}
         found.update(
             link

@@ -27,6 +27,12 @@ def code(line: str) -> str:
     return f"{fence}{pad}{line}{pad}{fence}"
 
 
+def fenced(text: str) -> str:
+    """``text`` as a block of code, in which nothing is markup."""
+    fence = "`" * max((3, *(len(run) + 1 for run in _RUNS.findall(text))))
+    return f"{fence}text\n{text}\n{fence}"
+
+
 def escaped(words: str) -> str:
     """``words`` as plain Markdown text."""
     return _SPECIAL.sub(r"\\\1", _HIDDEN.sub(" ", words))

@@ -4,7 +4,7 @@ import pytest
 
 from bot.cli.sentences import Sentences
 from bot.features.drafts.facts import THEORY
-from bot.features.labels.label import BLOCKED_LABEL
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
 from bot.orchestrator.audience import Audience
 from bot.record.action import Aspect, Refresh

@@ -41,9 +41,9 @@ def test_who_may_only_read_may_only_ask() -> None:
     rights = {row.name: row.permission for row in catalogue()}
 
     assert rights | RIGHTS == rights
-    assert not [
+    assert [
         row.name for row in catalogue() if row.acting and Permission.READ.covers(row.permission)
-    ]
+    ] == ["agent"], "it passes on no more than the own rights"
 
 
 @pytest.mark.parametrize("row", catalogue(), ids=names())

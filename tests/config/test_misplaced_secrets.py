@@ -24,7 +24,15 @@ CHECKED = [
     row.name
     for row in VARIABLES
     if row.name.removeprefix("ECOS_")
-    not in ("DATA_DIR", "HOST", "CREW_PYTHON", "LLM_RECORD", "PRIVATE_KEY", "WEBHOOK_SECRET")
+    not in (
+        "DATA_DIR",
+        "HOST",
+        "MCP_HOSTS",
+        "CREW_PYTHON",
+        "LLM_RECORD",
+        "PRIVATE_KEY",
+        "WEBHOOK_SECRET",
+    )
 ]
 """The others take any text."""
 SHORT = "s3cret"

@@ -96,4 +96,8 @@ async def test_nothing_is_lost_and_all_is_in_order(
     assert http.lines() == wanted
     assert [*dict.fromkeys(group.lines())] == wanted != group.lines()
     types = {line.split()[1].removeprefix(PREFIX) for line in wanted}
-    assert types >= ({*all_types()} if name == "ecosystem" else {"linked", "blocked", "free"})
+    assert types >= (
+        {one for one in all_types() if "claim" not in one}
+        if name == "ecosystem"
+        else {"linked", "blocked", "free"}
+    )

@@ -9,8 +9,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import BrokenInvariant
-from bot.features.labels.label import BLOCKED_LABEL, Label
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
+from bot.github.label import Label
 from bot.github.marker import reply_marker, roll_up_marker, signed
 from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.github.reaction import reaction

@@ -155,7 +155,10 @@ def test_every_event_is_a_cursor() -> None:
         assert events_in(sent(village, query=f"after={one.id}")) == events[nth:]
         assert events_in(sent(village, query=f"after={one.sequence}")) == events[nth:]
         assert events_in(sent(village, query=f"after={int(index)}")) == later
-    assert f"id: {events[-1].id}\n\nevent: end" in sent(village, query="after=now").text
+    assert (
+        f"id: {events[-1].id}\ndata: connected\n\nevent: end"
+        in sent(village, query="after=now").text
+    )
 
 
 def test_the_store_goes_on_with_its_log_and_starts_again_with_another(tmp_path: Path) -> None:

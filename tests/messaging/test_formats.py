@@ -35,6 +35,14 @@ def examples() -> list[Event]:
     for command in ("docs --link-theory", "approve"):
         village.say("anna", "WAZAA#29", f"/ecos {command}")
         village.wait(60_000)
+    for by, where, text in (
+        ("tom", "WAZAA#31", "/ecos claim"),
+        ("anna", "WAZAA#31", "Depends on Extension#1"),
+        ("tom", "WAZAA#30", "/ecos link #31 as closes"),
+        ("anna", "WAZAA#30", "Looks good."),
+    ):
+        village.say(by, where, text)
+        village.wait(60_000)
     last = {one.type: one for one in events_in(sent(village))}
     return [
         replace(one, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")

@@ -14,7 +14,7 @@ import pytest
 from bot.cluster.collector import resting_collector
 from bot.cluster.memory import Memory
 from bot.cluster.port import Fence, Receipt
-from bot.features.labels.label import BLOCKED_LABEL
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call

@@ -36,6 +36,10 @@ CHOSEN: dict[str, tuple[str, ...]] = {
 
 
 STRINGS = {
+    "AgentRegistered.name": "chosen by the operator",
+    "ConsentChanged.name": "that of a registered agent",
+    "ConsentNoted.name": "that of a registered agent",
+    "HolderAddressed.login": "an account",
     "LabelRemoved.label": "the label that the policy names",
     "InstallationObserved.login": "an account's name",
     "HeadObserved.commit": "the hash of a commit",

@@ -1,7 +1,7 @@
 import pytest
 
 from bot.features.drafts.facts import THEORY
-from bot.features.labels.label import BLOCKED_LABEL
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.task import Task, Tries

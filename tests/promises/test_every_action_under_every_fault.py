@@ -14,19 +14,23 @@ import pytest
 
 from bot.features.checks.facts import CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
+from bot.features.claims.filing import FileIssue
+from bot.features.claims.writes import CLAIM_LABEL, Assign, Close
 from bot.features.config_files.check import CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ToRead
 from bot.features.drafts.facts import THEORY
 from bot.features.drafts.section import Plan
-from bot.features.labels.label import BLOCKED_LABEL, Label
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.native.facts import Mirror
 from bot.features.rollup import comment as roll_up
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.pin import Pin, PinEnd
 from bot.github import reply
 from bot.github.check_run import Annotation, CheckRun, Conclusion
+from bot.github.label import Label
 from bot.github.marker import text_of
-from bot.github.own_comments import Found
+from bot.github.own_comments import Found, thread_path
+from bot.github.port import Call
 from bot.github.task import GivenUp, Patience, Performed, Task
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
@@ -42,6 +46,7 @@ from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.wire import Observer
 from bot.orchestrator.write_table import writes
 from bot.record.action import (
+    Action,
     Aspect,
     CleanUp,
     Kind,
@@ -57,6 +62,7 @@ from bot.record.detail import CheckKept
 from bot.record.link import Link
 from bot.record.message import HelpShown
 from bot.record.policy import Alias, FileKind
+from bot.state.claims import Holder
 from bot.text.section import digest, with_section
 from bot.vocabulary import CommentId, Duration, Instant, IssueId, Language, Relation, TextId
 from tests.conformance.github_schema import Conformance
@@ -139,6 +145,15 @@ def label(stage: Stage, present: bool) -> Task:
 def label_off(stage: Stage) -> Task:
     stage.do(label(stage, present=True))
     return label(stage, present=False)
+
+
+def planned(stage: Stage, action: Action, method: str, path: str, **body: Any) -> Task:
+    task = stage.task(action)
+    return replace(task, plan=Call(task.installation, method, thread_path(task) + path, body=body))
+
+
+def a_discovery(stage: Stage) -> Task:
+    return stage.task(FileIssue(stage.item, Holder("ada"), TextId(""), None), plan="New", text=TEXT)
 
 
 def related(stage: Stage, relation: Relation, present: bool = True) -> Task:
@@ -316,6 +331,35 @@ CASES = {
     ),
     "a label": Case(BLOCKED, "POST", lambda s: label(s, present=True), Stage.labels, [LABEL]),
     "no label": Case(BLOCKED, "DELETE", label_off, Stage.labels, []),
+    "the label of a claim": Case(
+        (Refresh, CLAIM_LABEL),
+        "POST",
+        lambda s: s.task(Refresh(s.item, CLAIM_LABEL), plan=Label(LABEL), present=True),
+        Stage.labels,
+        [LABEL],
+    ),
+    "an assignment": Case(
+        (Assign, None),
+        "POST",
+        lambda s: planned(s, Assign(s.item, "anna"), "POST", "/assignees", assignees=["anna"]),
+        lambda s: len(s.world.store.issues[s.item].assignees),
+        1,
+    ),
+    "a finished issue": Case(
+        (Close, None),
+        "PATCH",
+        lambda s: planned(s, Close(s.item, s.now), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "a discovered issue": Case(
+        (FileIssue, None),
+        "POST",
+        a_discovery,
+        lambda s: sum(one.open and one.title == "New" for one in s.world.store.issues.values()),
+        1,
+        anew=True,
+    ),
     "a section": Case(SECTION, "PATCH", section, body, sectioned(TEXT)),
     "another section": Case(SECTION, "PATCH", other_section, body, sectioned(TEXT)),
     "a section approved anew": Case(SECTION, "PATCH", edited_section, body, sectioned(TEXT)),

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.labels.label import BLOCKED_LABEL
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.mute.facts import ThreadUnmuted
 from bot.features.rollup.comment import ROLL_UP
 from bot.record.action import React, Reaction, Refresh

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.features.labels.label import BLOCKED_LABEL
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
 from bot.record.action import Refresh, Reply, Withdraw, action_id
 from bot.record.fact import (

@@ -20,7 +20,7 @@ from tests.state.logs import ITEMS, START
 HERE, THERE, FAR = ITEMS[0], ITEMS[1], ITEMS[2]
 """The first two are in one repository."""
 STARS = FeatureTable("stars", type(HERE), int)
-NOTES = FeatureTable("notes", Origin, str, lambda origin, _: origin.item)
+NOTES = FeatureTable("remarks", Origin, str, lambda origin, _: origin.item)
 FLAGS = FeatureTable(
     "flags", str, type(HERE), lambda _, at: at, moved=lambda at, item, to: to if at == item else at
 )

@@ -1,8 +1,8 @@
 """The "blocked" label on every item that waits for an open one, if the policy names a label."""
 
-from bot.features.labels.label import BLOCKED_LABEL, blocked_label, settle_blocked_label, stands
 from bot.features.labels.undo import FOLDS, REVERSAL, SENTENCES, WORDINGS
-from bot.features.labels.wanted import due, preview, shown, worded
+from bot.features.labels.wanted import BLOCKED_LABEL, due, preview, shown, worded
+from bot.github.label import settle_label, stands, write_label
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Refresh
@@ -22,8 +22,8 @@ LABELS = Feature(
             late_duplicate=Harm.STALE,
             lookup="the item's labels",
             already="the item carries the label, or 404 on its removal",
-            perform=blocked_label,
-            settle=settle_blocked_label,
+            perform=write_label,
+            settle=settle_label,
             told=lambda action, log: f"update the blocked label of {log.item(action.item)}",
             worded=worded,
             shown=shown,

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.labels.label import BLOCKED_LABEL
+from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.command_answer import Answer, Speaker

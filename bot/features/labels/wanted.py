@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.features.labels.label import BLOCKED_LABEL, Label
+from bot.github.label import Label
 from bot.github.task import Task
 from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience
@@ -12,7 +12,7 @@ from bot.orchestrator.proposal import Reach
 from bot.orchestrator.readers import ends
 from bot.orchestrator.repo_settings import label_of, settings_for
 from bot.orchestrator.situation import Situation
-from bot.record.action import Action, Refresh
+from bot.record.action import Action, Aspect, Refresh
 from bot.record.inbound import Inbound
 from bot.state import window
 from bot.state.model import State
@@ -20,6 +20,7 @@ from bot.state.visibility import may_know
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Relation
 
+BLOCKED_LABEL = Aspect("blocked-label")
 TEXTS = Texts(__file__)
 
 

@@ -18,6 +18,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Link
 from bot.state import window
+from bot.state.claims import HOLDING, closed_by, taken
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, Relation, TextId
@@ -56,6 +57,17 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
                 near |= {*_near(changed, link.source, masters)}
         yield from (one for one in near if changed.shows(moved, one))
     yield from _failing(changed, masters)
+    for item in _taken(changed):
+        yield from _near(changed, item, masters)
+
+
+def _taken(changed: Changes) -> Iterator[IssueId]:
+    """The issues that somebody else has than before, or at another stage."""
+    before, after = changed.before, changed.after
+    items = {one for pull in changed.faces for one in closed_by(pull, after)}
+    for table in HOLDING:
+        items.update(window.changed(table.of(before), table.of(after)))
+    return (one for one in items if taken(one, before) != taken(one, after))
 
 
 def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]:

@@ -13,7 +13,7 @@ from bot.features.rollup.texts import TEXTS
 from bot.orchestrator import mermaid
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.wording import TEXTS as CORE
-from bot.orchestrator.wording import cut, day, phrase
+from bot.orchestrator.wording import cut, day, phrase, taken_words
 from bot.record.inbound import RunSnapshot
 from bot.state.circles import RELATIONS, Onward, Path, circles
 from bot.state.places import MOST
@@ -23,7 +23,7 @@ from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 
 ROWS = 10
 """Rows of each list that are shown at once; the others are folded."""
-SHARE = 7_000
+SHARE = 5_500
 """Code points of the folded rows of each list, at most; all together stay below the 65,536 that GitHub allows."""
 TITLE, SHORT_TITLE = 80, 50
 """Code points of a title or task, at most; the short ones are for the table, so that it is no wider than a comment."""
@@ -51,6 +51,7 @@ def roll_up(item: IssueId, audience: Audience, changed: Instant | None = None) -
         _waits(shown, audience, say),
         _failing(shown, audience, say),
         _circles(shown, audience, say),
+        _in_progress(shown, audience, say),
         _ready(shown, audience, say),
         _fold(say.done(count=shown.finished), _done(shown, audience, say), shown.finished, say),
         _fold(
@@ -78,6 +79,7 @@ def _head(shown: Picture, audience: Audience, say: Macros, changed: Instant) -> 
         done=shown.finished,
         total=shown.total,
         waiting=len(shown.waits),
+        taken=len(shown.in_progress),
         ready=shown.startable,
         changed=day(changed).replace("-", "\u2011"),  # no line breaks there
     )
@@ -85,16 +87,16 @@ def _head(shown: Picture, audience: Audience, say: Macros, changed: Instant) -> 
 
 def _waits(shown: Picture, audience: Audience, say: Macros) -> str:
     head = f"{say.waits_head()}\n|---|---|---|"
-    rows = (_wait(wait, audience, say) for wait in shown.waits)
+    rows = (_wait(wait, _who(wait.item, shown, audience), audience, say) for wait in shown.waits)
     return _first_rows(rows, len(shown.waits), say, head)
 
 
-def _wait(wait: Wait, audience: Audience, say: Macros) -> str:
+def _wait(wait: Wait, who: str, audience: Audience, say: Macros) -> str:
     names = [*map(audience.name, wait.blockers[:BLOCKERS])]
     names += (say.passing(name=_run(one, wait.item.repo, audience)) for one in wait.runs[:1])
     more = len(wait.blockers) + len(wait.runs) - len(names)
     causes = say.some(names=Markdown(", ").join(names), more=more)
-    return f"| {_item(wait.item, audience, SHORT_TITLE)} | {causes} | {day(wait.since)} |"
+    return f"| {_item(wait.item, audience, SHORT_TITLE)}{who} | {causes} | {day(wait.since)} |"
 
 
 def _failing(shown: Picture, audience: Audience, say: Macros) -> str:
@@ -131,7 +133,13 @@ def _run(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
 
 def _circles(shown: Picture, audience: Audience, say: Macros) -> str:
     """The circles among the items shown here: whatever changes them changes the roll-up, too."""
-    inside = {shown.item, *shown.ready, *(wait.item for wait in shown.waits), *shown.related}
+    inside = {
+        shown.item,
+        *shown.ready,
+        *shown.taken,
+        *(wait.item for wait in shown.waits),
+        *shown.related,
+    }
     inside.update(blocker for wait in shown.waits for blocker in wait.blockers)
 
     def names(path: Path) -> str:
@@ -149,6 +157,17 @@ def _circles(shown: Picture, audience: Audience, say: Macros) -> str:
 
 def _steps(onward: Onward, inside: Collection[IssueId], item: IssueId) -> Iterator[IssueId]:
     return (one for one in onward(item) if one in inside)
+
+
+def _in_progress(shown: Picture, audience: Audience, say: Macros) -> str:
+    items = shown.in_progress
+    rows = (f"- {_item(one, audience)}{_who(one, shown, audience)}" for one in items)
+    return f"{say.in_progress()}\n\n{_first_rows(rows, len(items), say)}" if items else ""
+
+
+def _who(item: IssueId, shown: Picture, audience: Audience) -> str:
+    known = shown.taken.get(item)
+    return f" · {taken_words(known, audience.language)}" if known else ""
 
 
 def _ready(shown: Picture, audience: Audience, say: Macros) -> str:

@@ -1,4 +1,4 @@
-"""What a roll-up shows: each item of the work once, as done, waiting or ready, and what is only related.
+"""What a roll-up shows: each item of the work once, as done, waiting, taken or ready, and what is only related.
 
 Pure. The checklists in the issue are work, too: an entry counts as the linked items that it names, else for itself.
 """
@@ -14,6 +14,7 @@ from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience, other_end
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
+from bot.state.claims import Taken, taken
 from bot.state.places import MOST
 from bot.text.outline import Entry, EntryKind, outline
 from bot.text.reader import read
@@ -53,6 +54,7 @@ class Picture:
     ``awaited``: how many of ``waits`` wait for an item. ``ticked``, ``unticked``: entries of checklists, in order.
     ``mentions``: items of unconfirmed links. ``failing``: pull requests that are no work, and default branches (number
     0), with the workflows that fail there. ``crowded``: how many relations there are where GitHub allows fewer.
+    ``taken``: open work that somebody has; it is not among ``ready``.
     """
 
     item: IssueId
@@ -66,6 +68,7 @@ class Picture:
     mentions: tuple[IssueId, ...]
     failing: Mapping[IssueId, tuple[RunSnapshot, ...]]
     crowded: Mapping[Relation, int]
+    taken: Mapping[IssueId, Taken]
 
     @property
     def finished(self) -> int:
@@ -76,8 +79,12 @@ class Picture:
         return len(self.ready) + len(self.unticked)
 
     @property
+    def in_progress(self) -> list[IssueId]:
+        return sorted(self.taken.keys() - {wait.item for wait in self.waits})
+
+    @property
     def total(self) -> int:
-        return self.finished + len(self.waits) + self.startable
+        return self.finished + len(self.waits) + len(self.in_progress) + self.startable
 
     @property
     def empty(self) -> bool:
@@ -103,13 +110,15 @@ def picture(item: IssueId, audience: Audience) -> Picture:
     left = {one for one in work if audience.open(one)}
     waits = sorted(_waits(left, audience), key=lambda wait: (wait.since, wait.item))
     awaited = Counter(blocker for wait in waits for blocker in wait.blockers)
-    ready = left - {wait.item for wait in waits}
+    held = {one: known for one in left if (known := taken(one, audience.state))}
+    ready = left - {wait.item for wait in waits} - held.keys()
     return Picture(
         item,
         done=tuple(sorted(work - left, key=lambda one: (-audience.since(one), one))),
         waits=tuple(waits),
         ready=tuple(sorted(ready, key=lambda one: (-awaited[one], one))),
         awaited=awaited,
+        taken=held,
         ticked=tuple(task.words for task in tasks if task.ticked),
         unticked=tuple(task.words for task in tasks if not task.ticked),
         related={one: link for one, link in near.items() if one not in work},

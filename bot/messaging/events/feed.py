@@ -56,7 +56,7 @@ class Feed:
         upto = self.state().applied
         while self._at.applied < upto:
             if self.fault is not None:
-                raise Outage("events are not available at present; `ecos doctor` says why")
+                raise Outage("ecos cannot store events at present; its log says why")
             await self._progress.wait(self._progress.rung, SAVE)
 
     async def run(self) -> None:

@@ -70,9 +70,9 @@ class Follower:
                 continue
             if fields.get("event") == "end":
                 return
-            if "event" in fields:
+            if fields.get("event") == "interrupted":
                 raise Outage(fields.get("data", ""))
-            if "data" in fields:
+            if "data" in fields and "event" not in fields:
                 self.handle(CLOUD_EVENTS.read(fields["data"]))
             self._failing = self._failing and "retry" in fields
             self._cursor, fields = fields.get("id", self._cursor), {}

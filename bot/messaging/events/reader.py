@@ -29,13 +29,17 @@ class UnknownCursor(UserMistake):
 
 @dataclass(slots=True)
 class Reader:
-    """Empty ``types`` or ``repositories`` mean all. Its methods raise Outage, and can then be called again."""
+    """Empty ``types`` or ``repositories`` mean all. ``holder``: only its inbox.
+
+    Its methods raise Outage, and can then be called again.
+    """
 
     feed: Feed
     access: Access
     grant: Grant
     types: frozenset[str] = frozenset()
     repositories: frozenset[RepoId] = frozenset()
+    holder: str | None = None
     position: Position = (START, 0)
 
     async def seek(self, cursor: str) -> str:
@@ -88,6 +92,8 @@ class Reader:
     async def _event(self, record: Record) -> Event | None:
         change = record.change
         ends = (change.item.repo, (change.other or change.item).repo)
+        if self.holder is not None and change.inbox != self.holder:
+            return None
         if self.types and change.type not in self.types:
             return None
         if self.repositories and self.repositories.isdisjoint(ends):

@@ -21,6 +21,7 @@ _SCHEMA = """
 CREATE TABLE IF NOT EXISTS events (
     idx INTEGER, nth INTEGER, id TEXT UNIQUE, record BLOB, PRIMARY KEY (idx, nth)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS progress (one INTEGER PRIMARY KEY, idx INTEGER, digest TEXT);
+CREATE TABLE IF NOT EXISTS inboxes (holder TEXT PRIMARY KEY, idx INTEGER, nth INTEGER) WITHOUT ROWID;
 """
 _AFTER = "SELECT record FROM events WHERE (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"
 _BEFORE = "SELECT record FROM events WHERE (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?"
@@ -40,7 +41,7 @@ class Store:
             if digest == self._digest(index):
                 return Index(index)
         with self._db.transaction():
-            self._db.run("DELETE FROM events; DELETE FROM progress")
+            self._db.run("DELETE FROM events; DELETE FROM progress; DELETE FROM inboxes")
         self._page.cache_clear()
         return START
 
@@ -64,6 +65,14 @@ class Store:
     def before(self, position: Position) -> tuple[Record, ...]:
         """The previous records, the newest first."""
         return self._page(_BEFORE, position)
+
+    def seen(self, holder: str) -> Position:
+        """How far ``holder`` has read its inbox."""
+        rows = self._db.run("SELECT idx, nth FROM inboxes WHERE holder = ?", holder)
+        return rows[0] if rows else (START, 0)
+
+    def see(self, holder: str, position: Position) -> None:
+        self._db.run("REPLACE INTO inboxes VALUES (?, ?, ?)", holder, *position)
 
     def close(self) -> None:
         self._db.close()

@@ -18,6 +18,7 @@ from bot.messaging.access import Access
 from bot.messaging.events.event import types_named
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.formats import Format, format_named
+from bot.messaging.events.inbox import holder_of
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
 from bot.messaging.http import ADVICE, while_connected
 from bot.messaging.tokens import Grant
@@ -28,7 +29,7 @@ HEARTBEAT = 15.0
 """Seconds of silence after which a comment is sent, so that both ends notice a dead connection."""
 MOST_READERS = 2_000
 MOST_BY_TOKEN = 100
-_PARAMETERS = ("after", "type", "repository", "format", "follow")
+_PARAMETERS = ("after", "type", "repository", "format", "follow", "inbox")
 _HEADERS = (
     (b"content-type", b"text/event-stream"),
     (b"cache-control", b"no-store"),
@@ -80,6 +81,8 @@ class Stream:
 
     def _admitted(self, request: Request) -> Grant:
         grant = self._caller(request)
+        if grant.agent:
+            self._access.agent(grant)
         if grant.queues:
             raise Refused(403, "a worker's token reads no events: see `ecos token add --help`")
         if self.readers[grant.name] >= MOST_BY_TOKEN:
@@ -93,16 +96,17 @@ class Stream:
         if unknown := {*query}.difference(_PARAMETERS):
             known = ", ".join(_PARAMETERS)
             raise UserMistake(f"{quoted(min(unknown))} is no parameter: choose from {known}")
-        follow = query.get("follow", "true")
-        if follow not in ("true", "false"):
-            raise UserMistake("follow is true or false")
+        follow, inbox = query.get("follow", "true"), query.get("inbox", "false")
+        if not {follow, inbox} <= {"true", "false"}:
+            raise UserMistake("follow and inbox are true or false")
+        holder = holder_of(grant) if inbox == "true" else None
         types, names = (
             sorted({one.strip() for listed in query.getlist(name) for one in listed.split(",")})
             for name in ("type", "repository")
         )
         format_ = format_named(query.get("format", "cloudevents"))
         repositories = frozenset([await self._access.repository(grant, one) for one in names])
-        reader = Reader(self._feed, self._access, grant, types_named(types), repositories)
+        reader = Reader(self._feed, self._access, grant, types_named(types), repositories, holder)
         cursor = request.headers.get("last-event-id") or query.get("after") or BEGINNING
         follows = follow == "true" and request.method != "HEAD"
         return _Asked(request, reader, await reader.seek(cursor), format_, follows)
@@ -114,13 +118,13 @@ class Stream:
         try:
             async for chunk in self._chunks(asked):
                 await send({"type": "http.response.body", "body": chunk, "more_body": True})
-        except (Outage, Refused) as error:
+        except (Outage, Refused, UserMistake) as error:
             end = f"event: interrupted\ndata: {error}\n\n".encode()
         await send({"type": "http.response.body", "body": end})
 
     async def _chunks(self, asked: _Asked) -> AsyncIterator[bytes]:
         """Hidden events wake it too; they change neither what is sent nor the time of a heartbeat."""
-        yield f"retry: 1000\nid: {asked.cursor}\n\n".encode()
+        yield f"retry: 1000\nevent: start\nid: {asked.cursor}\ndata: connected\n\n".encode()
         news, write, beat = self._feed.news, asked.format.write, monotonic() + HEARTBEAT
         while not self._closed:
             seen, events = news.rung, await asked.reader.read()

@@ -83,7 +83,12 @@ def _result(method: Method[Any, Result], answer: httpx.Response) -> Result:
 
 def unreachable(address: Address, error: Exception) -> Outage:
     reason = str(error) or type(error).__name__
-    return Outage(f"ecos does not answer at {address.url} ({reason}): does `ecos serve` run?")
+    advice = (
+        "name its authority in SSL_CERT_FILE"
+        if "CERTIFICATE" in reason
+        else "does `ecos serve` run?"
+    )
+    return Outage(f"ecos does not answer at {address.url} ({reason}): {advice}")
 
 
 def refusal(answer: httpx.Response) -> EcosError:

@@ -23,6 +23,7 @@ from bot.record.inbound import (
     Inbound,
     InstallationChange,
     InstallationChanged,
+    ItemChange,
     ItemDeleted,
     ItemSnapshot,
     ItemTransferred,
@@ -71,12 +72,20 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
                 former = inbound.former if isinstance(inbound, RepositoryChanged) else None
                 yield from _where(source, situation, told, former)
             item = item_of(inbound)
-            if item is not None and (source is None or source.sender.id != situation.me):
+            if item is not None and not _is_echo(inbound, source, situation):
                 at = inbound.since if isinstance(inbound, ItemWritten) else None
                 yield from _item(_as_fetched(item, situation), situation, at)
             if isinstance(inbound, ItemWritten):
                 yield from _head(inbound, situation)
     yield from _fetched(situation, source)
+
+
+def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> bool:
+    """Whether it only reports a write by ecos. That ecos opened or closed an issue is news."""
+    if source is None or source.sender.id != situation.me:
+        return False
+    news = (ItemChange.OPENED, ItemChange.CLOSED)
+    return not (isinstance(inbound, ItemWritten) and inbound.change in news)
 
 
 _STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)

@@ -15,6 +15,8 @@ from bot.webhooks.translate.workflow_run import workflow_ran
 
 MOST_COMMITS = 2_048
 """GitHub leaves out further commits of a push."""
+_ISSUE = re.compile(r"(?<![0-9.])[1-9][0-9]{0,8}(?![0-9a-z.])")
+"""The number of an issue in the name of a branch, as in ``31-fix-login``."""
 _QUEUED = re.compile(r"/pr-([1-9][0-9]{0,15})-[0-9a-f]+$", re.ASCII)
 
 
@@ -58,6 +60,7 @@ class PushEvent(InRepository, kw_only=True):
     repository: HomeRepository
     ref: str
     forced: bool = False
+    deleted: bool = False
     commits: tuple[PushedCommit, ...] = ()
 
 
@@ -88,9 +91,11 @@ def _queued(collector: TextCollector, event: MergeGroupEvent, *, present: bool) 
 
 
 def _pushed(collector: TextCollector, event: PushEvent) -> Inbound | None:
-    """``None`` for a push that changes nothing that ecos reads."""
+    """``None`` for a push that changes nothing that ecos reads, and is for no issue."""
     if event.ref != f"refs/heads/{event.repository.default_branch}":
-        return None
+        branch = event.ref if event.ref.startswith("refs/heads/") and not event.deleted else ""
+        numbers = tuple(map(int, _ISSUE.findall(branch)[:3]))
+        return Pushed(collector.source(event), (), numbers) if numbers else None
     changed = {file for one in event.commits for file in (*one.added, *one.removed, *one.modified)}
     unclear = event.forced or len(event.commits) >= MOST_COMMITS
     files = tuple(file for file in PATHS.values() if unclear or file in changed)

@@ -72,8 +72,8 @@ def _written(
     place = Place(RepoId(event.repository.id), said.item.number, said.id)
     before = event.changes.body.from_ if event.changes and event.changes.body else None
     author, sender = actor(comment.user), actor(event.sender)
-    # the text of a bot's own comment, such as one by ecos, is never used, so it is not kept
-    kept = not (author.bot and author.id == sender.id)
+    # the text of an ignored bot's own comment, such as one by ecos, is never used, so it is not kept
+    kept = not (collector.ignores(author, place.repo) and author.id == sender.id)
     return CommentWritten(
         collector.source(event),
         collector.item(said.item, event.repository.id, said.kind),

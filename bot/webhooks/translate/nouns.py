@@ -9,7 +9,9 @@ from datetime import UTC, datetime, timedelta
 
 from bot.frozen import dataclass
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
+from bot.record.snapshots import Marks
 from bot.record.text import Place, Text, salted
+from bot.text.priority import priority_of
 from bot.text.section import without_sections
 from bot.vocabulary import (
     DeliveryId,
@@ -32,6 +34,7 @@ from bot.webhooks.translate.shapes import (
     Item,
     ListedRepository,
     Malformed,
+    MarkedIssue,
     Named,
     Renamed,
     Repository,
@@ -47,10 +50,12 @@ NOBODY = UserId(0)
 class Texts:
     """Where the ids of texts come from. ``salt`` returns a fresh salt at each call. ``standing`` returns the known text
     of an item with the same content, since each comment's webhook contains title and body of its issue again.
+    ``is_agent``: whether the comments of a bot count.
     """
 
     salt: Callable[[], bytes]
     standing: Callable[[Place, str], TextId | None] = lambda place, content: None
+    is_agent: Callable[[Actor, RepoId], bool] = lambda bot, repo: False
 
 
 class TextCollector:
@@ -67,6 +72,9 @@ class TextCollector:
         text = salted(content, self._ids.salt(), place)
         self.texts.append(text)
         return text.id
+
+    def ignores(self, author: Actor, repo: RepoId) -> bool:
+        return author.bot and not self._ids.is_agent(author, repo)
 
     def _of_item(self, content: str, place: Place) -> TextId:
         return self._ids.standing(place, content) or self.lay_aside(content, place)
@@ -93,6 +101,13 @@ class TextCollector:
             instant(item.created_at),
             instant(item.updated_at),
         )
+
+
+def marks(issue: MarkedIssue) -> Marks | None:
+    if issue.assignees is None or issue.labels is None:
+        return None
+    logins = sorted(one.login for one in issue.assignees if one)
+    return Marks(tuple(logins), priority_of(one.name for one in issue.labels if one))
 
 
 def actor(account: Account | None) -> Actor:

@@ -170,8 +170,20 @@ class RepositoryEvent(InRepository, kw_only=True):
     changes: RepositoryChanges | None = None
 
 
+class Label(msgspec.Struct):
+    name: str = ""
+
+
+class MarkedIssue(Item):
+    """Some recorded events have neither list."""
+
+    assignees: tuple[Account | None, ...] | None = None
+    labels: tuple[Label | None, ...] | None = None
+
+
 class IssueEvent(InRepository, kw_only=True):
-    issue: Item
+    issue: MarkedIssue
+    assignee: Account | None = None
     changes: Changes | None = None
 
 

@@ -12,32 +12,29 @@ from bot.record.inbound import (
     InstallationChange,
     InstallationChanged,
     ItemChange,
-    ItemDeleted,
-    ItemTransferred,
-    ItemWritten,
     RelationChanged,
     RepositoryChange,
     RepositoryChanged,
-    RepositorySnapshot,
     Source,
 )
 from bot.record.link import Link
-from bot.record.text import Place
-from bot.text.section import without_sections
 from bot.vocabulary import (
     InstallationId,
     Instant,
-    IssueId,
-    ItemKind,
     Relation,
     RepoId,
-    TextId,
 )
 from bot.webhooks.translate.code_events import ROWS
 from bot.webhooks.translate.comments import (
     comment_deleted,
     comment_written,
     review_written,
+)
+from bot.webhooks.translate.items import (
+    issue_deleted,
+    issue_transferred,
+    issue_written,
+    pull_request_written,
 )
 from bot.webhooks.translate.nouns import (
     TextCollector,
@@ -48,94 +45,16 @@ from bot.webhooks.translate.nouns import (
     repository,
 )
 from bot.webhooks.translate.shapes import (
-    Changes,
     DependencyEvent,
     InRepository,
     Installation,
     InstallationEvent,
-    IssueEvent,
     Item,
-    PullRequestEvent,
     Repository,
     RepositoryEvent,
     SubIssueEvent,
     TargetEvent,
 )
-
-
-def _issue_written(collector: TextCollector, event: IssueEvent, *, change: ItemChange) -> Inbound:
-    item = collector.item(event.issue, event.repository.id)
-    return ItemWritten(
-        collector.source(event),
-        item,
-        change,
-        _rewritten(event),
-        replaced=_replaced(collector, event, item.id),
-        moved_from=_moved_from(event),
-    )
-
-
-def _moved_from(event: IssueEvent) -> RepositorySnapshot | None:
-    """The old repository of a transferred issue.
-
-    GitHub sends two events for a transfer: ``transferred`` where the issue was, and ``opened`` where it is now.
-    """
-    if event.changes is None or event.changes.old_repository is None:
-        return None
-    return repository(event.changes.old_repository, event.enterprise)
-
-
-def _issue_deleted(collector: TextCollector, event: IssueEvent) -> Inbound:
-    return ItemDeleted(
-        collector.source(event), IssueId(RepoId(event.repository.id), event.issue.number)
-    )
-
-
-def _issue_transferred(collector: TextCollector, event: IssueEvent) -> Inbound:
-    old = IssueId(RepoId(event.repository.id), event.issue.number)
-    match event.changes:
-        case Changes(new_issue=Item() as issue, new_repository=Repository() as home):
-            return ItemTransferred(
-                collector.source(event),
-                old,
-                collector.item(issue, home.id),
-                repository(home, event.enterprise),
-            )
-        case _:
-            return ItemTransferred(collector.source(event), old, None, None)
-
-
-def _pull_request_written(
-    collector: TextCollector, event: PullRequestEvent, *, change: ItemChange
-) -> Inbound:
-    pull = event.pull_request
-    item = collector.item(pull, event.repository.id, ItemKind.PULL_REQUEST)
-    return ItemWritten(
-        collector.source(event),
-        item,
-        change,
-        _rewritten(event),
-        replaced=_replaced(collector, event, item.id),
-        head=pull.head.sha if pull.head else None,
-    )
-
-
-def _rewritten(event: IssueEvent | PullRequestEvent) -> bool:
-    """Whether the sender changed the body; https://docs.github.com/webhooks/webhook-events-and-payloads#issues."""
-    return event.changes is not None and event.changes.body is not None
-
-
-def _replaced(
-    collector: TextCollector, event: IssueEvent | PullRequestEvent, item: IssueId
-) -> TextId | None:
-    """What people wrote and a bot's edit replaced, since the bot may be ecos."""
-    if not _rewritten(event) or not actor(event.sender).bot:
-        return None
-    assert event.changes is not None
-    assert event.changes.body is not None
-    before = without_sections(event.changes.body.from_)
-    return collector.lay_aside(before, Place(item.repo, item.number))
-
 
 End = tuple[Item | None, Repository | None]
 """One issue of a relation; without a repository, it is in that of the event."""
@@ -239,18 +158,18 @@ _TABLE: Mapping[tuple[str, str], Row] = {
     # a review cannot be deleted, and one that is dismissed still says what it said
     ("pull_request_review", "submitted"): partial(review_written, edited=False),
     ("pull_request_review", "edited"): partial(review_written, edited=True),
-    ("issues", "opened"): partial(_issue_written, change=ItemChange.OPENED),
-    ("issues", "edited"): partial(_issue_written, change=ItemChange.EDITED),
-    ("issues", "closed"): partial(_issue_written, change=ItemChange.CLOSED),
-    ("issues", "reopened"): partial(_issue_written, change=ItemChange.REOPENED),
-    ("issues", "deleted"): _issue_deleted,
-    ("issues", "transferred"): _issue_transferred,
-    ("issues", _ANY): partial(_issue_written, change=ItemChange.OTHER),
-    ("pull_request", "opened"): partial(_pull_request_written, change=ItemChange.OPENED),
-    ("pull_request", "edited"): partial(_pull_request_written, change=ItemChange.EDITED),
-    ("pull_request", "closed"): partial(_pull_request_written, change=ItemChange.CLOSED),
-    ("pull_request", "reopened"): partial(_pull_request_written, change=ItemChange.REOPENED),
-    ("pull_request", _ANY): partial(_pull_request_written, change=ItemChange.OTHER),
+    ("issues", "opened"): partial(issue_written, change=ItemChange.OPENED),
+    ("issues", "edited"): partial(issue_written, change=ItemChange.EDITED),
+    ("issues", "closed"): partial(issue_written, change=ItemChange.CLOSED),
+    ("issues", "reopened"): partial(issue_written, change=ItemChange.REOPENED),
+    ("issues", "deleted"): issue_deleted,
+    ("issues", "transferred"): issue_transferred,
+    ("issues", _ANY): partial(issue_written, change=ItemChange.OTHER),
+    ("pull_request", "opened"): partial(pull_request_written, change=ItemChange.OPENED),
+    ("pull_request", "edited"): partial(pull_request_written, change=ItemChange.EDITED),
+    ("pull_request", "closed"): partial(pull_request_written, change=ItemChange.CLOSED),
+    ("pull_request", "reopened"): partial(pull_request_written, change=ItemChange.REOPENED),
+    ("pull_request", _ANY): partial(pull_request_written, change=ItemChange.OTHER),
     **{
         ("sub_issues", f"{end}_{verb}"): partial(_sub_issue, present=verb == "added")
         for end in ("sub_issue", "parent_issue")

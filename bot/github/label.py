@@ -1,4 +1,4 @@
-"""Adds and removes the "blocked" label. A label that a person added is left alone.
+"""Adds and removes a label. A label that a person added is left alone.
 
 https://docs.github.com/rest/issues/labels
 """
@@ -13,17 +13,14 @@ from bot.github.own_comments import thread_path
 from bot.github.port import Call
 from bot.github.repetition import settle_at
 from bot.github.task import GivenUp, Performed, Result, Settled, Settlement, Task
-from bot.record.action import Aspect
 from bot.record.payload import Done
-
-BLOCKED_LABEL = Aspect("blocked-label")
 
 _GONE = (404, 410)
 
 
 @dataclass(frozen=True, slots=True)
 class Label:
-    """The label that the policy names, and a former one that ecos added and must remove."""
+    """The label that is wanted, and a former one that ecos added and must remove."""
 
     name: str | None
     former: str | None = None
@@ -34,7 +31,7 @@ def stands(done: Done) -> bool | None:
     return True if done.text is not None else None if done.already else False
 
 
-async def blocked_label(task: Task) -> Result:
+async def write_label(task: Task) -> Result:
     """Add the label, or remove it; the former one is removed first.
 
     The receipt's ``text`` is the label if ecos added it, absent if it was removed. ``already`` without text: a person
@@ -73,7 +70,7 @@ async def blocked_label(task: Task) -> Result:
     )
 
 
-async def settle_blocked_label(task: Task) -> Settlement:
+async def settle_label(task: Task) -> Settlement:
     """Repair what a late write has undone."""
     label = _label(task).name
     if label is None:

@@ -1,0 +1,160 @@
+"""What a new worker needs to know of an issue, within a given size."""
+
+import asyncio
+import json
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from itertools import islice
+from typing import Any
+
+from bot.agents import tools
+from bot.agents.caller import Caller
+from bot.errors import Outage
+from bot.features.claims.facts import NOTES
+from bot.features.claims.ranking import awaited, reached, served
+from bot.github import listing, reader
+from bot.github.listing import CommentRead
+from bot.github.port import Call
+from bot.messaging.events.formats import timestamp
+from bot.orchestrator.audience import other_end
+from bot.orchestrator.repo_settings import masters
+from bot.vocabulary import IssueId, ItemKind, Relation
+
+MOST = 20
+"""Items of each list."""
+PLANS = 3
+PAGES = 5
+"""Of 100 comments each."""
+SHORTEST = 200
+"""Texts are cut down to so many characters before whole entries are left out."""
+LISTS = ("plan", "blockers", "pull_requests", "decisions", "notes", "untrusted")
+
+Entry = dict[str, Any]
+
+
+@dataclass(slots=True)
+class _Collector:
+    """``untrusted``: the texts of people without triage rights. ``left_out``: how many entries of each list."""
+
+    caller: Caller
+    untrusted: list[Entry] = field(default_factory=list)
+    left_out: dict[str, int | str] = field(default_factory=dict)
+
+    async def item(self, item: IssueId, *, text: bool = False) -> Entry:
+        caller, known = self.caller, self.caller.state.items.get(item)
+        if known is None:
+            return {"item": str(caller.name(item))}
+        entry: Entry = {"item": str(caller.name(item)), "by": known.author.login}
+        words = {"title": caller.words(known.title)}
+        if text:
+            words["text"] = caller.words(known.body) or ""
+        if await caller.trusts(known.author, item.repo):
+            return entry | {"state": known.state.value} | words
+        self.untrusted.append(entry | words)
+        return entry | {"state": known.state.value} | dict.fromkeys(words)
+
+    async def items(self, name: str, items: Iterable[IssueId]) -> list[Entry]:
+        listed = [*dict.fromkeys(items)]
+        self.left_out[name] = len(listed[MOST:])
+        return [await self.item(one) for one in listed[:MOST]]
+
+    async def decisions(self, item: IssueId) -> list[Entry]:
+        """The comments, the newest first, without those of ecos and mere commands."""
+        app, found = self.caller.state.app, list[Entry]()
+        comments = [
+            one
+            for one in reversed(await self._comments(item))
+            if one.body and not (app and one.author.id == app.user)
+            if not one.body.startswith("/ecos ") or "\n" in one.body.strip()
+        ]
+        trusted = await asyncio.gather(
+            *(self.caller.trusts(one.author, item.repo) for one in comments)
+        )
+        for one, trusts in zip(comments, trusted, strict=True):
+            entry = {"by": one.author.login, "at": timestamp(one.created_at), "text": one.body}
+            (found if trusts else self.untrusted).append(entry)
+        return found
+
+    async def _comments(self, item: IssueId) -> list[CommentRead]:
+        home, found = self.caller.state.repositories.get(item.repo), list[CommentRead]()
+        if home is None or home.installation is None:
+            return found
+        path = f"{reader.repository_path(home.snapshot.name)}/issues/{item.number}/comments"
+        call = Call(home.installation, "GET", path, (("per_page", "100"),))
+        try:
+            for _ in range(PAGES):
+                outcome = await self.caller.access.github.send(call)
+                found += listing.read_comments(outcome)
+                if (onward := reader.next_page(call, outcome)) is None:
+                    return found
+                call = onward
+            self.left_out["comments"] = f"all after the first {len(found)}"
+        except Outage:
+            self.left_out["comments"] = "GitHub does not list them at present"
+        return found
+
+
+async def context(caller: Caller, asked: tools.Context) -> tools.Result:
+    item, state, collect = caller.item(asked.item), caller.state, _Collector(caller)
+    ends = (
+        (link, other_end(link, item))
+        for link in state.links_at(item)
+        if state.links[link].confirmed
+    )
+    near = [(link, end) for link, end in ends if end.repo in caller.sees and end in state.items]
+    needed = (
+        end for link, end in near if link.relation is Relation.DEPENDS_ON and end == link.target
+    )
+    pulls = (end for _, end in near if state.items[end].kind is ItemKind.PULL_REQUEST)
+    above = [*islice(reached(item, lambda one: served(one, state, caller.sees)), 1_000)]
+    plans = [*filter(masters(state).__contains__, above)]
+    parents = [
+        end for link, end in near if link.relation is Relation.PART_OF and end == link.target
+    ]
+    result = {"ok": True} | await collect.item(item, text=True) | caller.status(item)
+    result |= {
+        "plan": [
+            await collect.item(one, text=True) for one in [*dict.fromkeys(parents + plans)][:PLANS]
+        ],
+        "blockers": await collect.items("blockers", (*awaited(item, state, caller.sees), *needed)),
+        "pull_requests": await collect.items("pull_requests", pulls),
+        "decisions": await collect.decisions(item),
+        "notes": [
+            {"by": str(one.by), "at": timestamp(one.at), "text": words}
+            for one in reversed(NOTES.of(state).get(item, ()))
+            if (words := caller.words(one.text)) is not None
+        ],
+        "untrusted": collect.untrusted if asked.untrusted else [],
+    }
+    collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
+    result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
+    return _fitted(result, asked.size)
+
+
+def _fitted(result: Entry, size: int) -> Entry:
+    """Shorten the largest part until all fits: a list loses its oldest entries, and a single text its end.
+
+    The issue's own text may take three times as much as any list.
+    """
+    while (over := _size(result) - size) > 0:
+        sizes = {name: 3 * _size(result[name]) for name in LISTS if result[name]}
+        name = max(sizes, key=sizes.__getitem__, default="")
+        if not name or _size(result.get("text")) > sizes[name]:
+            _cut(result, "text" if result.get("text") else "title", over)
+            continue
+        entries = result[name]
+        if len(entries) == 1 and len(entries[0].get("text") or "") > SHORTEST:
+            _cut(entries[0], "text", over)
+        else:
+            count = max(1, len(entries) // 4)
+            del entries[-count:]
+            result["left_out"][name] = result["left_out"].get(name, 0) + count
+    return result
+
+
+def _cut(entry: Entry, name: str, over: int) -> None:
+    entry[name], entry["cut"] = entry[name][: -min(over, len(entry[name]) // 4 + 1)], True
+
+
+def _size(value: Any) -> int:
+    return len(json.dumps(value, ensure_ascii=False))

@@ -1,0 +1,250 @@
+"""Carries out the tools. It checks rights and sizes; who gets a claim is decided in the log."""
+
+import asyncio
+import re
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+from bot.agents import tools
+from bot.agents.backlog import Backlog
+from bot.agents.caller import Caller, caller_of
+from bot.agents.calls import Calls
+from bot.agents.context import context
+from bot.agents.tools import Result
+from bot.config.values import quoted
+from bot.errors import UserMistake
+from bot.features.claims.acts import LONGEST, act
+from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.ranking import awaited
+from bot.features.claims.texts import refusal
+from bot.frozen import replace
+from bot.messaging.access import Access
+from bot.messaging.events.feed import Feed
+from bot.messaging.events.inbox import unread
+from bot.messaging.rpc.server import Handler, Who
+from bot.messaging.tokens import OPERATOR, Grant
+from bot.state.claims import TERMINAL, taken
+from bot.vocabulary import DAY, HOUR, Duration, Index, IssueId, RepoId
+
+MINUTE = Duration(60_000)
+MOST_CLAIMS = 20
+"""That one agent works on at a time; those in review do not count."""
+SIZES = {"note": 4_000, "title": 256, "body": 20_000}
+"""Characters, at most."""
+FILING_LOOKS, FILING_PAUSE = 25, 0.1
+"""How often, and with how many seconds between, `discovered` looks for the number of its issue."""
+AGENTS = Who(lambda grant: grant.agent or grant == OPERATOR, "a token from `ecos agent add`")
+
+
+class Desk:
+    def __init__(self, calls: Calls, access: Access, feed: Feed) -> None:
+        self._calls = calls
+        self._access = access
+        self._feed = feed
+        self._backlog = Backlog()
+        self._tools: dict[type, Callable[[Caller, Any], Awaitable[Result]]] = {
+            tools.Ready: self._ready,
+            tools.Next: self._next,
+            tools.Claim: self._claim,
+            tools.Context: context,
+            tools.Note: self._note,
+            tools.Discovered: self._discovered,
+            tools.Release: self._finish,
+            tools.Done: self._finish,
+            tools.Inbox: self._inbox,
+        }
+
+    def handlers(self) -> tuple[Handler[Any, Any], ...]:
+        return tuple(Handler(one, self.call, AGENTS) for one in tools.TOOLS.values())
+
+    async def call(self, grant: Grant, arguments: tools.Arguments) -> Result:
+        """Raises UserMistake or Outage."""
+        caller = await caller_of(grant, self._access, self._calls.ports)
+        await self._renew(caller)
+        return await self._tools[type(arguments)](caller, arguments)
+
+    async def _renew(self, caller: Caller) -> None:
+        """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
+        now = caller.ports.now()
+        for item, claim in caller.claims().items():
+            if claim.until is not None and now - claim.seen >= min(MINUTE, claim.lasting // 10):
+                await self._calls.decide(WorkCalled(item, Verb.RENEW, caller.holder, claim.token))
+
+    async def _ready(self, caller: Caller, asked: tools.Ready) -> Result:
+        plan, repos = await self._scope(caller, asked)
+        found, state = self._backlog.ranking(caller, plan), caller.state
+        startable = [one for one in found.startable if one.item.repo in repos]
+        blocked = [one for one in found.blocked if one.repo in repos]
+        held = {one for one in (*(one.item for one in startable), *blocked) if taken(one, state)}
+        ready = [one for one in startable if one.item not in held]
+        return {
+            "ok": True,
+            "taken": [caller.status(one) for one in sorted(held)[: asked.limit]],
+            "counts": {"ready": len(ready), "taken": len(held), "blocked": len({*blocked} - held)},
+            "ready": await asyncio.gather(*map(caller.ranked, ready[: asked.limit])),
+        }
+
+    async def _next(self, caller: Caller, asked: tools.Next) -> Result:
+        (plan, repos), lasting = await self._scope(caller, asked), _lasting(asked.lasting)
+        while (best := self._backlog.best(caller, plan, repos)) is not None:
+            with self._backlog.asking(best.item):
+                described = await caller.ranked(best)  # first, so that GitHub delays no token
+                result = await self._take(caller, best.item, lasting)
+            if not isinstance(result, WorkRefused):
+                return result | described
+        counts = (await self._ready(caller, tools.Ready(asked.plan, asked.repository, 1)))["counts"]
+        held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
+        message = f"Nothing is ready for {caller.holder}: {held} taken, {blocked} blocked."
+        return {
+            "ok": False,
+            "reason": "nothing-ready",
+            "message": message,
+            "taken": held,
+            "blocked": blocked,
+        }
+
+    async def _claim(self, caller: Caller, asked: tools.Claim) -> Result:
+        item, lasting = caller.workable(asked.item), _lasting(asked.lasting)
+        if asked.token is not None:
+            renewal = WorkCalled(item, Verb.RENEW, caller.holder, Index(asked.token), lasting)
+            return await self._answer(caller, renewal, "You still hold {}.")
+        with self._backlog.asking(item):
+            result = await self._take(caller, item, lasting)
+        return await self._refused(caller, result) if isinstance(result, WorkRefused) else result
+
+    async def _take(
+        self, caller: Caller, item: IssueId, lasting: Duration | None
+    ) -> Result | WorkRefused:
+        others = [one for one, claim in caller.claims().items() if claim.until]
+        if caller.holder != TERMINAL:
+            if len(others) >= MOST_CLAIMS:
+                raise UserMistake(
+                    f"you hold {MOST_CLAIMS} claims: release some; `inbox` lists them"
+                )
+            if awaited(item, caller.state, caller.sees) and not taken(item, caller.state):
+                return WorkRefused(item, Reason.BLOCKED)
+        cause = await self._decide(
+            caller, WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
+        )
+        if isinstance(cause, WorkRefused):
+            return cause
+        token = self._calls.index(cause)
+        also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
+        message = f"You hold {caller.name(item)} with token {token}.{also}"
+        return {"ok": True, "message": message, "token": token} | caller.status(item)
+
+    async def _note(self, caller: Caller, asked: tools.Note) -> Result:
+        call = _call(caller, Verb.NOTE, caller.workable(asked.item), asked.token)
+        return await self._answer(caller, call, "Noted at {}.", _checked("note", asked.text))
+
+    async def _finish(self, caller: Caller, asked: tools.Release | tools.Done) -> Result:
+        item, note = caller.workable(asked.item), asked.note and _checked("note", asked.note)
+        verb, message, known = Verb.RELEASE, "{} is released.", taken(item, caller.state)
+        if isinstance(asked, tools.Done):
+            when = "when its pull request is merged" if known and known.pull else "in a moment"
+            verb, message = Verb.DONE, f"{{}} is closed {when}."
+        return await self._answer(caller, _call(caller, verb, item, asked.token), message, note)
+
+    async def _discovered(self, caller: Caller, asked: tools.Discovered) -> Result:
+        held = [one for one, claim in caller.claims().items() if claim.until]
+        if asked.item is None and len(held) != 1:
+            raise UserMistake("name the item at which you found it: you hold none, or several")
+        item = held[0] if asked.item is None else caller.workable(asked.item)
+        title = _checked("title", " ".join(asked.title.split()))
+        call, body = _call(caller, Verb.FILE, item, asked.token), asked.body.strip()
+        cause = await self._decide(caller, call, body and _checked("body", body), title)
+        if isinstance(cause, WorkRefused):
+            return await self._refused(caller, cause)
+        for _ in range(FILING_LOOKS):
+            await asyncio.sleep(FILING_PAUSE)
+            filed = self._calls.filed(cause)
+            if isinstance(filed, str):
+                return {
+                    "ok": False,
+                    "reason": "not-filed",
+                    "message": f"Nothing was filed: {filed}",
+                }
+            if filed is not None:
+                name = str(caller.name(IssueId(item.repo, filed)))
+                return {"ok": True, "message": f"Filed as {name}.", "item": name}
+        later = "It is filed as soon as GitHub allows; do not send it again."
+        return {"ok": True, "message": later, "item": None}
+
+    async def _inbox(self, caller: Caller, asked: tools.Inbox) -> Result:
+        events, more = await unread(self._feed, self._access, caller.grant, asked.after)
+        claims = [
+            caller.status(one) | {"token": claim.token} for one, claim in caller.claims().items()
+        ]
+        return {"ok": True, "claims": claims, "events": events, "more": more}
+
+    async def _scope(
+        self, caller: Caller, asked: tools.Ready | tools.Next
+    ) -> tuple[IssueId | None, frozenset[RepoId]]:
+        repos = caller.works
+        if asked.repository:
+            repos &= {await self._access.repository(caller.grant, asked.repository)}
+        return caller.item(asked.plan) if asked.plan else None, repos
+
+    async def _answer(
+        self, caller: Caller, call: WorkCalled, message: str, note: str = ""
+    ) -> Result:
+        done = await self._decide(caller, call, note)
+        if not isinstance(done, WorkRefused):
+            return {"ok": True, "message": message.format(caller.name(call.item))} | caller.status(
+                call.item
+            )
+        result = await self._refused(caller, done)
+        if note and done.reason is Reason.NOT_HOLDER:
+            result["message"] += " Your note was not stored: send it with `note`, without a token."
+        return result
+
+    async def _decide(
+        self, caller: Caller, call: WorkCalled, text: str = "", title: str = ""
+    ) -> str | WorkRefused:
+        """What the state refuses already does not enter the log, so that asking again and again fills no disk."""
+        body, head = (self._calls.text(one, call.item) if one else None for one in (text, title))
+        call = replace(call, text=body.id if body else None, title=head.id if head else None)
+        tried = act(call, caller.state, caller.ports.now(), maintainer=call.by == TERMINAL)
+        if isinstance(tried, WorkRefused):
+            return tried
+        return await self._calls.decide(call, *filter(None, (body, head)))
+
+    async def _refused(self, caller: Caller, said: WorkRefused) -> Result:
+        lost = said.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED)
+        best = self._backlog.best(caller, None, caller.works) if lost else None
+        return {
+            "ok": False,
+            "reason": said.reason.value,
+            "message": str(refusal(said, caller.name)),
+            **caller.status(said.item),
+            "next": await caller.ranked(best) if best else None,
+        }
+
+
+def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkCalled:
+    """The person at the terminal need not type the token."""
+    own = caller.claims().get(item) if token is None and caller.holder == TERMINAL else None
+    return WorkCalled(
+        item, verb, caller.holder, own.token if own else Index(token) if token else None
+    )
+
+
+def _checked(what: str, words: str) -> str:
+    if not words.strip() or len(words) > SIZES[what]:
+        raise UserMistake(
+            f"nothing was done: a {what} has 1 to {SIZES[what]:,} characters, and this one has {len(words.strip()):,}"
+        )
+    return words.encode(errors="replace").decode()
+
+
+def _lasting(words: str | None) -> Duration | None:
+    if not words:
+        return None
+    found = re.fullmatch(r"([0-9]+) ?([mhd])", words.strip().lower())
+    lasting = int(found[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[found[2]] if found else 0
+    if not MINUTE <= lasting <= LONGEST:
+        raise UserMistake(
+            f"{quoted(words)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
+        )
+    return Duration(lasting)

@@ -1,0 +1,117 @@
+"""``/mcp``: checks host, origin, token and size of a request before the MCP library gets it."""
+
+import asyncio
+from collections.abc import Callable, Coroutine
+from dataclasses import dataclass
+from functools import cached_property, partial
+from importlib import import_module
+from types import ModuleType
+from typing import Any
+
+from starlette.requests import Request
+from starlette.responses import JSONResponse
+from starlette.types import Message, Receive, Scope, Send
+
+from bot.agents.tools import Result
+from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
+from bot.config.values import quoted
+from bot.errors import Outage, UserMistake
+from bot.messaging.http import ADVICE, while_connected
+from bot.messaging.rpc import wire
+from bot.messaging.rpc.server import SMALL
+from bot.messaging.tokens import OPERATOR, Grant, Tokens
+from bot.webhooks.operator import Operator
+from bot.webhooks.request_body import Hung, Refused, read_body
+
+TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
+_HEADERS = ADVICE | {405: {"allow": "POST"}}
+
+
+@dataclass(slots=True)
+class _Upload:
+    """A request's body, and whether more of it is to come."""
+
+    receive: Receive
+    more: bool = True
+
+    async def __call__(self) -> Message:
+        message = await self.receive()
+        self.more = message.get("more_body", False)
+        return message
+
+    async def discard(self) -> None:
+        """A client that still sends would get a reset instead of the refusal. The server limits the time."""
+        left = wire.BODY_LIMIT
+        while self.more and left > 0:
+            left -= len((await self()).get("body", b""))
+
+
+@dataclass
+class McpEndpoint:
+    """``call`` runs a tool, and may raise UserMistake or Outage."""
+
+    call: Callable[[Grant, Any], Coroutine[Any, Any, Result]]
+    tokens: Tokens
+    operator: Operator
+    settings: McpSettings
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        request, upload = Request(scope), _Upload(receive)
+        try:
+            self._check(request)
+            body = await read_body(scope, upload, SMALL, self.settings.deadline)
+        except Refused as refused:
+            await upload.discard()
+            status = refused.status
+            error = {"code": wire.INVALID, "message": TOO_LARGE if status == 413 else str(refused)}
+            answer = {"jsonrpc": "2.0", "id": None, "error": error}
+            await JSONResponse(answer, status, _HEADERS.get(status))(scope, receive, send)
+        except Hung:
+            return
+        else:
+            server = await asyncio.shield(self._server)
+            await server.over_http(partial(self._run, request, receive), scope, body, send)
+
+    @cached_property
+    def _server(self) -> "asyncio.Task[ModuleType]":
+        """Imported in a thread, so that webhooks are answered meanwhile."""
+        return asyncio.create_task(asyncio.to_thread(import_module, "bot.agents.mcp_server"))
+
+    def _check(self, request: Request) -> None:
+        host, origin = request.headers.get("host", ""), request.headers.get("origin")
+        if host_in(host) not in self.settings.hosts:
+            raise Refused(421, f"the host {quoted(host)} is not allowed: add it to {MCP_HOSTS}")
+        if origin is not None and origin_in(origin) not in self.settings.origins:
+            why = f"the origin {quoted(origin)} is not allowed: add it to {MCP_ORIGINS}"
+            raise Refused(403, why)
+        self._grant(request)
+        if request.method != "POST":
+            raise Refused(405, "use POST: this is streamable HTTP without sessions")
+
+    def _grant(self, request: Request) -> Grant:
+        try:
+            grant = self.tokens.caller(request, self.operator)
+        except Refused:
+            raise Refused(
+                401,
+                "the agent's token is missing, wrong or revoked: send `Authorization: Bearer TOKEN`; "
+                "`ecos agent add` makes one",
+            ) from None
+        if not (grant.agent or grant == OPERATOR):
+            raise Refused(403, "this needs the token of an agent: `ecos agent add` makes one")
+        return grant
+
+    async def _run(self, request: Request, receive: Receive, _: object, arguments: Any) -> Result:
+        seconds = self.settings.deadline / 1000
+        try:
+            async with asyncio.timeout(seconds):
+                result = await while_connected(receive, self.call(self._grant(request), arguments))
+            self._grant(request)  # the token may have been revoked meanwhile
+            return result
+        except Refused as refused:
+            raise UserMistake(str(refused)) from None
+        except (TimeoutError, Hung):
+            raise Outage(
+                f"ecos had no answer within {seconds:g} s. It may still do it: "
+                "look at inbox or context before you try again"
+            ) from None

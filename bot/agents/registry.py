@@ -1,0 +1,104 @@
+"""Adds, lists and revokes agents for the terminal. What an agent may do is in the log, its token's hash in a file."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from bot.agents.calls import Calls
+from bot.config.values import quoted
+from bot.errors import UserMistake
+from bot.features.claims.inbounds import AgentChanged
+from bot.messaging.access import Access
+from bot.messaging.rpc.server import Handler
+from bot.messaging.rpc.wire import Method, Nothing
+from bot.messaging.terminal import Named
+from bot.messaging.tokens import OPERATOR, Grant, Tokens
+from bot.record.policy import AGENT_NAME, LOGIN, Agent
+from bot.state.agents import agent_named, agent_of_bot, all_agents, user_of
+
+
+@dataclass(frozen=True, slots=True)
+class AgentRow:
+    name: str
+    repositories: tuple[str, ...] = ()
+    user: str | None = None
+    bot: str | None = None
+    confirmed: bool = False
+    has_token: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Added:
+    token: str
+    agent: AgentRow
+
+
+ADD = Method("agents.add", AgentRow, Added)
+LIST = Method("agents.list", Nothing, list[AgentRow], repeatable=True)
+REVOKE = Method("agents.revoke", Named, str)
+
+
+@dataclass(frozen=True, slots=True)
+class Registry:
+    calls: Calls
+    access: Access
+    tokens: Tokens
+
+    def handlers(self) -> tuple[Handler[Any, Any], ...]:
+        return Handler(ADD, self._add), Handler(LIST, self._list), Handler(REVOKE, self._revoke)
+
+    async def _add(self, _: Grant, row: AgentRow) -> Added:
+        """An agent that exists without a token gets one."""
+        name, agent = row.name, agent_named(row.name, self.access.state())
+        if agent is not None and row != AgentRow(name):
+            raise UserMistake(
+                f"the agent {name} exists: leave out the options for a token, or revoke it"
+            )
+        if any(one.name == name for one in self.tokens.grants()):
+            raise UserMistake(
+                f"{name} has a token: for a new one, first `ecos token revoke {name}`"
+            )
+        if agent is None:
+            agent = await self._agent(row)
+            await self.calls.decide(AgentChanged(name, agent))
+        return Added(self.tokens.add(Grant(name, agent=True)), self._row(agent, {name}))
+
+    async def _agent(self, row: AgentRow) -> Agent:
+        state = self.access.state()
+        if not AGENT_NAME.fullmatch(row.name):
+            raise UserMistake(
+                f"{quoted(row.name)} is no name for an agent: use a to z, digits and '-', and not terminal or stop"
+            )
+        if not (row.repositories or row.user) or (row.user and row.bot):
+            raise UserMistake(
+                "give --repositories, --as or both; --bot goes with --repositories alone"
+            )
+        if row.bot and (not LOGIN.fullmatch(row.bot) or agent_of_bot(row.bot, state)):
+            raise UserMistake(f"{quoted(row.bot)} is no login, or that of another agent")
+        user = await self.access.user(row.user.removeprefix("@")) if row.user else None
+        if user and user.bot:
+            raise UserMistake(
+                f"{user.login} is a bot: give --bot and --repositories instead of --as"
+            )
+        repos = {await self.access.repository(OPERATOR, one) for one in row.repositories}
+        names = sorted(self.access.state().repositories[one].snapshot.name for one in repos)
+        return Agent(row.name, tuple(names), user.login if user else None, row.bot)
+
+    async def _list(self, _: Grant, __: Nothing) -> list[AgentRow]:
+        tokens = {one.name for one in self.tokens.grants() if one.agent}
+        return [self._row(one, tokens) for one in all_agents(self.access.state())]
+
+    async def _revoke(self, _: Grant, named: Named) -> str:
+        name = named.name
+        if Grant(name, agent=True) in self.tokens.grants():
+            self.tokens.revoke(name)
+        elif agent_named(name, self.access.state()) is None:
+            raise UserMistake(f"there is no agent {quoted(name)}; `ecos agent list` shows them")
+        await self.calls.decide(AgentChanged(name, None))
+        if agent_named(name, self.access.state()) is not None:
+            return f"The token of {name} is revoked. Remove the agent from ecosystem.yml, too."
+        return f"{name} is revoked, and its claims end."
+
+    def _row(self, agent: Agent, tokens: set[str]) -> AgentRow:
+        confirmed = agent.user is None or user_of(agent, self.access.state()) is not None
+        names = tuple(map(str, agent.repositories))
+        return AgentRow(agent.name, names, agent.user, agent.bot, confirmed, agent.name in tokens)

@@ -1,0 +1,100 @@
+"""The tools of agents. ``/rpc``, MCP and the terminal offer these same ones; a docstring is a tool's description.
+
+Each returns one JSON object. ``"ok": false`` in it is a refusal, which ``message`` explains.
+"""
+
+from typing import Annotated, Any
+
+from msgspec import Meta, Struct
+
+from bot.messaging.rpc.wire import Method
+
+Item = Annotated[str, Meta(max_length=300, description="REPO#12, owner/repo#12 or its URL")]
+Plan = Annotated[str, Meta(max_length=300, description="only work for this issue")]
+Repository = Annotated[str, Meta(max_length=200, description="only work in this repository")]
+Token = Annotated[int, Meta(ge=1, le=2**53, description="from next or claim")]
+Lasting = Annotated[str, Meta(max_length=20, description="longest silence: 30m, 2h, 3d")]
+
+
+class Arguments(Struct, frozen=True, forbid_unknown_fields=True):
+    pass
+
+
+class Ready(Arguments, frozen=True):
+    """List the issues that can start now, the best first, and who works on others."""
+
+    plan: Plan | None = None
+    repository: Repository | None = None
+    limit: Annotated[int, Meta(ge=1, le=100)] = 10
+
+
+class Next(Arguments, frozen=True):
+    """Claim the best ready issue. Keep the token that it returns."""
+
+    plan: Plan | None = None
+    repository: Repository | None = None
+    lasting: Lasting | None = None
+
+
+class Claim(Arguments, frozen=True):
+    """Claim an issue before you work on it. With your token: check that you still hold it."""
+
+    item: Item
+    lasting: Lasting | None = None
+    token: Token | None = None
+
+
+class Context(Arguments, frozen=True):
+    """Read an issue with its plan, blockers, decisions, notes and pull requests."""
+
+    item: Item
+    size: Annotated[int, Meta(ge=2_000, le=1_000_000, description="characters")] = 16_000
+    untrusted: Annotated[bool, Meta(description="add texts of people without rights")] = False
+
+
+class Note(Arguments, frozen=True):
+    """Leave a note for whoever works on the issue next."""
+
+    item: Item
+    text: str
+    token: Token | None = None
+
+
+class Discovered(Arguments, frozen=True):
+    """File a new issue that you found, linked to the one that you work on."""
+
+    title: str
+    body: str = ""
+    item: Item | None = None
+    token: Token | None = None
+
+
+class Release(Arguments, frozen=True):
+    """Give up your claim, so that others can take the issue."""
+
+    item: Item
+    token: Token | None = None
+    note: str = ""
+
+
+class Done(Arguments, frozen=True):
+    """Close the issue that you hold. If a pull request closes it, that is left to the merge."""
+
+    item: Item
+    token: Token | None = None
+    note: str = ""
+
+
+class Inbox(Arguments, frozen=True):
+    """List your claims, and what happened to them since you last looked."""
+
+    after: Annotated[str, Meta(max_length=40, description="an event's id, or 0")] | None = None
+
+
+Result = dict[str, Any]
+READING = (Ready, Context)
+"""They change nothing, except that each call is a sign of life."""
+TOOLS: dict[str, Method[Any, Result]] = {
+    one.__name__.lower(): Method(f"work.{one.__name__.lower()}", one, Result, one in READING)
+    for one in (Ready, Next, Claim, Context, Note, Discovered, Release, Done, Inbox)
+}

@@ -1,0 +1,197 @@
+"""The tools of agents as commands: ``ecos ready``, ``ecos claim`` and so on. A refusal exits with 1."""
+
+import asyncio
+import json
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+from textwrap import indent
+from typing import Any
+
+import click
+
+from bot.agents.tools import TOOLS, Result
+from bot.cli import remote
+from bot.cli.formatting import show, show_json
+from bot.cli.terminal import pass_settings
+from bot.errors import UserMistake
+from bot.messaging.events.event import Event
+from bot.messaging.events.follower import Follower
+from bot.messaging.events.inbox import brief
+from bot.record.plain import from_plain
+
+READ = 30_000
+"""Characters that are read from standard input; more than any text may have."""
+
+
+def _text(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
+    text = (
+        sys.stdin.buffer.read(4 * READ + 1).decode("utf-8-sig", "replace")
+        if value == "-"
+        else value
+    )
+    if len(text or "") > READ:
+        raise UserMistake(
+            f"nothing was done: this text has over {READ:,} characters; send a summary"
+        )
+    return text
+
+
+ITEM = click.Argument(["item"])
+TOKEN = click.Option(["--token"], type=click.IntRange(1, 2**53), help="From `next` or `claim`.")
+FOR = click.Option(["--for", "lasting"], metavar="TIME", help="Longest silence: 30m, 2h, 3d.")
+NOTE = click.Option(["--note"], callback=_text, help="For the next worker; - reads standard input.")
+SCOPE = (
+    click.Argument(["plan"], required=False),
+    click.Option(["--repository"], metavar="REPO", help="Only work in this repository."),
+)
+
+
+def _command(
+    name: str, lines: Callable[[Result], Iterator[str]], *parameters: click.Parameter
+) -> click.Command:
+    method = TOOLS[name]
+
+    def run(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> int:
+        if given.pop("follow", False):
+            _follow(environment, given["after"], as_json)
+        try:
+            asked = from_plain(
+                method.params, {key: one for key, one in given.items() if one is not None}
+            )
+        except ValueError as error:
+            raise click.UsageError(str(error)) from None
+        result = remote.request(environment, method, asked)
+        if as_json:
+            show_json(result)
+        else:
+            show("\n".join(lines(result)))
+        return 0 if result["ok"] else 1
+
+    as_json = click.Option(["--json", "as_json"], is_flag=True, help="One JSON object.")
+    plan = "With PLAN, an issue, only work for it. " if SCOPE[0] in parameters else ""
+    about = f"{method.params.__doc__}\n\n{plan}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
+    return click.Command(
+        name, callback=pass_settings(run), params=[*parameters, as_json], help=about
+    )
+
+
+def _follow(environment: Mapping[str, str], after: str | None, as_json: bool) -> None:
+    def handle(event: Event) -> None:
+        show(json.dumps(brief(event)) if as_json else _event(brief(event)))
+
+    follower = Follower(handle, partial(click.echo, err=True), follow=True)
+    query = (("inbox", "true"), ("after", after or "now"))
+    asyncio.run(follower.stream(partial(remote.address, environment), query))
+
+
+def _said(result: Result) -> Iterator[str]:
+    yield result["message"]
+    if "why" in result:
+        yield _ranked(result)
+    if result["ok"] and "until" in result:
+        yield f"Without a sign of life, the claim ends at {_time(result['until'])}."
+    if result.get("next"):
+        yield f"Next best: {_ranked(result['next'])}"
+
+
+def _ready(result: Result) -> Iterator[str]:
+    yield ", ".join(f"{count} {name}" for name, count in result["counts"].items())
+    for name, line in (("ready", _ranked), ("taken", _status)):
+        if result[name]:
+            yield f"\n{name.capitalize()}"
+            yield from (f"  {line(one)}" for one in result[name])
+        if more := result["counts"][name] - len(result[name]):
+            yield f"  … and {more} more (--limit)"
+
+
+def _inbox(result: Result) -> Iterator[str]:
+    yield from [*map(_status, result["claims"])] or ["You hold no claims."]
+    yield from [*map(_event, result["events"])] or ["Nothing new."]
+    if result["more"]:
+        yield "There is more: ask again."
+
+
+def _context(result: Result) -> Iterator[str]:
+    """People's texts are marked on each line, so that none can pass for a heading."""
+    yield from _entry(result)
+    if result["status"]:
+        yield _status(result)
+    for name, entries in result.items():
+        if isinstance(entries, list) and entries:
+            yield f"\n{name.replace('_', ' ').capitalize()}"
+            yield from (indent(line, "  ") for one in entries for line in _entry(one))
+    if result["left_out"]:
+        counts = "; ".join(f"{name}: {count}" for name, count in result["left_out"].items())
+        yield f"\nLeft out (see --size and --untrusted): {counts}"
+
+
+def _entry(one: Result) -> Iterator[str]:
+    about = ", ".join(filter(None, (one.get("state"), one.get("by"), _time(one.get("at", "")))))
+    yield f"{one['item']}  {_title(one)}  ({about})" if "item" in one else about
+    if one.get("text"):
+        yield indent(one["text"] + (" … (cut)" if one.get("cut") else ""), "> ", lambda _: True)
+
+
+def _ranked(one: Result) -> str:
+    return f"{one['item']}  {_title(one)}  ({one['why']})"
+
+
+def _title(one: Result) -> str:
+    return " ".join((one.get("title") or "[untrusted title]").split())
+
+
+def _status(one: Result) -> str:
+    words = [one[name] for name in ("item", "status", "holder", "pull_request") if one.get(name)]
+    words += [f"token {one['token']}"] if "token" in one else []
+    words += [
+        f"{name.replace('_', ' ')} {_time(one[name])}"
+        for name in ("last_seen", "until")
+        if name in one
+    ]
+    return "  ".join(words)
+
+
+def _event(one: Result) -> str:
+    rest = (
+        f"{key}={value}" for key, value in one.items() if key not in ("id", "time", "type", "item")
+    )
+    return f"{_time(one['time'])}  {one['type']}  {one['item']}  {' '.join(rest)}"
+
+
+def _time(stamp: str) -> str:
+    return stamp and f"{stamp[:16]}Z"
+
+
+ready_command = _command(
+    "ready",
+    _ready,
+    *SCOPE,
+    click.Option(["--limit"], type=click.IntRange(1, 100), help="Lines: 10."),
+)
+next_command = _command("next", _said, *SCOPE, FOR)
+claim_command = _command("claim", _said, ITEM, FOR, TOKEN)
+release_command = _command("release", _said, ITEM, TOKEN, NOTE)
+done_command = _command("done", _said, ITEM, TOKEN, NOTE)
+note_command = _command("note", _said, ITEM, click.Argument(["text"], callback=_text), TOKEN)
+context_command = _command(
+    "context",
+    _context,
+    ITEM,
+    click.Option(["--size"], type=click.IntRange(2_000, 1_000_000), help="Characters: 16000."),
+    click.Option(["--untrusted"], is_flag=True, help="Add texts of people without triage rights."),
+)
+discovered_command = _command(
+    "discovered",
+    _said,
+    click.Argument(["title"]),
+    click.Option(["--body"], callback=_text, help="Its description; - reads standard input."),
+    click.Option(["--item"], help="Where you found it, if that is not your only claim."),
+    TOKEN,
+)
+inbox_command = _command(
+    "inbox",
+    _inbox,
+    click.Option(["--after"], metavar="ID", help="Read again after this event; 0 for all."),
+    click.Option(["-f", "--follow"], is_flag=True, help="Wait for new events. No sign of life."),
+)

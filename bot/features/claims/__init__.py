@@ -1,0 +1,32 @@
+"""Claims: which issues can start, and who works on each, so that no work is done twice or forgotten.
+
+``ranking`` orders what is ready. ``acts`` decides who may claim, release and finish, for ``commands`` in comments and
+for the calls of agents (``bot/agents``). ``activity`` reads signs of life and assignments from webhooks, and ``expiry``
+ends claims. ``writes`` shows them on GitHub, ``filing`` opens the issues that agents discover.
+"""
+
+from bot.features.claims import activity, acts, expiry, filing, writes
+from bot.features.claims.commands import MEANINGS, ROWS
+from bot.features.claims.events import EVENTS
+from bot.features.claims.facts import FOLDS, NOTES
+from bot.features.claims.texts import SENTENCES, WORDINGS
+from bot.orchestrator.feature import Feature
+from bot.state.agents import AGENTS, CONSENTS
+from bot.state.claims import HOLDING
+
+CLAIMING = Feature(
+    rows=ROWS,
+    meanings=MEANINGS,
+    folds=(*FOLDS, filing.FOLD),
+    tables=(*HOLDING, NOTES, AGENTS, CONSENTS, filing.FILED),
+    wordings=WORDINGS,
+    sentences=(*SENTENCES, *filing.SENTENCES),
+    writes=(*writes.WRITES, filing.WRITE),
+    kept=(writes.KEPT,),
+    receipts=(filing.RECEIPT,),
+    rules=(acts.called, activity.noticed, expiry.checked),
+    needs=(activity.NEEDS,),
+    works=(expiry.ClaimWatcher,),
+    last_rules=(writes.due,),
+    events=EVENTS,
+)

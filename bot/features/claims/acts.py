@@ -1,0 +1,102 @@
+"""Who may claim, renew, release and finish an issue. Pure; the same for comments, agents and the terminal.
+
+A claim lasts until an entry of the log ends it. So a late act is refused only if another one could have taken over.
+"""
+
+from bot.features.claims import filing
+from bot.features.claims.facts import (
+    NOTES,
+    AgentRegistered,
+    ClaimEnded,
+    ClaimRenewed,
+    ClaimStaged,
+    End,
+    ItemClaimed,
+    LapsesCleared,
+    NoteAdded,
+)
+from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
+from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.ranking import is_work
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.situation import Situation
+from bot.record.fact import Fact, OperatorAnswered
+from bot.record.inbound import Inbound
+from bot.state.claims import CLAIMS, LAPSES, TERMINAL, Claim, Stage, taken
+from bot.state.model import State
+from bot.vocabulary import DAY, HOUR, Duration, Instant
+
+FOR_AGENTS, FOR_PEOPLE, LONGEST = HOUR, Duration(7 * DAY), Duration(30 * DAY)
+"""How long a holder may be silent: unless it asks for another time, and at most."""
+MOST_NOTES = 200
+"""Of one issue."""
+
+
+def called(inbound: Inbound, situation: Situation) -> Decision:
+    """Answer a call; an answer without a message says that it was done."""
+    if isinstance(inbound, AgentChanged):
+        return Decision((AgentRegistered(inbound.name, inbound.agent), OperatorAnswered(())))
+    if not isinstance(inbound, WorkCalled):
+        return NOTHING
+    done = act(inbound, situation.known, situation.now, maintainer=inbound.by == TERMINAL)
+    if isinstance(done, WorkRefused):
+        return Decision((OperatorAnswered((done,)),))
+    actions = (filing.action_for(inbound),) if inbound.verb is Verb.FILE else ()
+    return Decision((*done, OperatorAnswered(())), actions)
+
+
+def act(
+    call: WorkCalled, state: State, now: Instant, *, maintainer: bool = False
+) -> tuple[Fact, ...] | WorkRefused:
+    """The facts that follow from ``call``. A ``maintainer`` may also release the claims of others."""
+    done = _facts(call, state, now, maintainer) if call.item in state.items else Reason.NO_WORK
+    if not isinstance(done, Reason) and call.text and call.verb is not Verb.FILE:
+        full = len(NOTES.of(state).get(call.item, ())) >= MOST_NOTES
+        done = Reason.NOTES_FULL if full else (NoteAdded(call.item, call.by, call.text), *done)
+    return (
+        WorkRefused(call.item, done, taken(call.item, state)) if isinstance(done, Reason) else done
+    )
+
+
+def holds(call: WorkCalled, claim: Claim | None) -> bool:
+    return claim is not None and claim.holder.is_same(call.by) and claim.token == call.token
+
+
+def _facts(
+    call: WorkCalled, state: State, now: Instant, maintainer: bool
+) -> tuple[Fact, ...] | Reason:
+    item, claim = call.item, CLAIMS.of(state).get(call.item)
+    held, person = holds(call, claim), not call.by.agent or call.by == TERMINAL
+    cleared = (LapsesCleared(item),) if person and item in LAPSES.of(state) else ()
+    if call.token is not None and not held:
+        return Reason.NOT_HOLDER
+    match call.verb:
+        case Verb.CLAIM:
+            lasting = call.lasting or (FOR_PEOPLE if person else FOR_AGENTS)
+            return _obstacle(call, state, person) or (*cleared, ItemClaimed(item, call.by, lasting))
+        case Verb.NOTE:
+            return ()
+        case Verb.FILE:
+            return (
+                (filing.IssueDiscovered(call.by),)
+                if filing.left(call.by, state, now)
+                else Reason.BUDGET
+            )
+        case Verb.RENEW if held:
+            return (ClaimRenewed(item, call.lasting),)
+        case Verb.DONE if held:
+            return () if claim and claim.pull else (ClaimStaged(item, Stage.DONE),)
+        case Verb.RELEASE if held or (claim and maintainer):
+            return (ClaimEnded(item, End.RELEASED if held else End.REMOVED),)
+        case Verb.RELEASE if cleared and claim is None:
+            return cleared
+        case _:
+            return Reason.NO_TOKEN if claim and claim.holder.is_same(call.by) else Reason.NOT_HOLDER
+
+
+def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
+    """Its own claim refuses an agent, too: another process may have the same name."""
+    if not is_work(call.item, state):
+        return Reason.NO_WORK
+    known = taken(call.item, state)
+    return None if known is None or (person and known.stage is Stage.STUCK) else Reason.TAKEN

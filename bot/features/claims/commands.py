@@ -1,0 +1,175 @@
+"""The commands in comments. A comment carries no token: its author is known."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from bot.commands.arguments import Slot
+from bot.commands.canonical import item as item_words
+from bot.commands.canonical import lasting_for
+from bot.commands.command import Command
+from bot.commands.row import IN_THREADS, Group, Row
+from bot.features.claims.acts import LONGEST, act
+from bot.features.claims.facts import ConsentChanged
+from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.messages import ConsentNoted, ReadyShown, WorkRefused
+from bot.frozen import dataclass
+from bot.orchestrator import name_lookup
+from bot.orchestrator.command_answer import (
+    Answer,
+    Meaning,
+    Speaker,
+    item_meant,
+    item_named,
+    right_in,
+)
+from bot.orchestrator.situation import Situation
+from bot.record.message import MistakeNoted
+from bot.record.mistake import MistakeKind
+from bot.record.snapshots import Actor, RepositorySnapshot
+from bot.state.agents import Consent, agent_named, agent_of_bot
+from bot.state.claims import CLAIMS, TERMINAL, Holder, closers
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.state.visibility import may_know
+from bot.text.mentions import Mention
+from bot.vocabulary import Duration, IssueId, Permission, RepoId
+
+
+@dataclass(frozen=True, slots=True)
+class Ready(Command):
+    target: Mention | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Claim(Command):
+    target: Mention | None = None
+    lasting: Duration | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Release(Command):
+    target: Mention | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Done(Command):
+    target: Mention | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Agent(Command):
+    name: str
+    stop: bool = False
+
+
+OnIssue = Claim | Release | Done
+
+
+def _row(value: Any, example: str, *, acting: bool) -> Row[Any]:
+    typed = f"/ecos {value.__name__.lower()}"
+    return Row(
+        value=value,
+        group=Group.WORK,
+        permission=Permission.TRIAGE if acting else Permission.READ,
+        acting=acting,
+        slots=(Slot.TARGET,),
+        build=lambda filled: value(filled.target),
+        words=lambda said: item_words(said.target),
+        usage=f"{typed} [<item>]",
+        examples=(typed, f"{typed} {example}"),
+        has_more=value is Release,
+    )
+
+
+ROWS = (
+    _row(Ready, "WAZAA#29", acting=False),
+    Row(
+        value=Claim,
+        group=Group.WORK,
+        permission=Permission.TRIAGE,
+        acting=True,
+        slots=(Slot.TARGET, Slot.LASTING),
+        build=lambda filled: Claim(filled.target, filled.lasting),
+        words=lambda said: (*item_words(said.target), *lasting_for(said.lasting)),
+        usage="/ecos claim [<item>] [for <hours>h|<days>d]",
+        examples=("/ecos claim", "/ecos claim WAZAA#31 for 2d"),
+    ),
+    _row(Release, "WAZAA#31", acting=True),
+    _row(Done, "WAZAA#31", acting=True),
+    Row(
+        value=Agent,
+        group=Group.WORK,
+        permission=Permission.READ,
+        acting=True,
+        slots=(Slot.WHAT, Slot.STOP),
+        needs=(Slot.WHAT,),
+        build=lambda filled: Agent(filled.what or "", bool(filled.stop)),
+        words=lambda said: (said.name, "--stop" if said.stop else None),
+        usage="/ecos agent <name> [--stop]",
+        examples=("/ecos agent builder", "/ecos agent builder --stop"),
+        said_in=IN_THREADS,
+    ),
+)
+
+
+def _ready(said: Ready, speaker: Speaker, situation: Situation) -> Answer:
+    plan = item_meant(said.target, Slot.TARGET, said, speaker, situation) if said.target else None
+    return Answer(plan if isinstance(plan, MistakeNoted) else ReadyShown(plan))
+
+
+def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
+    state, verb = situation.known, Verb(type(said).__name__.lower())
+    item = item_meant(said.target, Slot.TARGET, said, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return Answer(item)
+    right = right_in(item.repo, speaker, situation)
+    if not right.covers(Permission.TRIAGE):
+        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
+    by, claim = _holder(speaker, state), CLAIMS.of(state).get(item)
+    token = claim.token if claim and claim.holder.is_same(by) else None
+    lasting = min(said.lasting, LONGEST) if isinstance(said, Claim) and said.lasting else None
+    call = WorkCalled(
+        item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, lasting
+    )
+    its_user = claim is not None and claim.holder.has_account(by.login)
+    done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
+    return Answer(done) if isinstance(done, WorkRefused) else Answer(None, done)
+
+
+def _holder(speaker: Speaker, state: State) -> Holder:
+    if speaker.origin is None:
+        return TERMINAL
+    login = speaker.provenance.login
+    agent = agent_of_bot(login, state)
+    return Holder(agent.name, login) if agent else Holder("", login, speaker.provenance.by)
+
+
+def _reads(said: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
+    home = state.repositories.get(here.repo) if here else None
+    item = item_named(said.target, here, home.snapshot, state) if here and home else None
+    return map(item_key, closers(item, state) if item else ())
+
+
+def _elsewhere(said: OnIssue, where: RepositorySnapshot | None, state: State) -> Iterator[RepoId]:
+    found = name_lookup.look_up(said.target, where, state) if said.target else None
+    if found and where and found[1].repo != where.id and may_know(state, found[1].repo, where.id):
+        yield found[1].repo
+
+
+def _consent(said: Agent, speaker: Speaker, situation: Situation) -> Answer:
+    agent, by = agent_named(said.name, situation.known), speaker.provenance
+    if speaker.origin is None:
+        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))
+    if agent is None or (agent.user or "").casefold() != by.login.casefold():
+        return Answer(ConsentNoted(), failed=True)
+    consent = None if said.stop else Consent(agent, Actor(by.by, by.login))
+    return Answer(ConsentNoted(agent.name, not said.stop), (ConsentChanged(agent.name, consent),))
+
+
+MEANINGS = (
+    Meaning(Ready, _ready),
+    Meaning(Claim, _act, _reads, _elsewhere),
+    Meaning(Release, _act, _reads, _elsewhere),
+    Meaning(Done, _act, _reads, _elsewhere),
+    Meaning(Agent, _consent),
+)

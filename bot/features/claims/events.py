@@ -1,0 +1,61 @@
+"""The events about claims. What the holder did not do itself is in its inbox."""
+
+from collections.abc import Iterator
+
+from bot.features.claims.facts import ClaimEnded, ClaimStaged, End, HolderAddressed, ItemClaimed
+from bot.record.comment import anchor
+from bot.record.fact import Fact
+from bot.record.payload import Decided
+from bot.state.claims import CLAIMS, Stage
+from bot.state.events import Change, EventSource, Transition, confirmed, state_of
+from bot.vocabulary import ItemState, Relation
+
+CHANGED, COMMENTED, REVIEWED, BLOCKER = TYPES = tuple(
+    f"claim.{name}" for name in ("changed", "commented", "reviewed", "blocker")
+)
+
+
+def _changes(step: Transition) -> Iterator[Change]:
+    if not (CLAIMS.of(step.before) or CLAIMS.of(step.after)):
+        return
+    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
+        yield from _of_fact(fact, step)
+    for link in step.links:
+        claim = CLAIMS.of(step.after).get(link.source)
+        if claim is not None and link.relation is Relation.DEPENDS_ON:
+            was, now = (
+                confirmed(state, link) and state_of(state, link.target) is ItemState.OPEN
+                for state in (step.before, step.after)
+            )
+            if was != now:
+                holder = str(claim.holder)
+                yield Change(
+                    BLOCKER,
+                    link.source,
+                    link.target,
+                    {"holder": holder, "blocks": now},
+                    inbox=holder,
+                )
+
+
+def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
+    if not isinstance(fact, ItemClaimed | ClaimStaged | ClaimEnded | HolderAddressed):
+        return
+    item = fact.item
+    claim = fact if isinstance(fact, ItemClaimed) else CLAIMS.of(step.before).get(item)
+    if claim is None:
+        return
+    data = {"holder": str(claim.holder)}
+    match fact:
+        case ItemClaimed():
+            yield Change(CHANGED, item, data=data | {"status": Stage.CLAIMED.value})
+        case ClaimStaged(_, status) | ClaimEnded(_, status):
+            inbox = None if status in (Stage.DONE, End.RELEASED) else data["holder"]
+            yield Change(CHANGED, item, data=data | {"status": status.value}, inbox=inbox)
+        case HolderAddressed(_, origin, login):
+            data |= {"by": login, "comment": anchor(origin.comment)}
+            pull = None if origin.item == item else origin.item
+            yield Change(REVIEWED if pull else COMMENTED, item, pull, data, inbox=data["holder"])
+
+
+EVENTS = (EventSource(TYPES, _changes),)

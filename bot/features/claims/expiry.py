@@ -1,0 +1,106 @@
+"""What becomes of a claim without an act of its holder: it goes into review, ends with its pull request, or expires."""
+
+from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
+from bot.features.claims.inbounds import ClaimDue
+from bot.features.claims.ranking import is_work
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.feature_worker import FeatureWorker
+from bot.orchestrator.situation import Situation
+from bot.record.fact import Fact
+from bot.record.inbound import Inbound
+from bot.record.payload import Received
+from bot.state.agents import agent_named, user_of
+from bot.state.claims import CLAIMS, TERMINAL, Claim, Holder, Stage, closers, deciding_pull
+from bot.state.clock import is_ahead
+from bot.state.model import State
+from bot.vocabulary import Duration, Instant, IssueId
+
+GRACE = Duration(5 * 60_000)
+"""For so long after a start no claim expires: its holder could not reach ecos before."""
+PAUSE = Duration(1_000)
+"""Between two looks at all claims."""
+
+
+def checked(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, ClaimDue):
+        return NOTHING
+    return Decision(changes(inbound, situation.known, situation.now))
+
+
+def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
+    item, claim = due.item, CLAIMS.of(state).get(due.item)
+    if claim is None:
+        return ()
+    pull, wake = deciding_pull(item, state), _next_time(claim)
+    if pull is not None and not pull.is_open_pull:
+        return (ClaimEnded(item, End.MERGED),)
+    if not is_work(item, state):
+        return (ClaimEnded(item, End.CLOSED),)
+    if not _registered(claim.holder, state):
+        return (ClaimEnded(item, End.REMOVED),)
+    if pull is not None:
+        return () if claim.pull == pull.id else (ClaimStaged(item, Stage.IN_REVIEW, pull.id),)
+    if claim.pull is not None:
+        return _after_review(item, claim.holder, claim.pull, state)
+    if is_ahead(claim.seen, now):
+        return (ClaimRenewed(item),)
+    if wake is None or now < wake:
+        return ()
+    if claim.stage is Stage.CLAIMED:
+        return (ClaimStaged(item, Stage.ENDING),)
+    return (ClaimEnded(item, End.EXPIRED),) if due.may_expire else ()
+
+
+def _after_review(item: IssueId, holder: Holder, pull: IssueId, state: State) -> tuple[Fact, ...]:
+    """The holder goes on if the pull request was somebody else's, or says no more that it closes ``item``."""
+    closed = state.items.get(pull) if pull in closers(item, state) else None
+    if closed is not None and (not holder.login or holder.has_account(closed.author.login)):
+        return (ClaimEnded(item, End.UNMERGED),)
+    return ClaimStaged(item, Stage.CLAIMED), ClaimRenewed(item)
+
+
+def _registered(holder: Holder, state: State) -> bool:
+    if not holder.agent or holder == TERMINAL:
+        return True
+    agent = agent_named(holder.agent, state)
+    return bool(agent and (not agent.user or user_of(agent, state)))
+
+
+def _next_time(claim: Claim) -> Instant | None:
+    """The holder is warned when a fifth of its time is left."""
+    if claim.until is None or claim.stage is Stage.ENDING:
+        return claim.until
+    return Instant(claim.until - claim.lasting // 5)
+
+
+class ClaimWatcher(FeatureWorker):
+    """Looks at the state, not at single webhooks, so that it finds each change whatever caused it."""
+
+    @property
+    def busy(self) -> bool:
+        return bool(self._due())
+
+    async def run(self) -> None:
+        context, scheduler = self._context, self._context.scheduler
+        changed = context.watch(lambda state: state if CLAIMS.of(state) else None)
+        while True:
+            if due := self._due():
+                await scheduler.together([self._propose(one) for one in due])
+            looked, claims = context.now, CLAIMS.of(context.state).values()
+            times = (*map(_next_time, claims), Instant(context.since + GRACE) if claims else None)
+            await changed.wait(
+                min((at for at in times if at and at > looked - PAUSE), default=None)
+            )
+            await scheduler.sleep_until(Instant(looked + PAUSE))
+
+    def _due(self) -> list[ClaimDue]:
+        """Without those that wait for their decision already."""
+        context, now = self._context, self._context.now
+        waiting = {one.item for one in context.inbounds.values() if isinstance(one, ClaimDue)}
+        items = sorted(one for one in CLAIMS.of(context.state) if one not in waiting)
+        every = (ClaimDue(item, now >= context.since + GRACE) for item in items)
+        return [one for one in every if changes(one, context.state, now)]
+
+    async def _propose(self, due: ClaimDue) -> None:
+        cause = f"claim:{due.item.repo}/{due.item.number}@{self._context.state.applied}"
+        await self._context.propose(Received(due), cause)

@@ -1,0 +1,176 @@
+"""The facts about claims, notes and agents, and how they change the state."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass, replace
+from bot.record.kind import Fact, kind
+from bot.record.link import Origin
+from bot.record.policy import Agent
+from bot.state.agents import AGENTS, CONSENTS, Consent
+from bot.state.claims import CLAIMS, LAPSES, MARKS, Claim, Holder, Marked, Stage, marked
+from bot.state.facts import Fold
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Duration, Index, Instant, IssueId, TextId
+
+
+@dataclass(frozen=True, slots=True)
+class Note:
+    by: Holder
+    at: Instant
+    text: TextId
+
+
+NOTES = FeatureTable("notes", IssueId, tuple[Note, ...])
+
+
+class End(StrEnum):
+    RELEASED = "released"
+    EXPIRED = "expired"
+    CLOSED = "closed"
+    MERGED = "merged"
+    UNMERGED = "unmerged"
+    ASSIGNED = "assigned"
+    """Somebody was assigned on GitHub."""
+    REMOVED = "removed"
+    """By somebody else, or with its agent."""
+
+
+@kind("item-claimed")
+@dataclass(frozen=True, slots=True)
+class ItemClaimed(Fact):
+    item: IssueId
+    holder: Holder
+    lasting: Duration
+
+
+@kind("claim-renewed")
+@dataclass(frozen=True, slots=True)
+class ClaimRenewed(Fact):
+    item: IssueId
+    lasting: Duration | None = None
+
+
+@kind("claim-staged")
+@dataclass(frozen=True, slots=True)
+class ClaimStaged(Fact):
+    item: IssueId
+    stage: Stage
+    pull: IssueId | None = None
+
+
+@kind("claim-ended")
+@dataclass(frozen=True, slots=True)
+class ClaimEnded(Fact):
+    item: IssueId
+    end: End
+
+
+@kind("lapses-cleared")
+@dataclass(frozen=True, slots=True)
+class LapsesCleared(Fact):
+    """A person has looked at ``item``, so earlier claims that expired count no more."""
+
+    item: IssueId
+
+
+@kind("note-added")
+@dataclass(frozen=True, slots=True)
+class NoteAdded(Fact):
+    item: IssueId
+    by: Holder
+    text: TextId
+
+
+@kind("holder-addressed")
+@dataclass(frozen=True, slots=True)
+class HolderAddressed(Fact):
+    """``login`` commented on the claimed ``item``, or on its pull request. It is in the log for the inbox alone."""
+
+    item: IssueId
+    origin: Origin
+    login: str
+
+
+@kind("marks-observed")
+@dataclass(frozen=True, slots=True)
+class MarksObserved(Fact):
+    item: IssueId
+    marked: Marked
+
+
+@kind("agent-registered")
+@dataclass(frozen=True, slots=True)
+class AgentRegistered(Fact):
+    name: str
+    agent: Agent | None
+
+
+@kind("consent-changed")
+@dataclass(frozen=True, slots=True)
+class ConsentChanged(Fact):
+    name: str
+    consent: Consent | None
+
+
+def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
+    CLAIMS.put(branch, fact.item, Claim(fact.holder, index, fact.lasting, now), index)
+    if not fact.holder.agent:
+        known = marked(fact.item, branch)
+        ours = tuple(sorted({*known.ours, fact.holder.login}))
+        MARKS.put(branch, fact.item, replace(known, ours=ours), index)
+
+
+def _renew(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> None:
+    if claim := CLAIMS.of(branch).get(fact.item):
+        stage = Stage.CLAIMED if claim.stage is Stage.ENDING else claim.stage
+        renewed = replace(claim, lasting=fact.lasting or claim.lasting, seen=now, stage=stage)
+        CLAIMS.put(branch, fact.item, renewed, index)
+
+
+def _stage(branch: State, fact: ClaimStaged, index: Index, now: Instant) -> None:
+    if claim := CLAIMS.of(branch).get(fact.item):
+        CLAIMS.put(branch, fact.item, replace(claim, stage=fact.stage, pull=fact.pull), index)
+
+
+def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
+    CLAIMS.drop(branch, fact.item, index)
+    if fact.end is End.EXPIRED:
+        LAPSES.put(branch, fact.item, LAPSES.of(branch).get(fact.item, 0) + 1, index)
+
+
+def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
+    notes = (*NOTES.of(branch).get(fact.item, ()), Note(fact.by, now, fact.text))
+    NOTES.put(branch, fact.item, notes, index)
+
+
+def _register(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:
+    if fact.agent is None:
+        AGENTS.drop(branch, fact.name, index)
+        CONSENTS.drop(branch, fact.name, index)
+    else:
+        AGENTS.put(branch, fact.name, fact.agent, index)
+
+
+def _consent(branch: State, fact: ConsentChanged, index: Index, now: Instant) -> None:
+    if fact.consent is None:
+        CONSENTS.drop(branch, fact.name, index)
+    else:
+        CONSENTS.put(branch, fact.name, fact.consent, index)
+
+
+FOLDS = (
+    Fold(ItemClaimed, _claim),
+    Fold(ClaimRenewed, _renew),
+    Fold(ClaimStaged, _stage),
+    Fold(ClaimEnded, _end),
+    Fold(LapsesCleared, lambda branch, fact, index, now: LAPSES.drop(branch, fact.item, index)),
+    Fold(NoteAdded, _note),
+    Fold(HolderAddressed, lambda *_: None),
+    Fold(
+        MarksObserved,
+        lambda branch, fact, index, now: MARKS.put(branch, fact.item, fact.marked, index),
+    ),
+    Fold(AgentRegistered, _register),
+    Fold(ConsentChanged, _consent),
+)

@@ -1,0 +1,167 @@
+"""Opens an issue that an agent discovered, once. It is in the repository where it was found, for the same readers.
+
+https://docs.github.com/rest/issues/issues#create-an-issue
+"""
+
+from dataclasses import replace
+from typing import Any
+
+from bot.features.claims.inbounds import WorkCalled
+from bot.frozen import dataclass
+from bot.github import listing
+from bot.github.classify import Denied, Later, Success, ask, ask_all, failure
+from bot.github.fields import Fields, objects
+from bot.github.marker import marker_of, reply_marker, signed
+from bot.github.own_comments import CLOCKS_DIFFER, repository_path
+from bot.github.port import Call
+from bot.github.reader import author_of
+from bot.github.repetition import patient_failure, settle_at, too_soon
+from bot.github.task import GivenUp, Performed, Result, Settled, Settlement, Task
+from bot.orchestrator.audience import Audience
+from bot.orchestrator.log_text import Sentence
+from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.record.action import Action
+from bot.record.detail import Details, Ended
+from bot.record.kind import Fact, kind
+from bot.record.link import Link, Provenance
+from bot.record.payload import Done
+from bot.state import graph
+from bot.state.claims import Holder
+from bot.state.facts import Fold
+from bot.state.model import State
+from bot.state.owed import Pending
+from bot.state.receipts import Receipt
+from bot.state.said import Declaration
+from bot.state.tables import FeatureTable
+from bot.text.escape import fenced
+from bot.text.templates import Texts
+from bot.vocabulary import DAY, Index, Instant, IssueId, Permission, Relation, TextId
+
+BUDGET = 10
+"""Issues that one agent may file within a day."""
+TEXTS = Texts(__file__)
+FILED = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
+"""When each agent last filed issues."""
+
+
+@kind("issue-discovered")
+@dataclass(frozen=True, slots=True)
+class IssueDiscovered(Fact):
+    by: Holder
+
+
+@kind("file-issue")
+@dataclass(frozen=True, slots=True)
+class FileIssue(Action):
+    """``item``: where it was found."""
+
+    item: IssueId
+    by: Holder
+    title: TextId
+    body: TextId | None
+
+
+@kind("issue-filed")
+@dataclass(frozen=True, slots=True)
+class IssueFiled(Ended):
+    number: int
+
+
+def left(by: Holder, state: State, now: Instant) -> int:
+    return BUDGET - sum(abs(now - at) < DAY for at in FILED.of(state).get(by.agent, ()))
+
+
+def action_for(call: WorkCalled) -> FileIssue:
+    assert call.title is not None
+    return FileIssue(call.item, call.by, call.title, call.text)
+
+
+def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> None:
+    times = (*FILED.of(branch).get(fact.by.agent, ()), now)
+    FILED.put(branch, fact.by.agent, times[-BUDGET:], index)
+
+
+def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+    """What ecos writes states no links, so this one is declared."""
+    action, filed = pending.action, done.details.get(IssueFiled)
+    if isinstance(action, FileIssue) and filed is not None and action.item in branch.items:
+        link = Link(IssueId(action.item.repo, filed.number), Relation.RELATES, action.item)
+        by = Provenance(action.by.user, action.by.agent, Permission.TRIAGE)
+        graph.declare(branch, link, Declaration(by, None, now), index)
+
+
+def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
+    by, body = action.by, audience.words(action.body) if action.body else None
+    head = TEXTS[audience.language].filed(agent=by.agent, login=by.login, number=action.item.number)
+    text = f"{head}\n\n{fenced(body)}" if body else str(head)
+    return replace(task, plan=audience.words(action.title), text=text)
+
+
+async def _file(task: Task) -> Result:
+    if task.plan is None or task.text is None:
+        return GivenUp("its title was erased", task.tries.uncertain)
+    if task.tries.uncertain:
+        found = await _find(task)
+        if not isinstance(found, Success):
+            return failure(task, found)
+        if found.body:
+            return replace(_filed(task, found, min(found.body)), already=True)
+        if (wait := too_soon(task, found.at)) is not None:
+            return wait
+    body = {"title": task.plan, "body": signed(task.text, reply_marker(task.id))}
+    call = Call(task.installation, "POST", f"{repository_path(task)}/issues", body=body)
+    made = await ask(task, call, lambda body: Fields.of(body, "issue").number("number"))
+    return (
+        _filed(task, made, made.body) if isinstance(made, Success) else patient_failure(task, made)
+    )
+
+
+async def _close_twins(task: Task) -> Settlement:
+    """An App cannot delete issues."""
+    found = await _find(task)
+    if not isinstance(found, Success):
+        return failure(task, found)
+    twins, body = sorted(found.body)[1:], {"state": "closed", "state_reason": "not_planned"}
+    for number in twins:
+        path = f"{repository_path(task)}/issues/{number}"
+        closed = await ask(task, Call(task.installation, "PATCH", path, body=body))
+        if not isinstance(closed, Success):
+            return failure(task, closed)
+    return Settled(len(twins))
+
+
+async def _find(task: Task) -> Success | Denied | Later:
+    def numbers(body: Any) -> list[int]:
+        own = (one for one in objects(body, "issues") if author_of(one).id == task.me)
+        marked = ((one, marker_of(one.text("body"))) for one in own if one.has("body"))
+        return [one.number("number") for one, marker in marked if marker == reply_marker(task.id)]
+
+    call = listing.items_call(task.installation, task.repo)
+    if task.tries.first is not None:
+        call = listing.changed_since(call, Instant(task.tries.first - CLOCKS_DIFFER))
+    return await ask_all(task, call, numbers)
+
+
+def _filed(task: Task, heard: Success, number: int) -> Performed:
+    again, details = settle_at(task, heard.at), Details(IssueFiled(number))
+    return Performed(heard.status, request_id=heard.request_id, settle_at=again, details=details)
+
+
+FOLD = Fold(IssueDiscovered, _count)
+RECEIPT = Receipt(FileIssue, _link)
+SENTENCES = (
+    Sentence(IssueDiscovered, lambda fact, log: f"{fact.by} discovered an issue"),
+    Sentence(IssueFiled, lambda ended, log: f"as #{ended.number}"),
+)
+WRITE = WriteKind(
+    action=FileIssue,
+    target=place("discovered"),
+    urgency=Urgency.ONCE,
+    late_duplicate=Harm.TWIN,
+    lookup="the repository's issues since the first attempt",
+    already="one by ecos has the action's marker",
+    perform=_file,
+    settle=_close_twins,
+    told=lambda action, log: f"file {log.text(action.title)}, found at {log.item(action.item)}",
+    worded=_worded,
+)

@@ -1,0 +1,52 @@
+"""What enters the log besides webhooks: calls of agents, their registration, and that a claim needs a look."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import kind
+from bot.record.policy import Agent
+from bot.state.claims import Holder
+from bot.vocabulary import Duration, Index, IssueId, RepoId, TextId
+
+
+class Verb(StrEnum):
+    CLAIM = "claim"
+    RENEW = "renew"
+    RELEASE = "release"
+    DONE = "done"
+    NOTE = "note"
+    FILE = "file"
+
+
+@kind("work-called")
+@dataclass(frozen=True, slots=True)
+class WorkCalled(FeatureInbound):
+    """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``."""
+
+    item: IssueId
+    verb: Verb
+    by: Holder
+    token: Index | None = None
+    lasting: Duration | None = None
+    text: TextId | None = None
+    title: TextId | None = None
+
+
+@kind("agent-changed")
+@dataclass(frozen=True, slots=True)
+class AgentChanged(FeatureInbound):
+    """The operator added an agent, or removed it (``None``). All have the same ``item``, which keeps them in order."""
+
+    name: str
+    agent: Agent | None
+    item: IssueId = IssueId(RepoId(0), 0)
+
+
+@kind("claim-due")
+@dataclass(frozen=True, slots=True)
+class ClaimDue(FeatureInbound):
+    """``may_expire``: ecos has run for long enough to have heard from the holder."""
+
+    item: IssueId
+    may_expire: bool

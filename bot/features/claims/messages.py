@@ -1,0 +1,47 @@
+"""What ecos answers about claims and agents."""
+
+from enum import StrEnum
+from typing import ClassVar
+
+from bot.frozen import dataclass
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.state.claims import Taken
+from bot.vocabulary import IssueId
+
+
+class Reason(StrEnum):
+    TAKEN = "taken"
+    NOT_HOLDER = "not-holder"
+    NO_TOKEN = "no-token"  # noqa: S105 no secret
+    NO_WORK = "no-work"
+    BLOCKED = "blocked"
+    NOTES_FULL = "notes-full"
+    BUDGET = "budget"
+
+
+@kind("work-refused")
+@dataclass(frozen=True, slots=True)
+class WorkRefused(Message):
+    """``taken``: who had ``item`` at that moment."""
+
+    failed: ClassVar[bool] = True
+
+    item: IssueId
+    reason: Reason
+    taken: Taken | None = None
+
+
+@kind("ready-shown")
+@dataclass(frozen=True, slots=True)
+class ReadyShown(Message):
+    plan: IssueId | None = None
+
+
+@kind("consent-noted")
+@dataclass(frozen=True, slots=True)
+class ConsentNoted(Message):
+    """``name`` is empty if no such agent asks for the speaker's rights."""
+
+    name: str = ""
+    given: bool = False

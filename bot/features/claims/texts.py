@@ -1,0 +1,114 @@
+"""The replies in threads, the same sentences for agents, and those of `ecos why`."""
+
+from collections.abc import Callable
+
+from bot.features.claims import facts
+from bot.features.claims.acts import MOST_NOTES
+from bot.features.claims.filing import BUDGET
+from bot.features.claims.inbounds import AgentChanged, ClaimDue, WorkCalled
+from bot.features.claims.messages import ConsentNoted, ReadyShown, Reason, WorkRefused
+from bot.features.claims.ranking import COUNTED, Ranked, ranking
+from bot.orchestrator.audience import Audience, Wording
+from bot.orchestrator.log_text import LogText, Sentence
+from bot.orchestrator.wording import day, taken_words
+from bot.state.claims import taken
+from bot.text.templates import Markdown, Texts
+from bot.vocabulary import IssueId, Language
+
+TEXTS = Texts(__file__)
+ROWS = 10
+
+Name = Callable[[IssueId], Markdown]
+
+
+def why(one: Ranked, name: Name, language: Language = Language.ENGLISH) -> Markdown:
+    """What its rank comes from."""
+    return TEXTS[language].why(
+        frees=one.frees,
+        more=one.frees >= COUNTED,
+        path=one.path,
+        plan=name(one.plan) if one.plan else "",
+        priority=one.priority,
+        since=day(one.created),
+    )
+
+
+def refusal(said: WorkRefused, name: Name, language: Language = Language.ENGLISH) -> Markdown:
+    return TEXTS[language].refused(
+        reason=said.reason.value,
+        name=name(said.item),
+        status=taken_words(said.taken, language) if said.taken else "",
+        stage=said.taken.stage.value if said.taken else "",
+        most=BUDGET if said.reason is Reason.BUDGET else MOST_NOTES,
+    )
+
+
+def _ready(plan: IssueId | None, audience: Audience) -> tuple[list[Ranked], int, int]:
+    """What is ready, how many issues are taken, and how many blocked."""
+    state = audience.state
+    found = ranking(state, {*filter(audience.may_name, state.repositories)}, plan)
+    ready = [one for one in found.startable if taken(one.item, state) is None]
+    return ready, len(found.startable) - len(ready), len(found.blocked)
+
+
+def _row(one: Ranked, audience: Audience) -> Markdown:
+    name = audience.name(one.item) + audience.title(one.item)
+    return Markdown(" · ").join((name, why(one, audience.name, audience.language)))
+
+
+def _ready_shown(said: ReadyShown, audience: Audience) -> str:
+    (ready, held, blocked), say = _ready(said.plan, audience), TEXTS[audience.language]
+    rows = (f"{nth}. {_row(one, audience)}" for nth, one in enumerate(ready[:ROWS], 1))
+    head = say.ready(ready=len(ready), taken=held, blocked=blocked)
+    if not ready:
+        return head
+    return "\n".join((head, "", *rows, "", say.take(first=str(audience.short(ready[0].item)))))
+
+
+def _refused(said: WorkRefused, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    if not audience.readable(said.item):
+        return say.gone()
+    best = _ready(None, audience)[0][:1] if said.reason is Reason.TAKEN else ()
+    others = (say.next_best(row=_row(one, audience)) for one in best)
+    return " ".join((refusal(said, audience.name, audience.language), *others))
+
+
+def _marks(fact: facts.MarksObserved, log: LogText) -> str:
+    marks = fact.marked.marks
+    assigned = ", ".join(marks.assignees) or "nobody"
+    return f"{log.item(fact.item)} has priority {marks.priority}, and is assigned to {assigned}"
+
+
+WORDINGS = (
+    Wording(ReadyShown, _ready_shown),
+    Wording(WorkRefused, _refused),
+    Wording(
+        ConsentNoted, lambda said, to: TEXTS[to.language].consent(name=said.name, given=said.given)
+    ),
+)
+SENTENCES = (
+    Sentence(WorkCalled, lambda one, log: f"{one.by} called {one.verb} for {log.item(one.item)}"),
+    Sentence(AgentChanged, lambda one, log: f"the operator changed the agent {one.name}"),
+    Sentence(ClaimDue, lambda one, log: f"the claim of {log.item(one.item)} needs a look"),
+    Sentence(facts.ItemClaimed, lambda one, log: f"{one.holder} claimed {log.item(one.item)}"),
+    Sentence(facts.ClaimRenewed, lambda one, log: f"the claim of {log.item(one.item)} is renewed"),
+    Sentence(
+        facts.ClaimStaged, lambda one, log: f"the claim of {log.item(one.item)} is {one.stage}"
+    ),
+    Sentence(
+        facts.ClaimEnded, lambda one, log: f"the claim of {log.item(one.item)} ended: {one.end}"
+    ),
+    Sentence(facts.LapsesCleared, lambda one, log: f"a person looked at {log.item(one.item)}"),
+    Sentence(facts.NoteAdded, lambda one, log: f"{one.by} noted {log.text(one.text)}"),
+    Sentence(facts.HolderAddressed, lambda one, log: f"the holder of {log.item(one.item)} is told"),
+    Sentence(facts.MarksObserved, _marks),
+    Sentence(
+        facts.AgentRegistered,
+        lambda one, log: f"the agent {one.name} is {'added' if one.agent else 'removed'}",
+    ),
+    Sentence(
+        facts.ConsentChanged,
+        lambda one, log: f"the agent {one.name} is {'confirmed' if one.consent else 'stopped'}",
+    ),
+)

@@ -1,0 +1,172 @@
+"""Shows claims on GitHub: a label for an agent's, an assignment for a person's. And closes what is done.
+
+https://docs.github.com/rest/issues/assignees
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from bot.features.claims.ranking import is_work
+from bot.frozen import dataclass
+from bot.github.classify import Success, ask, failure
+from bot.github.label import Label, settle_label, stands, write_label
+from bot.github.own_comments import thread_path
+from bot.github.port import Call
+from bot.github.repetition import settle_at
+from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.orchestrator import adoption
+from bot.orchestrator.audience import Audience
+from bot.orchestrator.changes import Changes
+from bot.orchestrator.context import Context
+from bot.orchestrator.situation import Situation
+from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.record.action import Action, Aspect, Desired, Refresh
+from bot.record.inbound import Inbound
+from bot.record.kind import kind
+from bot.state import window
+from bot.state.claims import CLAIMS, Stage, deciding_pull, marked, taken
+from bot.state.clock import is_ahead
+from bot.state.kept import Kept
+from bot.state.model import State
+from bot.vocabulary import Instant, IssueId
+
+LABEL = "claimed"
+CLAIM_LABEL = Aspect("claim-label")
+
+
+@kind("assign")
+@dataclass(frozen=True, slots=True)
+class Assign(Desired):
+    """Assign ``login`` while they hold the claim, and take that back when it has ended."""
+
+    item: IssueId
+    login: str
+
+    @property
+    def what(self) -> str:
+        return f"assignee {self.login}"
+
+
+@kind("close")
+@dataclass(frozen=True, slots=True)
+class Close(Action):
+    """Close ``item``, whose holder said ``at`` this time that it is done."""
+
+    item: IssueId
+    at: Instant
+
+
+def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
+    before, after = CLAIMS.of(changes.before), CLAIMS.of(changes.after)
+    for item in sorted({*window.changed(before, after), *changes.again}):
+        was, now = before.get(item), after.get(item)
+        if item not in changes.after.items:
+            continue
+        if (was and was.holder) != (now and now.holder) or item in changes.again:
+            for holder in (one.holder for one in (was, now) if one):
+                yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
+        elif was and now and now.stage is Stage.DONE and was.stage is not Stage.DONE:
+            yield Close(item, situation.now)
+
+
+def _label(task: Task, action: Refresh, audience: Audience) -> Task:
+    claim = CLAIMS.of(audience.state).get(action.item)
+    present = bool(claim and claim.holder.agent) and adoption.adopted(
+        action.item.repo, audience.state
+    )
+    return replace(task, plan=Label(LABEL), present=present)
+
+
+def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
+    """Who finished an issue stays assigned, as is usual on GitHub."""
+    state, item = audience.state, action.item
+    claim = CLAIMS.of(state).get(item)
+    held = claim is not None and not claim.holder.agent and claim.holder.login == action.login
+    merged = (pull := deciding_pull(item, state)) is not None and not pull.is_open_pull
+    if action.login not in marked(item, state).ours or merged or not is_work(item, state):
+        return task
+    path, body = f"{thread_path(task)}/assignees", {"assignees": [action.login]}
+    return replace(
+        task, plan=Call(task.installation, "POST" if held else "DELETE", path, body=body)
+    )
+
+
+def _closing(task: Task, action: Close, audience: Audience) -> Task:
+    known = taken(action.item, audience.state)
+    if known is None or known.stage is not Stage.DONE:
+        return task
+    body = {"state": "closed", "state_reason": "completed"}
+    return replace(task, plan=Call(task.installation, "PATCH", thread_path(task), body=body))
+
+
+def _after_webhooks(action: Close, context: Context) -> Instant:
+    """A pull request that was opened just before `done` must not find its issue closed."""
+    return Instant(
+        0 if is_ahead(action.at, context.now) else action.at + context.limits.roll_up_gap
+    )
+
+
+def _unneeded(task: Task, state: State) -> Performed | None:
+    return Performed(0, as_of=task.as_of, already=True) if task.plan is None else None
+
+
+async def _send(task: Task) -> Result:
+    """The planned call has the same effect however often it is sent."""
+    assert isinstance(task.plan, Call)
+    meaning = await ask(task, task.plan)
+    if not isinstance(meaning, Success):
+        return failure(task, meaning)
+    again = settle_at(task, meaning.at) if isinstance(task.action, Assign) else None
+    return Performed(
+        meaning.status, as_of=task.as_of, request_id=meaning.request_id, settle_at=again
+    )
+
+
+async def _send_again(task: Task) -> Settlement:
+    result = await _send(task) if task.plan else None
+    return Settled() if result is None or isinstance(result, Performed) else result
+
+
+KEPT = Kept(CLAIM_LABEL, stands)
+WRITES = (
+    WriteKind(
+        action=Refresh,
+        aspect=CLAIM_LABEL,
+        target=place(CLAIM_LABEL),
+        urgency=Urgency.KEPT,
+        late_duplicate=Harm.STALE,
+        lookup="the item's labels",
+        already="the item carries the label, or 404 on its removal",
+        perform=write_label,
+        settle=settle_label,
+        told=lambda action, log: f"update the label {LABEL} of {log.item(action.item)}",
+        worded=_label,
+    ),
+    WriteKind(
+        action=Assign,
+        target=place("assignees"),
+        urgency=Urgency.KEPT,
+        late_duplicate=Harm.STALE,
+        lookup="none",
+        already="GitHub ignores a repetition",
+        perform=_send,
+        settle=_send_again,
+        told=lambda action, log: f"update whether {action.login} has {log.item(action.item)}",
+        worded=_assignment,
+        idle=_unneeded,
+    ),
+    WriteKind(
+        action=Close,
+        target=place("state"),
+        urgency=Urgency.GATE,
+        late_duplicate=Harm.NONE,
+        lookup="none",
+        already="GitHub ignores a repetition",
+        perform=_send,
+        settle=_send_again,
+        told=lambda action, log: f"close {log.item(action.item)}",
+        worded=_closing,
+        rested=_after_webhooks,
+        idle=_unneeded,
+    ),
+)

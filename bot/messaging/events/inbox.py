@@ -1,0 +1,49 @@
+"""The events about the claims of one holder, since it last looked."""
+
+from typing import Any
+
+from bot.errors import UserMistake
+from bot.messaging.access import Access
+from bot.messaging.events.event import Event
+from bot.messaging.events.feed import Feed
+from bot.messaging.events.formats import timestamp
+from bot.messaging.events.reader import BEGINNING, Reader
+from bot.messaging.tokens import OPERATOR, Grant
+from bot.state.claims import TERMINAL, Holder
+
+MOST = 50
+
+
+def holder_of(grant: Grant) -> str:
+    """Raises UserMistake."""
+    if grant == OPERATOR or grant.agent:
+        return grant.name if grant.agent else str(TERMINAL)
+    if grant.user is None:
+        raise UserMistake("only the token of an agent or of a user has an inbox")
+    return str(Holder(login=grant.user.login))
+
+
+async def unread(
+    feed: Feed, access: Access, grant: Grant, after: str | None
+) -> tuple[list[dict[str, Any]], bool]:
+    """The events, and whether there are more. Raises UserMistake or Outage."""
+    holder, events = holder_of(grant), list[Event]()
+    reader = Reader(feed, access, grant, holder=holder)
+    await reader.seek(after or BEGINNING)
+    if not after:
+        reader.position = feed.store.seen(holder)
+    while len(events) <= MOST and (page := await reader.read()):
+        events += page
+    more = len(events) > MOST
+    if more:
+        await reader.seek(events[MOST - 1].id)
+    feed.store.see(holder, reader.position)
+    return [*map(brief, events[:MOST])], more
+
+
+def brief(event: Event) -> dict[str, Any]:
+    """Shorter than a CloudEvent, since a model reads it."""
+    other = {"other": str(event.other), "other_state": event.other.state} if event.other else {}
+    data = {name: value for name, value in event.data.items() if name != "holder"}
+    head = {"id": event.id, "time": timestamp(event.time), "type": event.type}
+    return {**head, "item": str(event.item), **other, **data}

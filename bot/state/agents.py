@@ -1,0 +1,55 @@
+"""The registered agents: those of the policy, and those that were added on the terminal."""
+
+from bot.frozen import dataclass
+from bot.record.policy import Agent
+from bot.record.snapshots import Actor
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import RepoId
+
+
+@dataclass(frozen=True, slots=True)
+class Consent:
+    """``user`` lets ``agent`` act in their name. It does not cover another definition with the same name."""
+
+    agent: Agent
+    user: Actor
+
+
+AGENTS = FeatureTable("agents", str, Agent, whole=True)
+CONSENTS = FeatureTable("consents", str, Consent, whole=True)
+
+
+def agent_named(name: str, state: State) -> Agent | None:
+    listed = next((one for one in state.policy.agents if one.name == name), None)
+    return listed or AGENTS.of(state).get(name)
+
+
+def all_agents(state: State) -> list[Agent]:
+    named = {**AGENTS.of(state), **{one.name: one for one in state.policy.agents}}
+    return [named[name] for name in sorted(named)]
+
+
+def agent_of_bot(login: str, state: State) -> Agent | None:
+    """The agent whose own account this is."""
+    bots = (one for one in (*state.policy.agents, *AGENTS.of(state).values()) if one.bot)
+    found = (one for one in bots if str(one.bot).casefold() == login.casefold())
+    return next((one for one in found if one == agent_named(one.name, state)), None)
+
+
+def bot_works_in(actor: Actor, repo: RepoId, state: State) -> bool:
+    """Whether ``actor`` is a registered bot, which has triage rights in ``repo``."""
+    agent = agent_of_bot(actor.login, state) if actor.bot else None
+    return agent is not None and repo in repositories_of(agent, state)
+
+
+def user_of(agent: Agent, state: State) -> Actor | None:
+    """The person whose rights it has, once they have confirmed that."""
+    consent = CONSENTS.of(state).get(agent.name)
+    return consent.user if consent is not None and consent.agent == agent else None
+
+
+def repositories_of(agent: Agent, state: State) -> set[RepoId]:
+    if not agent.repositories:
+        return {*state.repositories}
+    return {home.snapshot.id for home in map(state.meant, agent.repositories) if home}

@@ -1,0 +1,143 @@
+"""Who works on an issue. ``features/claims`` writes these tables; roll-ups and imports read them, too."""
+
+from collections.abc import Iterator
+from enum import StrEnum
+from typing import Any
+
+from bot.frozen import dataclass
+from bot.record.snapshots import ItemSnapshot, Marks
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.state.visibility import may_know
+from bot.vocabulary import Duration, Index, Instant, IssueId, ItemKind, ItemState, Relation, UserId
+
+MOST_LAPSES = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Holder:
+    """An ``agent``, or else a ``user``. ``login``: the account from which its comments and pushes come, if any."""
+
+    agent: str = ""
+    login: str = ""
+    user: UserId = UserId(0)
+
+    def __str__(self) -> str:
+        return self.agent or f"@{self.login}"
+
+    def is_same(self, other: "Holder") -> bool:
+        return (self.agent, self.user) == (other.agent, other.user)
+
+    def has_account(self, login: str) -> bool:
+        return bool(login) and self.login.casefold() == login.casefold()
+
+
+TERMINAL = Holder("terminal")
+
+
+class Stage(StrEnum):
+    CLAIMED = "claimed"
+    ENDING = "ending"
+    """The holder was told that its claim ends soon."""
+    IN_REVIEW = "in-review"
+    DONE = "done"
+    """The holder said so, and the issue is to be closed."""
+    ASSIGNED = "assigned"
+    MERGED = "merged"
+    """The issue is still open, though a pull request that closes it was merged."""
+    STUCK = "stuck"
+    """So many claims expired that it waits for a person."""
+
+
+@dataclass(frozen=True, slots=True)
+class Claim:
+    """``token``: the index of the entry that made it. ``seen``: the last sign of life. ``pull``: what is in review."""
+
+    holder: Holder
+    token: Index
+    lasting: Duration
+    seen: Instant
+    stage: Stage = Stage.CLAIMED
+    pull: IssueId | None = None
+
+    @property
+    def until(self) -> Instant | None:
+        """When it expires, if it does."""
+        expires = self.stage in (Stage.CLAIMED, Stage.ENDING)
+        return Instant(self.seen + self.lasting) if expires else None
+
+
+@dataclass(frozen=True, slots=True)
+class Marked:
+    """``marks`` as of GitHub's time ``at``. ``ours``: the logins that ecos assigns or assigned, for their claims."""
+
+    marks: Marks = Marks()
+    at: Instant = Instant(0)
+    ours: tuple[str, ...] = ()
+
+    @property
+    def theirs(self) -> tuple[str, ...]:
+        return tuple(one for one in self.marks.assignees if one not in self.ours)
+
+
+UNMARKED = Marked()
+CLAIMS = FeatureTable("claims", IssueId, Claim)
+MARKS = FeatureTable("marks", IssueId, Marked)
+LAPSES = FeatureTable("lapses", IssueId, int)
+HOLDING: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, LAPSES)
+
+
+@dataclass(frozen=True, slots=True)
+class Taken:
+    """Why nobody else should start on an issue. ``by``: an agent's name, ``@login``, or empty."""
+
+    stage: Stage
+    by: str = ""
+    pull: IssueId | None = None
+
+
+def taken(item: IssueId, state: State) -> Taken | None:
+    """The same for all who may see ``item``."""
+    claim, assigned = CLAIMS.of(state).get(item), marked(item, state).theirs
+    by = str(claim.holder) if claim else f"@{assigned[0]}" if assigned else ""
+    pull = deciding_pull(item, state)
+    if pull is not None:
+        stage = Stage.IN_REVIEW if pull.is_open_pull else Stage.MERGED
+        return Taken(stage, by or f"@{pull.author.login}", pull.id)
+    if claim is not None:
+        return Taken(Stage.DONE if claim.stage is Stage.DONE else Stage.CLAIMED, by)
+    if assigned:
+        return Taken(Stage.ASSIGNED, by)
+    return Taken(Stage.STUCK) if LAPSES.of(state).get(item, 0) >= MOST_LAPSES else None
+
+
+def marked(item: IssueId, state: State) -> Marked:
+    return MARKS.of(state).get(item, UNMARKED)
+
+
+def deciding_pull(item: IssueId, state: State) -> ItemSnapshot | None:
+    """An open pull request that closes ``item``; else one that was merged since ``item`` was last opened."""
+    merged = None
+    for pull in (state.items.get(one) for one in closers(item, state)):
+        if pull is None or pull.kind is not ItemKind.PULL_REQUEST:
+            continue
+        if pull.state is ItemState.OPEN:
+            return pull
+        recent = state.since.get(pull.id, 0) >= state.since.get(item, 0)
+        if pull.state is ItemState.MERGED and recent:
+            merged = pull
+    return merged
+
+
+def closers(item: IssueId, state: State) -> Iterator[IssueId]:
+    """What closes ``item``, as far as its readers may know."""
+    for link in state.links_of.get(item, ()):
+        if link.relation is Relation.CLOSES and link.target == item:
+            shown = may_know(state, link.source.repo, item.repo)
+            if shown and state.links[link].confirmed:
+                yield link.source
+
+
+def closed_by(pull: IssueId, state: State) -> list[IssueId]:
+    links = state.links_of.get(pull, ())
+    return [one.target for one in links if one.relation is Relation.CLOSES and one.source == pull]

@@ -1,0 +1,37 @@
+"""An agent on the command line, from its registration to its revocation."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from bot.state.claims import CLAIMS
+from tests.cli.living import lived_in, sandbox, settled
+from tests.end_to_end.process import ecos, until
+
+pytestmark = pytest.mark.anyio
+
+
+async def test_from_registration_to_revocation(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+        await settled(life, replica)
+        added = ("agent", "add", "ada", "--repositories", "FLUENCE", "--as", "anna")
+        _, token, told = await ecos(life.environment, *added)
+        ada = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_REQUEST_DEADLINE": "600"}
+        assert "once anna comments `/ecos agent ada`" in told
+        assert "anna has to comment" in (await ecos(ada, "ready"))[2]
+        life.say("anna", "/ecos agent ada")
+        await settled(life, replica)
+
+        claim = json.loads((await ecos(ada, "next", "--for", "2h", "--json"))[1])
+        await ecos(ada, "note", claim["item"], "half done", "--token", str(claim["token"]))
+        assert "> half done" in (await ecos(ada, "context", claim["item"]))[1]
+        assert f"token {claim['token']}" in (await ecos(ada, "inbox"))[1]
+        assert "gerivdb/FLUENCE#20  claimed  ada" in (await ecos(life.environment, "ready"))[1]
+        code, out, _ = await ecos(life.environment, "claim", "FLUENCE#20")
+        assert (code, out.splitlines()[0]) == (1, "gerivdb/FLUENCE#20 is claimed by `ada`.")
+
+        await ecos(life.environment, "agent", "revoke", "ada")
+        await until(lambda: not CLAIMS.of(replica.bot.state))
+        assert "wrong or revoked" in (await ecos(ada, "ready"))[2]
+        assert (await ecos(life.environment, "rebuild", "--check"))[0] == 0
