@@ -136,13 +136,13 @@ reach: setup ## which lines and branches of the consensus core simulated groups 
 PURE := bot/vocabulary.py,bot/errors.py,bot/record/*,bot/text/*,bot/state/*,bot/commands/*,bot/orchestrator/*
 PURE := $(PURE),bot/github/port.py,bot/github/actions.py,bot/github/performer.py,bot/github/reader.py
 
-clients: $(CLIENTS)/.installed ## install GitHub's clients and Mermaid, which some long tests use (needs npm)
+clients: $(CLIENTS)/.installed ## install clients of GitHub and MCP, and Mermaid, which some long tests use (needs npm)
 
 # They run on Node 20 and later.
 $(CLIENTS)/.installed: Makefile | $(BIN)/python
 	@command -v npm >/dev/null || { echo 'make clients needs Node.js 20 or later with npm' >&2; exit 1; }
-	@echo 'Installing PyGithub, octokit and mermaid into $(CLIENTS)'
-	@npm install --silent --no-save --no-audit --no-fund --prefix $(CLIENTS) octokit@5.0.7 mermaid@11.17.2
+	@echo 'Installing PyGithub, octokit, mermaid and the MCP SDK into $(CLIENTS)'
+	@npm install --silent --no-save --no-audit --no-fund --prefix $(CLIENTS) octokit@5.0.7 mermaid@11.17.2 @modelcontextprotocol/sdk@1.32.3
 	@$(BIN)/python -m venv $(CLIENTS)/venv
 	@$(CLIENTS)/venv/bin/python -m pip install --quiet PyGithub==2.11.0
 	@touch $@

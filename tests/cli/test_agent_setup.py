@@ -1,0 +1,119 @@
+"""``ecos agent setup`` in empty folders, and among files that people wrote."""
+
+import json
+import tomllib
+from pathlib import Path
+
+import pytest
+
+from bot.cli.agent_setup import END, SECTION, START
+from bot.cli.main import main
+
+URL = "https://ecos.example.org/mcp"
+FILES = {
+    "claude": Path(".mcp.json"),
+    "codex": Path(".codex/config.toml"),
+    "copilot": Path(".vscode/mcp.json"),
+    "cursor": Path(".cursor/mcp.json"),
+}
+AGENTS, CLAUDE = Path("AGENTS.md"), Path("CLAUDE.md")
+
+
+@pytest.fixture(autouse=True)
+def _folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for file in FILES.values():
+        (tmp_path / "project" / file).parent.mkdir(exist_ok=True)
+    monkeypatch.chdir(tmp_path / "project")
+
+
+def run(client: str, url: str = "https://ecos.example.org/") -> int:
+    return main(["agent", "setup", client], {"ECOS_URL": url, "ECOS_TOKEN": "ecos_abc123"})
+
+
+def files() -> dict[Path, bytes]:
+    return {path: path.read_bytes() for path in Path().rglob("*") if path.is_file()}
+
+
+def test_each_client_gets_its_format_once_and_no_token() -> None:
+    def server(reference: str, **more: str) -> object:
+        return {"ecos": {"url": URL, "headers": {"Authorization": f"Bearer {reference}"}, **more}}
+
+    Path(".cursor").rmdir()
+    assert {run(client) for client in FILES} == {0}
+    written = files()
+    claude, codex, copilot, cursor = (file.read_text() for file in FILES.values())
+
+    assert json.loads(claude) == {"mcpServers": server("${ECOS_TOKEN}", type="http")}
+    assert json.loads(cursor) == {"mcpServers": server("${env:ECOS_TOKEN}")}
+    assert json.loads(copilot)["servers"] == server("${input:ecos-token}", type="http")
+    assert json.loads(copilot)["inputs"][0]["id"] == "ecos-token"
+    assert tomllib.loads(codex) == {
+        "mcp_servers": {"ecos": {"url": URL, "bearer_token_env_var": "ECOS_TOKEN"}}
+    }
+    assert (AGENTS.read_text(), CLAUDE.read_text()) == (f"{SECTION}\n", "@AGENTS.md\n")
+    assert b"abc123" not in b"".join(written.values())
+    assert {run(client, URL) for client in FILES} == {0}
+    assert files() == written
+
+
+@pytest.mark.parametrize(
+    ("client", "text"),
+    [
+        ("copilot", '\ufeff// {é\r\n{\r\n\t"servers": {"a": {"url": "x://y"},}, "inputs": [{}]}'),
+        ("copilot", '{"a": {"servers": {}}, "servers": { /* "ecos": */ }, "inputs": []}'),
+        ("cursor", "// none yet"),
+        ("codex", '# mine\r\n[mcp_servers.a]\r\ncommand = "a"'),
+    ],
+)
+def test_all_else_in_a_file_stays(client: str, text: str) -> None:
+    file = FILES[client]
+    file.write_bytes(text.encode())
+    file.chmod(0o600)
+
+    assert (run(client), run(client)) == (0, 0)
+    new = file.read_bytes().decode()
+    letters = iter(new)
+    assert all(letter in letters for letter in text)
+    assert new.count(URL) == 1
+    assert new.count("\r") in (0, new.count("\n"))
+    assert file.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.parametrize(
+    ("client", "data", "why"),
+    [
+        ("claude", b"{\n oops", "line 2"),
+        ("claude", b"[]", "no JSON object"),
+        ("claude", b'{"mcpServers": []}', "does not begin with {"),
+        ("claude", "{}".encode("utf-16"), "UTF-8"),
+        ("cursor", b'{"mcpServers": {"ecos": {"command": "ecos"}}}', "other settings"),
+        ("codex", b"mcp_servers = {}", "TOML"),
+    ],
+)
+def test_a_refusal_says_what_to_add(
+    client: str, data: bytes, why: str, capfd: pytest.CaptureFixture[str]
+) -> None:
+    FILES[client].write_bytes(data)
+    AGENTS.write_text(f"{START}\nmine")
+    before = files()
+
+    assert run(client) == 1
+    said = capfd.readouterr().err
+    assert [part for part in (why, URL, SECTION) if part not in said] == []
+    assert before.items() <= files().items()
+
+
+def test_links_stay_and_are_followed_only_within_the_folder(tmp_path: Path) -> None:
+    CLAUDE.write_text(f"before\n{START}\nold\n{END}\nafter")
+    AGENTS.symlink_to(CLAUDE)
+    FILES["cursor"].symlink_to(tmp_path / "other")
+
+    assert (run("claude"), run("cursor")) == (0, 1)
+    assert AGENTS.is_symlink()
+    assert CLAUDE.read_text() == f"before\n{SECTION}\nafter"
+    assert not (tmp_path / "other").exists()
+
+
+def test_it_needs_an_address(capfd: pytest.CaptureFixture[str]) -> None:
+    assert (run("claude", ""), files()) == (2, {})
+    assert "ECOS_URL is not set" in capfd.readouterr().err

@@ -1,0 +1,224 @@
+"""The MCP clients of Python and npm with a running bot, over HTTP and stdio."""
+
+import asyncio
+import json
+import subprocess
+import sys
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+from mcp import ClientSession, StdioServerParameters, stdio_client
+from mcp.client.streamable_http import streamable_http_client
+from mcp.types import CallToolResult, ListToolsResult, TextContent
+
+from bot.agents.mcp_route import McpEndpoint
+from bot.agents.tools import TOOLS
+from bot.app import Running
+from bot.config.messaging import McpSettings, read_mcp
+from bot.config.settings import texts_of
+from bot.errors import Misconfigured
+from bot.messaging.tokens import Grant, Tokens
+from bot.vocabulary import DAY, Duration
+from bot.webhooks.operator import Operator
+from tests.cli.living import Life, lived_in, sandbox, settled
+from tests.end_to_end.process import ROOT, Served, begin, ecos, forked
+
+pytestmark = pytest.mark.anyio
+Call = Callable[[str, dict[str, Any]], Awaitable[CallToolResult]]
+Connected = AsyncIterator[tuple[ListToolsResult, Call]]
+
+
+async def agent(life: Life, replica: Running) -> dict[str, str]:
+    """The environment of a new agent."""
+    await settled(life, replica)
+    code, token, said = await ecos(life.environment, "agent", "add", "a", "--repositories=FLUENCE")
+    assert code == 0, said
+    kept = {name: life.environment[name] for name in ("ECOS_DATA_DIR", "ECOS_REQUEST_DEADLINE")}
+    return kept | {"ECOS_TOKEN": token.strip()}
+
+
+def http(token: str, **more: Any) -> httpx.AsyncClient:
+    headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
+    return httpx.AsyncClient(headers=headers, timeout=None, trust_env=False, **more)
+
+
+def request(name: str, **arguments: Any) -> dict[str, Any]:
+    params = {"name": name, "arguments": arguments}
+    return {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": params}
+
+
+@asynccontextmanager
+async def python(given: dict[str, str], url: str | None) -> Connected:
+    command, *words = forked()
+    child = StdioServerParameters(command=command, args=[*words, "mcp"], env=given)
+    async with (
+        http(given["ECOS_TOKEN"]) as web,
+        streamable_http_client(url, http_client=web) if url else stdio_client(child) as streams,
+        ClientSession(streams[0], streams[1]) as session,
+    ):
+        assert (await session.initialize()).instructions
+        yield await session.list_tools(), session.call_tool
+
+
+@asynccontextmanager
+async def npm(given: dict[str, str], url: str | None) -> Connected:
+    packages = ROOT / ".clients/node_modules"
+    if not (packages / "@modelcontextprotocol").exists():
+        pytest.skip("no other clients here: make clients")
+    node = ("node", str(ROOT / "tests/clients/with_mcp.mjs"), str(packages))
+    target = [url] if url else [*forked(), "mcp"]
+    process = await begin(given, *target, stdin=subprocess.PIPE, command=node)
+    calls, results = process.stdin, process.stdout
+    assert calls is not None
+    assert results is not None
+
+    async def call(name: str, arguments: dict[str, Any]) -> CallToolResult:
+        calls.write(json.dumps({"name": name, "arguments": arguments}).encode() + b"\n")
+        return CallToolResult.model_validate_json(await results.readline())
+
+    try:
+        yield ListToolsResult.model_validate_json(await results.readline()), call
+    finally:
+        calls.close()
+        ended = Served(process, "")
+        assert await ended.ends() == 0, ended.err
+
+
+async def use(call: Call, name: str, ok: bool = True, **arguments: Any) -> Any:
+    result = await call(name, arguments)
+    (text,) = result.content
+    assert isinstance(text, TextContent)
+    assert result.isError is not ok, text.text
+    assert json.loads(text.text) == result.structuredContent
+    return result.structuredContent
+
+
+@pytest.mark.parametrize("transport", ["http", "stdio"])
+@pytest.mark.parametrize("client", [python, pytest.param(npm, marks=pytest.mark.long)])
+async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: str) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+        url = f"{replica.url}/mcp" if transport == "http" else None
+        async with client(await agent(life, replica), url) as (listed, call):
+            reads = {tool.name: tool.annotations.readOnlyHint for tool in listed.tools}
+            assert reads == {name: name in ("ready", "context") for name in TOOLS}
+            fields = [one for t in listed.tools for one in t.inputSchema["properties"].values()]
+            assert {one["type"] for one in fields} == {"string", "integer", "boolean"}
+
+            assert len((await use(call, "ready", limit=None))["ready"]) == 2
+            first = await use(call, "next")
+            item, old = first["item"], first["token"]
+            await use(call, "note", item=item, token=old, text="déjà vu 🐟")
+            assert "déjà vu 🐟" in str(await use(call, "context", item=item))
+            await use(call, "discovered", title="Lakes", item=item, token=old)
+            await use(call, "release", item=item, token=old)
+            new = (await use(call, "claim", item=item, lasting="2h"))["token"]
+            assert [one["token"] for one in (await use(call, "inbox"))["claims"]] == [new]
+            await use(call, "done", ok=False, item=item, token=old)
+            await use(call, "done", item=item, token=new)
+
+            assert "FLUENCE#99" in str(await use(call, "claim", ok=False, item="FLUENCE#99"))
+            assert "`item`" in str(await use(call, "claim", ok=False))
+            assert "no tool 'take'" in str(await use(call, "take", ok=False))
+
+
+@pytest.mark.long
+async def test_stdio_outlives_the_bot_and_needs_a_token(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as replica:
+            given = await agent(life, replica)
+            assert "ECOS_TOKEN is not set" in (await ecos(life.environment, "mcp"))[2]
+        assert await ecos(given, "mcp") == (0, "", "")
+        async with python(given, None) as (_, call):
+            assert "`ecos serve`" in str(await use(call, "next", ok=False))
+            async with lived_in(life):
+                held = await use(call, "next")
+                huge = await use(call, "note", ok=False, item=held["item"], text="x" * 10**7)
+                assert "send a shorter text" in huge["message"]
+            async with lived_in(life):
+                await use(call, "claim", item=held["item"], token=held["token"])
+                await ecos(life.environment, "agent", "revoke", "a")
+                assert "revoked" in str(await use(call, "inbox", ok=False))
+
+
+async def test_a_refused_request_gets_the_reason_and_changes_nothing(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life:
+        life.environment["ECOS_MCP_HOSTS"] = "a.test, B.test"
+        life.environment["ECOS_MCP_ORIGINS"] = "https://app.test:443/"
+        async with lived_in(life) as bot, http((await agent(life, bot))["ECOS_TOKEN"]) as web:
+            url, tokens = f"{bot.url}/mcp", bot.bot.messaging.tokens
+            reader, unknown = map(tokens.add, (Grant("r", True), Grant("u", agent=True)))
+            for headers, status, why in (
+                ({"host": "localhost.c.test"}, 421, "ECOS_MCP_HOSTS"),
+                ({"origin": "https://app.test:8"}, 403, "ECOS_MCP_ORIGINS"),
+                ({"origin": "null"}, 403, "ECOS_MCP_ORIGINS"),
+                ({"authorization": ""}, 401, "ecos agent add"),
+                ({"authorization": f"Bearer {reader}"}, 403, "ecos agent add"),
+                ({"authorization": f"Bearer {unknown}"}, 200, '"isError":true'),
+            ):
+                answer = await web.post(url, json=request("next"), headers=headers)
+                assert (answer.status_code, why in answer.text) == (status, True), answer.text
+            huge = await web.post(url, json=request("note", item="FLUENCE#20", text="x" * 10**7))
+            assert (huge.status_code, "256,000 bytes" in huge.text) == (413, True)
+            assert (await web.get(url)).status_code == 405
+            web.headers["content-type"] = "application/json"
+            for body in (b"", b"\xff", b"[" * 100_000):
+                assert (await web.post(url, content=body)).status_code == 400
+
+            for headers in ({"host": "b.test:8"}, {"host": "[::1]", "origin": "https://app.test"}):
+                answer = await web.post(url, json=request("ready"), headers=headers)
+                assert answer.json()["result"]["structuredContent"]["taken"] == []
+            await ecos(life.environment, "agent", "revoke", "a")
+            assert (await web.post(url, json=request("ready"))).status_code == 401
+
+
+@pytest.mark.parametrize("said", ["no answer within", "revoked", "a bug in ecos", "half ?"])
+async def test_a_call_is_answered_whatever_its_tool_does(tmp_path: Path, said: str) -> None:
+    tokens, late = Tokens(tmp_path / "tokens"), said == "no answer within"
+
+    async def tool(*_: Any) -> dict[str, Any]:
+        if late:
+            await asyncio.Event().wait()
+        if said == "revoked":
+            tokens.revoke("a")
+        if said == "a bug in ecos":
+            raise KeyError
+        return {"title": "half \ud83d"}
+
+    settings = McpSettings(deadline=Duration(1) if late else DAY)
+    wire = httpx.ASGITransport(McpEndpoint(tool, tokens, Operator("t", tool), settings))
+    async with http(tokens.add(Grant("a", agent=True)), transport=wire) as web:
+        assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
+
+
+def test_hosts_and_origins_are_explicit() -> None:
+    assert "ecos.test" in read_mcp(texts_of({"ECOS_URL": "https://Ecos.test:8/bot"})).hosts
+    for name, wrong in (("ECOS_MCP_HOSTS", "*"), ("ECOS_MCP_ORIGINS", "app.test")):
+        with pytest.raises(Misconfigured, match=name):
+            read_mcp(texts_of({name: wrong}))
+
+
+@pytest.mark.long
+def test_the_bot_starts_without_the_library() -> None:
+    check = "import sys, bot.cli.serve, bot.cli.mcp; sys.exit('mcp' in sys.modules)"
+    subprocess.run([sys.executable, "-c", check], check=True)
+
+
+async def test_a_refusal_waits_until_the_client_has_sent_its_body(tmp_path: Path) -> None:
+    tokens, pieces = Tokens(tmp_path / "tokens"), [bytes(100_000)] * 100
+
+    async def body() -> AsyncIterator[bytes]:
+        while pieces:
+            yield pieces.pop()
+
+    async def tool(*_: Any) -> dict[str, Any]:
+        return {}
+
+    endpoint = McpEndpoint(tool, tokens, Operator("t", tool), McpSettings(deadline=DAY))
+    wire = httpx.ASGITransport(endpoint)
+    async with http(tokens.add(Grant("a", agent=True)), transport=wire) as web:
+        answer = await web.post("http://localhost/mcp", content=body())
+    assert (answer.status_code, len(pieces)) == (413, 0)
