@@ -16,7 +16,7 @@ SHARED = (
     *("blocked_label", "language", "checks"),
 )
 """The keys that each kind of file may have."""
-SERVER_ONLY = ("owners", "trust", "adopted")
+SERVER_ONLY = ("owners", "trust", "adopted", "agents")
 """These give power, so only who runs ecos may set them."""
 KEYS = {
     FileKind.SERVER: (*SERVER_ONLY, *SHARED),
@@ -59,7 +59,7 @@ class FileKeys:
         with self.caught():
             for key, value in document.named(such_as):
                 with self.caught():
-                    self.table[_known(key, value, KEYS[kind])] = value
+                    self.table[known_key(key, value, KEYS[kind])] = value
 
     @contextmanager
     def caught(self) -> Iterator[None]:
@@ -198,7 +198,7 @@ class FileKeys:
         return repo
 
 
-def _known(key: str, value: Entry, known: Sequence[str]) -> str:
+def known_key(key: str, value: Entry, known: Sequence[str]) -> str:
     """``key``, if it is among the ``known`` ones. Raises Mistake."""
     if key in known:
         return key
@@ -233,6 +233,6 @@ def _relation_words(words: str, meaning: Entry) -> RelationWords:
     row, known = {"relation": meaning}, ("relation", "inverse")
     if isinstance(meaning.value, dict):
         rows = meaning.named("{relation: depends-on, inverse: true}")
-        row = {_known(key, value, known): value for key, value in rows}
+        row = {known_key(key, value, known): value for key, value in rows}
     inverse = "inverse" in row and row["inverse"].flag()
     return RelationWords(words, row.get("relation", meaning).one_of(Relation), inverse)

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from hashlib import sha256
 from pathlib import Path
 
+from bot.config.agents import agents_in
 from bot.config.document import Entry, Mistakes, read_document
 from bot.config.file_keys import FileKeys
 from bot.config.values import quoted
@@ -42,6 +43,7 @@ def policy_in(document: Entry) -> Policy:
         language=keys.language() or Language.ENGLISH,
         adopted=tuple(_adopted(keys, owners)),
         checks=keys.levels(),
+        agents=agents_in(keys),
     )
     if keys.mistakes:
         raise Mistakes(keys.mistakes)
@@ -56,6 +58,10 @@ def doubts(policy: Policy) -> Iterator[str]:
     for ref in policy.masters if owners else ():
         if ref.repo.owner.casefold() not in owners:
             yield f"master issue {ref} belongs to none of its owners: list {ref.repo.owner} there, too"
+    for agent in policy.agents if owners else ():
+        for repo in agent.repositories:
+            if repo.owner.casefold() not in owners:
+                yield f"{repo} of the agent {agent.name} belongs to none of its owners: list {repo.owner} there, too"
 
 
 def check_change(before: Policy, after: Policy) -> None:

@@ -1,0 +1,74 @@
+"""``agents`` gives rights, so only the server's file has it, and nothing in it is guessed."""
+
+import jsonschema_rs
+import pytest
+import yaml
+
+from bot.config.document import Mistakes, parse_document
+from bot.config.policy import doubts, policy_in
+from bot.config.repository_file import read_file
+from bot.record.policy import Agent, FileKind
+from bot.vocabulary import RepoName
+from tests.config.test_schema import schema
+
+GOOD = """\
+agents:
+  builder: {repositories: [a/b], as: anna}
+  reno: {repositories: [a/b], bot: "renovate[bot]"}
+  free: {as: "@tom"}
+  plain: {repositories: [a/b]}
+"""
+
+
+def test_agents_are_read() -> None:
+    here = (RepoName("a", "b"),)
+
+    assert policy_in(parse_document(GOOD, "file")).agents == (
+        Agent("builder", here, user="anna"),
+        Agent("reno", here, bot="renovate[bot]"),
+        Agent("free", user="tom"),
+        Agent("plain", here),
+    )
+    jsonschema_rs.validate(schema("ecosystem.schema.json"), yaml.safe_load(GOOD))
+
+
+@pytest.mark.parametrize(
+    ("row", "said"),
+    [
+        ("Big: {as: anna}", "lower-case"),
+        ("terminal: {as: anna}", "neither terminal nor stop"),
+        ("x:", "say where it may work"),
+        ("x: anna", "must be a mapping"),
+        ("x: {bot: other}", "say where it may work"),
+        ("x: {repos: [a/b], as: anna}", "known are repositories, as, bot"),
+        ("x: {repositories: [], as: anna}", "is empty"),
+        ("x: {repositories: [b]}", "is not owner/name"),
+        ("x: {repositories: [a/b], as: }", "is not a name"),
+        ("x: {repositories: [a/b], as: anna, bot: other}", "either `as` or `bot`"),
+        ("x: {as: Anna Smith}", "is not a login"),
+        ("x: {as: 'other[bot]'}", "write `bot` instead"),
+    ],
+)
+def test_parser_and_schema_refuse_a_wrong_agent(row: str, said: str) -> None:
+    text = f"{GOOD}  {row}\n"
+    with pytest.raises(Mistakes, match=f"^file, line 6: agents: .*{said}"):
+        policy_in(parse_document(text, "file"))
+    assert not jsonschema_rs.is_valid(schema("ecosystem.schema.json"), yaml.safe_load(text))
+
+
+def test_a_bot_is_one_agent() -> None:
+    text = GOOD + "  x: {repositories: [a/c], bot: 'Renovate[bot]'}\n"
+    with pytest.raises(Mistakes, match=r"line 6: .* is the agent reno already"):
+        policy_in(parse_document(text, "file"))
+
+
+def test_a_repository_of_another_owner_gets_a_warning() -> None:
+    assert not [*doubts(policy_in(parse_document(f"{GOOD}owners: [A]", "file")))]
+    assert "agent builder" in next(doubts(policy_in(parse_document(f"{GOOD}owners: [c]", "file"))))
+
+
+@pytest.mark.parametrize("kind", [FileKind.OWNER, FileKind.REPOSITORY])
+def test_no_file_on_github_registers_an_agent(kind: FileKind) -> None:
+    (mistake,) = read_file(GOOD.encode(), kind).mistakes
+
+    assert "only the server's file" in mistake.words
