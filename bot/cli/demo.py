@@ -19,13 +19,14 @@ import click
 import structlog
 import uvloop
 
-from bot.cli.stories import SHOWN, read_story, story_path, wrong_story
+from bot.cli.stories import SHOWN, TEAM, read_story, story_path, wrong_story
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.lab.audit.projection import Projection
 from bot.lab.demo.chaos import Chaos
 from bot.lab.demo.demo_report import projection_of, reckon
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
+from bot.lab.demo.team import Team
 from bot.lab.demo.theatre import Theatre, journal_of, ledger_of, theatre
 from bot.lab.sandbox.story import Story, StoryAct
 
@@ -48,11 +49,15 @@ class Programme:
     port: int
     keep: str | None
 
+    @property
+    def has_team(self) -> bool:
+        return self.story.resolve() == story_path(TEAM).resolve()
+
 
 @click.command("demo")
 @click.option("--once", is_flag=True, help="Play, check the result, and end.")
 @click.option("--json", "as_json", is_flag=True, help="Print the audit as one JSON object.")
-@click.option("--story", metavar="FILE", default=SHOWN, help="Play another: a file, or `first`.")
+@click.option("--story", metavar="FILE", default=SHOWN, help="Play `agents`, `first` or a file.")
 @click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="First port to try.")
@@ -66,6 +71,10 @@ def demo_command(**chosen: Any) -> int:
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
     programme = Programme(**(chosen | {"story": story_path(chosen["story"])}))
+    if programme.has_team and programme.chaos is not None:
+        raise click.UsageError(
+            f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
+        )
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
             return runner.run(_give(programme))
@@ -91,7 +100,8 @@ async def _give(programme: Programme) -> int:
             chaos = Chaos(programme.chaos, len(scenes))
         async with theatre(story, folder, programme.port, sabotage, chaos) as audience:
             doubted = sabotage is not None or chaos is not None
-            failures = await _unless(stop, _play(audience, scenes, doubted=doubted))
+            team = Team(audience, _tell, not programme.once) if programme.has_team else None
+            failures = await _unless(stop, _play(audience, scenes, team, doubted=doubted))
             if failures is None:
                 return INTERRUPTED if programme.once else 0
             failures = (*amiss, *failures)
@@ -102,7 +112,7 @@ async def _give(programme: Programme) -> int:
             show = report.as_json if programme.as_json else report.as_table
             click.echo(show(seconds))
             if not programme.once:
-                _tell(audience.open())
+                _tell(team.invitation() if team and team.tokens else audience.open())
                 await _unless(stop, audience.bot.broken())
     return 0 if report.holds else 1
 
@@ -119,7 +129,7 @@ async def _calm(
 
 
 async def _play(
-    audience: Theatre, scenes: tuple[Scene, ...], *, doubted: bool = False
+    audience: Theatre, scenes: tuple[Scene, ...], team: Team | None = None, *, doubted: bool = False
 ) -> tuple[str, ...]:
     """Play all acts, and wait after each scene until nothing is left to do. Returns what failed.
 
@@ -127,6 +137,9 @@ async def _play(
     """
     try:
         await audience.rest()
+        if team is not None:
+            await team.gather(act for scene in scenes for act in scene)
+            return await team.play()
         for number, scene in enumerate(scenes, start=1):
             began = time.monotonic()
             if audience.chaos is not None:

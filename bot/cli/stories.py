@@ -8,6 +8,8 @@ from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.story import Story, load_story
 
 SHOWN = "ecosystem"
+TEAM = "agents"
+"""After the acts of this story, a team works through its plan."""
 _OURS = Path(__file__).parent.parent / "lab" / "sandbox" / "stories"
 
 

@@ -103,6 +103,22 @@ def test_the_ecosystem_holds_to_its_last_expectation() -> None:
     assert '"level"' not in ended.stderr, "nothing is worth a warning"
 
 
+def test_agents_and_people_empty_a_plan() -> None:
+    ended = demo("--once", "--json", "--story", "agents")
+
+    assert (report(ended)["failures"], ended.returncode) == ([], 0)
+    for step in (
+        r"hears: \S+ is claimed by",
+        "reads the note of cleo: Half done",
+        "dex is refused: .* claimed by `(ada|ben)`",
+        r"(?s)marie assigns herself to (\S+)\n.*marie closes \1",
+        r"(?s)ben's work on (\S+)\n.*without merging.* takes \1",
+        r"(?s)Filed as (\S+)\.\n.* finishes \1",
+        "Nothing was done twice",
+    ):
+        assert re.search(step, ended.stderr), ended.stderr
+
+
 def test_without_crewai_the_template_drafts_and_it_is_told(tmp_path: Path) -> None:
     (tmp_path / "bin").mkdir()
     alone = f"import sys; sys.prefix = {str(tmp_path)!r}; from bot.cli.main import main; sys.exit(main())"

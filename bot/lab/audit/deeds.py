@@ -29,6 +29,7 @@ def audit_deeds(evidence: Evidence, findings: Findings) -> int:
     _pins(evidence, findings)
     _reactions(evidence, findings)
     _labels(evidence, findings)
+    _work(evidence, findings)
     _relations(evidence, findings)
     return len(book.receipts.keys() & book.deeds.keys())
 
@@ -45,7 +46,8 @@ def _excused(deed: Deed, evidence: Evidence) -> bool:
         return True
     deeds = list(evidence.book.deeds.values())
     later = deeds[deeds.index(deed) + 1 :]
-    return deed.kind in ("refresh", "mirror") and any(_same_aim(deed, other) for other in later)
+    sets_a_state = deed.kind in ("refresh", "mirror", "assign")
+    return sets_a_state and any(_same_aim(deed, other) for other in later)
 
 
 def _same_aim(one: Deed, other: Deed) -> bool:
@@ -62,6 +64,13 @@ def _done(deed: Deed, receipt: Receipt, evidence: Evidence, findings: Findings) 
                 findings.missing(f"{_name(deed, evidence)} has a receipt and does not show")
         case "refresh", what if what == _ROLL_UP:
             _wrote(deed, receipt, evidence, findings)
+        case "close", _ if not receipt.already and deed.place not in evidence.journal.closed:
+            findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
+        case "assign", who if not receipt.already:
+            if (deed.place, who) not in evidence.journal.assigned:
+                findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
+        case "file-issue", _ if deed.id not in evidence.journal.filed.values():
+            findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
         case _:
             pass
 
@@ -146,20 +155,38 @@ def _reactions(evidence: Evidence, findings: Findings) -> None:
 def _labels(evidence: Evidence, findings: Findings) -> None:
     """Check that the App changed labels only where that was decided, and that each is as the receipts say."""
     book = evidence.book
-    deeds = [deed for deed in book.deeds.values() if deed.what == "blocked-label"]
+    deeds = [deed for deed in book.deeds.values() if deed.what in ("blocked-label", "claim-label")]
     places = {deed.place for deed in deeds}
-    wanted: dict[Place, str | None] = {}
+    wanted: dict[tuple[Place, str], str | None] = {}
     for name, receipt in book.receipts.items():
         deed = book.deeds.get(name)
         if deed in deeds and not receipt.already:
-            wanted[deed.place] = receipt.text
+            wanted[deed.place, deed.what] = receipt.text
     for place, label in evidence.journal.relabelled:
         if place not in places:
             findings.too_many(1, f"nobody decided the label {label} on {evidence.spell(place)}")
-    for place, kept in wanted.items():
+    for (place, _), kept in wanted.items():
         where, gone = evidence.spell(place), place in evidence.moves
         if kept and not evidence.journal.labels.get((place, kept)) and not gone:
             findings.missing(f"the label {kept} on {where} has a receipt and is off")
+
+
+def _work(evidence: Evidence, findings: Findings) -> None:
+    """Check that the App opened, closed and assigned issues only as decided. It may close one that it filed twice."""
+    journal, deeds = evidence.journal, evidence.book.deeds
+    decided = {(one.kind, one.place, one.what) for one in deeds.values()}
+    first: dict[str, Place] = {}
+    for place, action in journal.filed.items():
+        twin = first.setdefault(action, place) != place
+        if action not in deeds or (twin and place not in journal.closed):
+            findings.too_many(1, f"nobody decided to open {evidence.spell(place)}")
+    twins = journal.filed.keys() - first.values()
+    for place in sorted(journal.closed - twins):
+        if ("close", place, "") not in decided:
+            findings.too_many(1, f"nobody decided to close {evidence.spell(place)}")
+    for place, login in sorted(journal.assigned):
+        if ("assign", place, login) not in decided:
+            findings.too_many(1, f"nobody decided whether {login} has {evidence.spell(place)}")
 
 
 def _relations(evidence: Evidence, findings: Findings) -> None:

@@ -67,6 +67,8 @@ class Journal:
     ``related``: those that the App has added or removed.
     ``pinned``: the comment that is pinned on an item, whoever wrote or pinned it; ``pins``: what the App has pinned.
     ``relabelled``: the labels that the App has added or removed. ``removed``: comments and items that were deleted.
+    ``closed``: the items that the App has closed. ``assigned``: whom it has assigned or unassigned, and where.
+    ``filed``: the issues that it has opened, each with the action in its marker.
     ``checks``: all texts that the App's checks had.
     ``bodies``: the bodies that each item had, oldest first, without the one before the first act.
     """
@@ -84,6 +86,9 @@ class Journal:
     removed: set[int | Place] = field(default_factory=set)
     bodies: dict[Place, list[Body]] = field(default_factory=dict)
     checks: list[tuple[Place, str]] = field(default_factory=list)
+    closed: set[Place] = field(default_factory=set)
+    assigned: set[tuple[Place, str]] = field(default_factory=set)
+    filed: dict[Place, str] = field(default_factory=dict)
     _fresh: list[Event] = field(default_factory=list)
 
     def note(self, line: Json) -> None:
@@ -101,6 +106,20 @@ class Journal:
                 self._fresh.clear()
                 self._changed(effect)
                 self._bodies(effect, line["at"])
+                if effect["by"] == self.bot:
+                    self._worked(effect)
+            case _:
+                pass
+
+    def _worked(self, effect: Json) -> None:
+        place, content = (effect["repo"], effect["number"]), effect["content"]
+        match effect["kind"]:
+            case "issue-closed":
+                self.closed.add(place)
+            case "issue-opened":
+                self.filed[place] = marker(content)[1]
+            case "assigned" | "unassigned" if content:
+                self.assigned |= {(place, login) for login in content.split(", ")}
             case _:
                 pass
 

@@ -5,14 +5,16 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 
 from bot.lab.audit.ledger_file import Entry, Json, LedgerFile
+from bot.vocabulary import Permission
 
 Place = tuple[int, int]
 """Repository id and number of an item."""
+_AN_AGENT = {"login": "an agent", "right": Permission.TRIAGE.value}
 
 
 @dataclass(frozen=True, slots=True)
 class Deed:
-    """One action of a decision. ``what`` is the reaction, the aspect or the link, empty for a reply."""
+    """One action of a decision. ``what`` is the reaction, the aspect, the assignee or the link, empty for a reply."""
 
     id: str
     cause: str
@@ -67,6 +69,7 @@ class Logbook:
                 text, comment = said["text"], said["comment"]
                 receipt = Receipt(said["status"], comment, text, said["already"])
                 self.receipts.setdefault(said["action"], receipt)
+                self._filed(said)
                 self.twins_healed += said["twins_removed"]
             case "settled":
                 self.twins_healed += said["twins_removed"]
@@ -90,6 +93,17 @@ class Logbook:
             del self.deeds[name]
         self.deeds |= {deed.id: deed for deed in _deeds(cause, said["actions"])}
 
+    def _filed(self, done: Json) -> None:
+        """The receipt of a discovered issue links it to the one where it was found."""
+        deed = self.deeds.get(done["action"])
+        for detail in done.get("details", ()):
+            if deed is not None and detail["kind"] == "issue-filed":
+                found_at = {"repo": deed.place[0], "number": deed.place[1]}
+                new = found_at | {"number": detail["data"]["number"]}
+                link = {"source": new, "relation": "relates", "target": found_at}
+                said = {"link": link, "provenance": _AN_AGENT}
+                self.facts[deed.cause] += ({"kind": "link-declared", "data": said},)
+
     def told(self) -> Iterator[Json]:
         """Every fact of every valid decision, in log order."""
         for facts in self.facts.values():
@@ -112,7 +126,8 @@ def _deeds(cause: str, actions: list[Mapping[str, Json]]) -> Iterator[Deed]:
         said = action["data"]
         name = sha256(f"{cause}/{ordinal}".encode()).hexdigest()[:20]
         link = said.get("link")
-        what = said.get("reaction") or said.get("aspect") or (_said(link) if link else "")
+        named = said.get("reaction") or said.get("aspect") or said.get("login")
+        what = named or (_said(link) if link else "")
         place = place_of(link["source"] if link else said["item"])
         yield Deed(name, cause, str(action["kind"]), place, said.get("comment"), what)
 

@@ -38,6 +38,21 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         f"{_turning_green(store, url)}"
         f"{_reader(folder, f'status {shlex.quote(typed)}')}\n"
         f"{_reader(folder, 'events --follow')}\n"
+        f"{_reader(folder, 'ready')}\n"
+        f"Next     {shlex.quote(_called())} demo --story agents  (agents and people share a plan; you can join)\n"
+        "Ctrl-C ends it."
+    )
+
+
+def team_invitation(page: str, folder: Path, token: str) -> str:
+    """``token``: that of the guest agent."""
+    place, ecos = shlex.quote(str(folder.absolute())), shlex.quote(_called())
+    return (
+        f"Look at  {page}  (the comment of ecos shows who works on what)\n"
+        "Join     as the agent guest, in another terminal:\n"
+        f"         export ECOS_DATA_DIR={place} ECOS_TOKEN={token}; {ecos} next\n"
+        f"Then     {ecos} context ITEM, and {ecos} done ITEM --token NUMBER\n"
+        'Or be    visitor, below the comment box of an issue, and press "Assign yourself"\n'
         "Ctrl-C ends it."
     )
 

@@ -39,6 +39,8 @@ from bot.lab.sandbox.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.story import Story, StoryAct
 from bot.lab.sandbox.world import World
+from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.wire import LONGEST
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.record.policy import Policy
 from bot.vocabulary import DAY, Duration, Instant
@@ -105,11 +107,23 @@ class Theatre:
     clock: Clock
     chaos: Chaos | None = None
     names: Names = field(default_factory=dict)
+    _clients: dict[Address, Client] = field(default_factory=dict)
 
     @property
     def run(self) -> app.Running:
         """The bot since its last start."""
         return self.bot.run
+
+    def client(self, token: str) -> Client:
+        """For requests to the bot, which has another port after each start."""
+        address = Address(self.run.url, token)
+        if address not in self._clients:
+            self._clients[address] = Client(address, LONGEST)
+        return self._clients[address]
+
+    async def close_clients(self) -> None:
+        for client in self._clients.values():
+            await client.aclose()
 
     def perform(self, act: StoryAct) -> None:
         """Play one act at its date. Raises UserMistake if the story does not fit the sandbox."""
@@ -205,7 +219,9 @@ async def theatre(
         await bot.begin()
         stack.push_async_callback(bot.end)
         box.kill = bot.kill
-        yield Theatre(world, box, bot, clock, chaos)
+        stage = Theatre(world, box, bot, clock, chaos)
+        stack.push_async_callback(stage.close_clients)
+        yield stage
 
 
 def crews_at_hand() -> CrewSettings | None:
