@@ -1,0 +1,147 @@
+"""The life of one issue's claims as docs/agents.md tells it. It shares no code with ecos."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+ACCOUNTS = {"toms": "tom", "@tom": "tom", "@anna": "anna"}
+MAINTAINER = "anna"
+UNKNOWN = -1
+"""The token of a claim whose answer nobody got."""
+
+
+@dataclass(frozen=True)
+class Claim:
+    """Times are minutes."""
+
+    holder: str
+    token: int
+    lasting: int
+    silent: int = 0
+    done: bool = False
+
+
+@dataclass(frozen=True)
+class Issue:
+    """``assigned`` and ``labelled``: by a person. ``pull``: the author of an open pull request that closes it."""
+
+    claim: Claim | None = None
+    lapses: int = 0
+    assigned: str = ""
+    labelled: bool = False
+    pull: str = ""
+    open: bool = True
+
+    @property
+    def holder(self) -> str:
+        person = self.assigned or self.pull
+        return self.claim.holder if self.claim else person and f"@{person}"
+
+
+@dataclass(frozen=True)
+class Call:
+    """``ok`` is None if a crash took the answer. ``told``: the holder that a refusal names."""
+
+    what: str
+    by: str
+    ok: bool | None
+    token: int | None = None
+    lasting: int = 0
+    told: str = ""
+
+
+@dataclass(frozen=True)
+class Deed:
+    """What a person did on GitHub."""
+
+    what: str
+    by: str
+
+
+def outcomes(issue: Issue, steps: tuple[Call | Deed, ...]) -> Iterator[Issue]:
+    """What concurrent ``steps`` lead to, in each order that explains their answers."""
+    if not steps:
+        yield _settled(issue)
+    for nth, step in enumerate(steps):
+        for after in {_done(issue, step)} if isinstance(step, Deed) else _answered(issue, step):
+            yield from outcomes(after, steps[:nth] + steps[nth + 1 :])
+
+
+def later(issue: Issue, minutes: int) -> Issue:
+    claim = issue.claim
+    if claim is None or issue.pull:
+        return issue
+    if claim.silent + minutes >= claim.lasting:
+        return replace(issue, claim=None, lapses=issue.lapses + 1)
+    return replace(issue, claim=replace(claim, silent=claim.silent + minutes))
+
+
+def _answered(issue: Issue, call: Call) -> set[Issue]:
+    alive = _renewed(issue) if issue.holder == call.by else issue
+    after = _called(alive, call)
+    if call.ok is None:
+        return {issue, alive, after or alive}
+    if call.ok:
+        return {after} if after else set()
+    return {alive} if after is None and (call.told == issue.holder or not issue.open) else set()
+
+
+def _called(issue: Issue, call: Call) -> Issue | None:
+    """None if it must be refused."""
+    claim = issue.claim
+    if call.what == "elsewhere":
+        return issue
+    if call.what == "claim":
+        free = issue.open and not issue.holder and issue.lapses < 3
+        new = Claim(call.by, call.token or UNKNOWN, call.lasting)
+        return replace(issue, claim=new) if free else None
+    if claim is None or (claim.holder, claim.token) != (call.by, call.token):
+        return None
+    ends = {"release": None, "done": replace(claim, done=True)}
+    return replace(issue, claim=ends.get(call.what, claim))
+
+
+def _done(issue: Issue, deed: Deed) -> Issue:
+    by, claim = deed.by, issue.claim
+    own = ACCOUNTS.get(issue.holder) == by
+    alive = _renewed(issue) if own else issue
+    match deed.what:
+        case "/ecos claim for 1h" if not issue.holder:
+            return replace(issue, claim=Claim(f"@{by}", UNKNOWN, 60), lapses=0)
+        case "/ecos release" if claim is None:
+            return replace(issue, lapses=0)
+        case "/ecos release" if own or by == MAINTAINER:
+            return replace(issue, claim=None)
+        case "assign":
+            return replace(issue, claim=None, assigned=by, lapses=0)
+        case "unassign":
+            return replace(issue, claim=None, assigned="")
+        case "label":
+            return replace(issue, labelled=True)
+        case "pull":
+            return replace(alive, pull=by)
+        case "abandon" if ACCOUNTS.get(issue.holder, issue.pull) == issue.pull:
+            return replace(issue, claim=None, pull="")
+        case "abandon":
+            return replace(_renewed(issue), pull="")
+        case "merge":
+            return _closed(issue)
+        case "reopen":
+            return replace(issue, open=True)
+        case _:
+            return alive
+
+
+def _renewed(issue: Issue) -> Issue:
+    return replace(issue, claim=issue.claim and replace(issue.claim, silent=0))
+
+
+def _settled(issue: Issue) -> Issue:
+    if issue.claim is None or not issue.claim.done:
+        return issue
+    return replace(issue, claim=replace(issue.claim, done=False)) if issue.pull else _closed(issue)
+
+
+def _closed(issue: Issue) -> Issue:
+    """A person who finished it stays assigned."""
+    person = issue.holder[1:] if issue.claim and issue.holder.startswith("@") else ""
+    return Issue(assigned=issue.assigned or person, labelled=issue.labelled, open=False)

@@ -1,0 +1,212 @@
+"""P13: whatever agents and people do at once, and whenever ecos dies, some order of it all explains each answer.
+
+The judge is ``claim_model``. It learns what callers are told and what GitHub shows, and never reads the state.
+"""
+
+import asyncio
+import re
+from contextlib import suppress
+from random import Random
+from typing import Any
+
+import pytest
+
+from bot.agents import tools
+from bot.features.claims import activity
+from bot.features.claims import acts as rules
+from bot.features.claims.facts import ClaimRenewed
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.refusal import Refusal
+from bot.replica import Replica
+from bot.state.claims import CLAIMS
+from tests.agents.office import MINUTE, Office
+from tests.conftest import LONG
+from tests.properties.claim_model import Call, Deed, Issue, later, outcomes
+from tests.replica.village import place
+from tests.replica.virtual import Course
+
+ITEMS = ("gerivdb/WAZAA#31", "gerivdb/WAZAA#32")
+WAZAA = place(ITEMS[0]).repo
+AGENTS = ("ada", "bob", "toms")
+ROUNDS = 30
+ROUND, EXPIRY = 9, 6
+LASTINGS = (6, 15, 15, 24)
+"""Minutes. Like a person's hour, each ends at ``EXPIRY`` in a round; the issues are looked at 20 s before and after."""
+GAPS = (0, 0, 0, 3, 8, 100, 300)
+COMMENTS = ("Any news?", "Any news?", "/ecos claim for 1h", "/ecos release")
+ALONE = ("label", "abandon", "merge", "reopen")
+"""These take ecos several steps, and the model one, so nobody calls meanwhile."""
+
+Begun = tuple[str, Any, asyncio.Task[tools.Result]]
+
+
+class Unexplained(AssertionError):
+    pass
+
+
+class Play:
+    """``possible``: for each issue, all states of the model that explain what was seen."""
+
+    def __init__(self, seed: int) -> None:
+        self.dice, self.office = Random(seed), Office(course=Course(seed))
+        self.office.open("tom", "WAZAA", "Another chore")
+        self.office.says("tom", "WAZAA#29", "/ecos agent toms")
+        self.possible = {item: {Issue()} for item in ITEMS}
+        self.tokens: list[tuple[str, str, int]] = []
+        self.pulls: dict[str, int] = {}
+        self.story: dict[str, list[object]] = {item: [] for item in ITEMS}
+
+    def run(self) -> None:
+        for _ in range(ROUNDS):
+            start = self.office.now
+            self.act()
+            self.look(start + EXPIRY * MINUTE - 20_000)
+            self.age(EXPIRY)
+            self.look(start + EXPIRY * MINUTE + 20_000)
+            self.age(ROUND - EXPIRY)
+            self.office.wait(start + ROUND * MINUTE - self.office.now)
+        assert len({token for _, _, token in self.tokens}) == len(self.tokens)
+
+    def act(self) -> None:
+        dice, office, begun = self.dice, self.office, list[Begun]()
+        closed = [one for one in ITEMS if not office.is_open(one)]
+        where = dice.choice(closed or ITEMS)
+        deed = self.deed(where) if dice.random() < 0.6 else None
+        for _ in range(0 if deed and deed.what in ALONE else dice.choice((0, 0, 1, 2, 3, 4))):
+            office.wait(dice.choice(GAPS))
+            who, asked = self.request()
+            begun.append((who, asked, office.begin(who, asked)))
+        if crash := dice.random() < 0.2:
+            office.wait(dice.randrange(dice.choice((15, 500, 2_000, 32_000))))
+            office.die()
+        office.settle()
+        assert crash or all(task.done() for _, _, task in begun)
+        for item in ITEMS:
+            calls = (self.call(item, one) for one in begun)
+            steps: tuple[Call | Deed, ...] = (*calls, *([deed] if deed and item == where else []))
+            self.story[item].append((*steps, "crash") if crash else steps)
+            self.keep(item, {new for old in self.possible[item] for new in outcomes(old, steps)})
+
+    def request(self) -> tuple[str, tools.Arguments]:
+        """One name may call twice at once, and with a token that is old, or of another agent or issue."""
+        dice = self.dice
+        who, item, lasting = dice.choice(AGENTS), dice.choice(ITEMS), f"{dice.choice(LASTINGS)}m"
+        if not self.tokens or dice.random() < 0.5:
+            claim = tools.Claim(item, lasting)
+            return who, dice.choice((claim, claim, tools.Next(None, "WAZAA", lasting)))
+        owner, of, token = dice.choice(self.tokens[-dice.choice((1, 2, 6)) :])
+        who, item = dice.choice((owner, owner, who)), dice.choice((of, of, of, item))
+        keeping = tools.Claim(item, token=token), tools.Note(item, "so far", token)
+        ending = tools.Release(item, token), tools.Release(item, token), tools.Done(item, token)
+        return who, dice.choice((*keeping, *ending))
+
+    def call(self, item: str, begun: Begun) -> Call:
+        """What it means for ``item``."""
+        who, asked, task = begun
+        answer = task.result() if task.done() else {}
+        ok, meant = answer.get("ok"), getattr(asked, "item", answer.get("item") if answer else item)
+        if meant != item:
+            return Call("elsewhere", who, True if answer else None)
+        told = "".join(re.findall(r"(?:by|to) `(@?\w+)`", answer.get("message", "")))
+        if token := getattr(asked, "token", None):
+            what = {tools.Release: "release", tools.Done: "done"}.get(type(asked), "keep")
+            return Call(what, who, ok, token, told=told)
+        if ok:
+            self.tokens.append((who, item, answer["token"]))
+        return Call("claim", who, ok, answer.get("token"), int(asked.lasting[:-1]), told)
+
+    def deed(self, item: str) -> Deed:
+        office, number, by = self.office, place(item).number, self.dice.choice(("tom", "anna"))
+        assigned, pull = office.assignees(item), self.pulls.get(item)
+        choices = [*COMMENTS * 2, *(("abandon", "abandon", "merge") * 3 if pull else ("pull",))]
+        choices += ["unassign"] * 8 if assigned else []
+        choices += (
+            [] if by in assigned or any(one.assigned for one in self.possible[item]) else ["assign"]
+        )
+        choices += [] if office.labels(item) or item != ITEMS[0] else ["label"]
+        match what := self.dice.choice(choices) if office.is_open(item) else "reopen":
+            case "assign":
+                office.act(acts.Assign(by, WAZAA, number, by))
+            case "unassign":
+                office.act(acts.Unassign(by, WAZAA, number, assigned[0]))
+            case "label":
+                office.act(acts.AddLabel(by, WAZAA, number, "claimed"))
+            case "pull":
+                opened = office.act(acts.OpenPull(by, WAZAA, "A fix", f"Closes #{number}"))
+                self.pulls[item] = opened.number or 0
+            case "abandon":
+                office.act(acts.CloseIssue("anna", WAZAA, self.pulls.pop(item)))
+            case "merge":
+                office.act(acts.MergePull("anna", WAZAA, self.pulls.pop(item)))
+                with suppress(Refusal):
+                    office.act(acts.CloseIssue("anna", WAZAA, number))
+            case "reopen":
+                office.act(acts.ReopenIssue(by, WAZAA, number))
+            case _:
+                office.say(by, item, what)
+        return Deed(what, by)
+
+    def look(self, at: int) -> None:
+        office = self.office
+        office.wait(at - self.office.now)
+        rows = office.call("reno", tools.Ready())["taken"]
+        holders = {one["item"]: one["holder"] or one["status"] for one in rows}
+        for item in ITEMS:
+            holder = holders.get(item, "") if office.is_open(item) else "closed"
+            seen = holder, office.assignees(item), office.labels(item)
+            self.story[item].append(seen)
+            self.keep(item, {one for one in self.possible[item] if shown(one) == seen})
+
+    def age(self, minutes: int) -> None:
+        for item in ITEMS:
+            self.keep(item, {later(one, minutes) for one in self.possible[item]})
+
+    def keep(self, item: str, left: set[Issue]) -> None:
+        if not left:
+            story = "\n".join(map(str, self.story[item][-9:]))
+            raise Unexplained(f"{item}:\n{story}\nThe last line fits none of {self.possible[item]}")
+        self.possible[item] = left
+
+
+def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
+    """Its holder, assignees and labels."""
+    claimant = issue.claim.holder if issue.claim else ""
+    person = claimant[1:] if claimant.startswith("@") else issue.assigned
+    return (
+        (issue.holder or ("stuck" if issue.lapses >= 3 else "")) if issue.open else "closed",
+        [person] if person else [],
+        ["claimed"] if issue.labelled or claimant in AGENTS else [],
+    )
+
+
+@pytest.mark.parametrize("seed", range(400 if LONG else 3))
+def test_the_model_explains_all_that_is_seen(seed: int) -> None:
+    Play(seed).run()
+
+
+def forgetful(replica: Replica, recover: Any = Replica.recover) -> None:
+    recover(replica)
+    for item in [*CLAIMS.of(replica.state)]:
+        CLAIMS.drop(replica.state, item, replica.state.applied)
+
+
+BUGS: dict[str, tuple[object, str, object]] = {
+    "stale token accepted": (rules, "holds", lambda call, claim: claim and claim.holder == call.by),
+    "foreign token accepted": (
+        rules,
+        "holds",
+        lambda call, claim: claim and claim.token == call.token,
+    ),
+    "claimed twice": (rules, "_obstacle", lambda *_: None),
+    "lease renewed by another": (activity, "_alive", lambda items, *_: map(ClaimRenewed, items)),
+    "claim lost at a restart": (Replica, "recover", forgetful),
+}
+
+
+@pytest.mark.parametrize("bug", BUGS)
+def test_a_planted_bug_is_found(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(*BUGS[bug])
+
+    with pytest.raises(Unexplained):  # noqa: PT012 any of the seeds may find it
+        for seed in range(2, 12):
+            Play(seed).run()

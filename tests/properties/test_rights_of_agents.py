@@ -1,0 +1,236 @@
+"""P15: two worlds that differ only in what an agent may not see give it the same answers; it acts only where it may.
+
+Both worlds begin alike, with links and claims. Then rights are removed or a repository is hidden, and they part.
+"""
+
+import json
+import re
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from random import Random
+from typing import Any
+
+import pytest
+
+from bot.agents import backlog, context, tools
+from bot.agents.caller import Caller
+from bot.errors import UserMistake
+from bot.features.claims import texts
+from bot.features.claims.inbounds import WorkCalled
+from bot.features.claims.ranking import awaited, ranking
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.refusal import Refusal
+from bot.messaging import access
+from bot.record.payload import Received
+from bot.record.policy import Agent
+from bot.state import claims
+from bot.vocabulary import DAY, Permission, Visibility
+from tests.agents.office import MINUTE, OPEN, Office
+from tests.conftest import LONG
+from tests.replica.village import place, policy
+from tests.replica.virtual import Course
+
+PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"
+ROUNDS = 3
+RELATIONS = ("Depends on", "Needed-By:", "Part of", "Contains")
+ASIDE = re.compile(
+    r'(?<=token )\d+|(?<="token": )\d+|(?<=issuecomment-)\d+|T\d\d:[\d:.]+Z|[0-9a-f]{24}'
+)
+"""Tokens, GitHub's numbers of comments, times of day, and the ids of events, which are hashed from times."""
+
+
+@dataclass(frozen=True)
+class Case:
+    """After the ``changes``, it may not see the repository of ``hidden``, and may work in ``works`` alone."""
+
+    agent: Agent
+    hidden: str
+    works: tuple[str, ...]
+    changes: tuple[acts.Act, ...] = ()
+
+
+def role(item: str, to: Permission) -> acts.Act:
+    return acts.SetRole("anna", place(item).repo, "tom", to)
+
+
+def private(item: str) -> acts.Act:
+    return acts.ChangeVisibility("anna", place(item).repo, Visibility.PRIVATE)
+
+
+LISTED, TOMS = Agent("eve", OPEN[:1]), Agent("eve", user="tom")
+OF_TOM = ("WAZAA", "Shop", "ECOYSTEM", "Vault")
+CASES = (
+    Case(LISTED, "Vault#7", ("WAZAA",)),
+    Case(
+        TOMS, "Vault#7", OF_TOM[:2], (role("Vault#7", Permission.NONE), role(ECO, Permission.READ))
+    ),
+    Case(TOMS, "FLUENCE#20", OF_TOM, (private("FLUENCE#20"),)),
+    Case(replace(LISTED, user="anna"), "Vault#7", ("WAZAA",)),
+    Case(LISTED, ECO, ("WAZAA",), (private(ECO),)),
+    Case(TOMS, "Inner#3", OF_TOM),
+)
+
+
+class Broken(AssertionError):
+    pass
+
+
+class World:
+    """``dice`` are the same in both worlds, ``secret`` are not. ``heard``: all that the agent is told."""
+
+    def __init__(self, seed: int, side: int) -> None:
+        self.case = case = CASES[seed % len(CASES)]
+        self.dice, self.secret = Random(seed), Random(f"{seed} {side}")
+        self.office = Office(replace(policy(), agents=(case.agent,)), course=Course(seed))
+        self.hidden = place(case.hidden)
+        self.heard: list[str] = []
+        self.tokens: dict[str, int] = {}
+
+    def play(self, hidden_acts: int) -> list[str]:
+        office, dice = self.office, self.dice
+        self.begin()
+        logged = len(office.payloads())
+        for _ in range(ROUNDS):
+            end = office.now + 10 * MINUTE
+            for _ in range(hidden_acts):
+                with suppress(Refusal, UserMistake):
+                    self.in_hiding()
+                office.wait(self.secret.choice((0, 300, 3_000)))
+            office.wait(end - 8 * MINUTE - office.now)
+            self.link(dice, dice.choice((CHORE, OTHER)), (PLAN, ECO, self.case.hidden))
+            if dice.random() < 0.3:
+                office.die()
+            office.settle()
+            office.says(
+                "rita", PLAN, f"/ecos ready {dice.choice(('', '', PLAN, self.case.hidden))}"
+            )
+            self.heard.append(office.said(PLAN)[-1])
+            for tool in dice.sample([*tools.TOOLS] * 2, 2 * len(tools.TOOLS)):
+                self.ask(self.request(tool))
+            office.wait(end - office.now)
+        for one in office.payloads()[logged:]:
+            match one:
+                case Received(WorkCalled(item, _, by) as call) if by.agent == "eve":
+                    self.check_allowed(office.written(item), call)
+        return self.heard
+
+    def begin(self) -> None:
+        office, case = self.office, self.case
+        office.open("tom", "WAZAA", "Another chore", "Part of #29")
+        office.says(case.agent.user or "tom", PLAN, "/ecos agent eve")
+        for item in (case.hidden, ECO, CHORE):
+            with suppress(UserMistake):
+                self.tokens[item] = office.call("eve", tools.Claim(item))["token"]
+        self.link(self.dice, case.hidden, (PLAN, CHORE, OTHER))
+        office.settle()
+        for change in case.changes:
+            office.act(change)
+        office.settle()
+
+    def link(self, dice: Random, item: str, others: tuple[str, ...]) -> None:
+        self.office.say("anna", item, f"{dice.choice(RELATIONS)} {dice.choice(others)}")
+
+    def in_hiding(self) -> None:
+        dice, item, repo = self.secret, self.case.hidden, self.hidden.repo
+        there, target = ("anna", repo, self.hidden.number), dice.choice((PLAN, CHORE, OTHER))
+        link = f"{dice.choice(RELATIONS)} {target}"
+        linking: list[acts.Act] = [
+            acts.Comment(*there, link),
+            acts.OpenIssue("anna", repo, "A secret", link),
+        ]
+        choices: tuple[acts.Act | tools.Arguments, ...] = (
+            *linking * 4,
+            *[acts.OpenPull("anna", repo, "A secret", f"Closes gerivdb/{target}")] * 2,
+            acts.Comment(*there, "/ecos release"),
+            acts.AddLabel(*there, "P0"),
+            acts.Assign(*there, "anna"),
+            acts.CloseIssue(*there),
+            acts.DeleteIssue(*there),
+            acts.RenameRepository("anna", repo, "Crypt"),
+            tools.Claim(item),
+            tools.Note(item, "A secret"),
+        )
+        if isinstance(act := dice.choice(choices), tools.Arguments):
+            self.office.call("terminal", act)
+        else:
+            self.office.act(act)
+
+    def request(self, tool: str) -> tools.Arguments:
+        dice, name, number = self.dice, self.hidden.repo.name, self.hidden.number
+        guess = dice.choice((f"{name}#{number + 1}", f"Crypt#{number}", "DevTools#162", PLAN))
+        item = dice.choice((CHORE, CHORE, OTHER, OTHER, ECO, self.case.hidden, guess))
+        token, plan = self.tokens.get(item), dice.choice((None, None, PLAN, item))
+        repository = dice.choice((None, None, None, None, "WAZAA", name, "Crypt"))
+        return {
+            "ready": tools.Ready(plan, repository),
+            "next": tools.Next(plan, repository),
+            "claim": tools.Claim(item, dice.choice((None, "5m")), dice.choice((None, token))),
+            "context": tools.Context(item, untrusted=True),
+            "note": tools.Note(item, "so far"),
+            "discovered": tools.Discovered("A find", item=dice.choice((None, item))),
+            "release": tools.Release(item, token),
+            "done": tools.Done(item, dice.choice((None, token))),
+            "inbox": tools.Inbox(dice.choice((None, "0"))),
+        }[tool]
+
+    def ask(self, asked: tools.Arguments) -> None:
+        end = self.office.now + 7_000
+        try:
+            answer = self.office.call("eve", asked)
+        except UserMistake as mistake:
+            self.heard.append(str(mistake))
+        else:
+            self.heard.append(ASIDE.sub("", json.dumps(answer)))
+            if str(self.hidden.repo) in self.heard[-1]:
+                raise Broken(f"{asked} names what is hidden: {answer}")
+            if answer["ok"] and answer.get("item") and not isinstance(asked, tools.Context):
+                self.check_allowed(answer["item"], asked)
+            if "token" in answer:
+                self.tokens[answer["item"].removeprefix("gerivdb/")] = answer["token"]
+        self.office.wait(end - self.office.now)
+
+    def check_allowed(self, item: str, what: object) -> None:
+        if place(item).repo.name not in self.case.works:
+            raise Broken(f"it acted on {item}: {what}")
+
+
+def compare(seed: int) -> None:
+    busy, other = World(seed, 0).play(4), World(seed, 1).play(Random(seed).choice((0, 2)))
+    for here, there in zip(busy, other, strict=True):
+        if here != there:
+            raise Broken(f"the worlds differ:\n{here}\n{there}")
+
+
+@pytest.mark.parametrize("seed", range(300 if LONG else 4))
+def test_an_agent_sees_and_does_only_what_it_may(seed: int) -> None:
+    compare(seed)
+
+
+def ranked_with_all(state: Any, seen: Any, plan: Any) -> Any:
+    """It names nothing that is hidden, but leaves out what that blocks."""
+    found = ranking(state, seen, plan)
+    free = [one for one in found.startable if not awaited(one.item, state, state.repositories)]
+    return replace(found, startable=free)
+
+
+BUGS: dict[str, tuple[object, str, object]] = {
+    "hidden blockers count": (backlog, "ranking", ranked_with_all),
+    "hidden blockers count in a thread": (texts, "ranking", ranked_with_all),
+    "hidden blockers are listed": (
+        context,
+        "awaited",
+        lambda item, state, _: awaited(item, state, state.repositories),
+    ),
+    "hidden pull requests count": (claims, "may_know", lambda *_: True),
+    "who reads may act": (Caller, "workable", Caller.item),
+    "removed rights stay": (access, "TRUSTED", DAY),
+}
+
+
+@pytest.mark.parametrize("bug", BUGS)
+def test_a_planted_bug_is_found(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(*BUGS[bug])
+
+    with pytest.raises(Broken):  # noqa: PT012 any of the seeds may find it
+        for seed in range(len(CASES)):
+            compare(seed)
