@@ -14,6 +14,7 @@ from typing import Any
 
 from benchmarks import (
     against,
+    agents,
     checks,
     core,
     crews,
@@ -39,12 +40,14 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "reading": reading.run,
     "checks": checks.run,
     "messaging": messaging.run,
+    "agents": agents.run,
 }
+SIZES = {"agents": replace(FULL, repetitions=3)}
 
 
 def main() -> int:
     said = _arguments()
-    size = TINY if said.tiny else FULL
+    size = TINY if said.tiny else SIZES.get(said.name, FULL)
     if said.repetitions:
         size = replace(size, repetitions=said.repetitions)
     if said.folder:

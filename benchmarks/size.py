@@ -21,6 +21,8 @@ class Size:
     dependants: int = 1_000
     fanouts: tuple[tuple[int, int], ...] = ((1, 198), (100, 50), (1_000, 10))
     """Numbers of readers, each with a number of messages."""
+    items: int = 10_000
+    agents: tuple[int, ...] = (10, 100, 1_000)
     folder: Path | None = None
 
 
@@ -38,4 +40,6 @@ TINY = Size(
     drafts=3,
     dependants=20,
     fanouts=((3, 2),),
+    items=100,
+    agents=(3,),
 )

@@ -8,12 +8,14 @@ from typing import Any
 
 import pytest
 
+from benchmarks.claimants import Held, doubles
 from benchmarks.reading import TEXTS
 from tests.messaging import redis_servers
 
 ROOT = Path(__file__).parent.parent
 ROWS = {
     "ingest": {"door", "river"},
+    "agents": {"3 agents, one a second", "3 agents, no pause"},
     "reply": {"reply"},
     "fold": {
         "facts in memory",
@@ -82,3 +84,10 @@ def test_a_benchmark_prints_one_object(name: str, tmp_path: Path) -> None:
     figures = [figure for row in report["ecos"].values() for figure in row.values()]
     assert all(one["min"] <= one["median"] <= one["max"] for one in figures)
     assert list(tmp_path.iterdir()) == [], "a ledger was left behind"
+
+
+def test_a_claim_is_double_while_another_holds_the_item() -> None:
+    apart = [Held("a", 1, 6), Held("a", 7, 8), Held("b", 2, 3)]
+
+    assert doubles(apart) == 0
+    assert doubles([*apart, Held("a", 2, 3), Held("a", 4, 5)]) == 2

@@ -11,11 +11,11 @@ from bot.lab.sandbox import shell
 from bot.vocabulary import Instant
 
 
-async def sandbox(port: int, key: str) -> None:
-    world = town.found(key).world
+async def sandbox(port: int, key: str, empty: list[str]) -> None:
+    world = town.found(key, empty=empty).world
     async with shell.running(world, None, None, lambda: Instant(time.time_ns() // 10**6), port):
         await until_told()
 
 
 if __name__ == "__main__":
-    asyncio.run(sandbox(int(sys.argv[1]), Path(sys.argv[2]).read_text("ascii")))
+    asyncio.run(sandbox(int(sys.argv[1]), Path(sys.argv[2]).read_text("ascii"), sys.argv[3:]))

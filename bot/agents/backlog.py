@@ -12,7 +12,7 @@ from bot.state.claims import CLAIMS, MARKS, taken
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 LARGE, REUSED = 2_000, Duration(10_000)
-"""With more items than this, an order is used for so long after a change: ranking takes about 5 µs an item."""
+"""With more items than this, an order is used for so long after a change: ranking takes about 10 µs an item."""
 KEPT = 64
 
 

@@ -1,0 +1,132 @@
+"""``agents``: agents claim linked issues from the whole bot over HTTP, beside one ``UPDATE … RETURNING`` in SQLite."""
+
+import asyncio
+import tempfile
+from collections.abc import Sequence
+from contextlib import closing
+from pathlib import Path
+from time import process_time
+from typing import Any
+
+import uvloop
+
+from benchmarks import machine, town
+from benchmarks.claimants import Caller, Table, measure
+from benchmarks.process import Process, free_port, python
+from benchmarks.report import Rows, spread
+from benchmarks.servers.backlog import REPOSITORIES, ready
+from benchmarks.size import Size
+from bot.app import open_ledger
+from bot.cluster.collector import resting_collector
+from bot.config.folder import token_in
+from bot.config.settings import read_settings
+from bot.features.claims.ranking import ranking
+from bot.orchestrator.recovery import recover
+
+PACES = {"one a second": 1, "no pause": 0}
+AIMED = 100
+"""The aim is for so many agents, so their paced row runs longer. Rows with more take long, and run once."""
+SQLITE = "SQLite, "
+
+
+def run(size: Size) -> dict[str, Any]:
+    rows, there, port, api = Rows(), town.found(town.private_key()), free_port(), free_port()
+    with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
+        folder = Path(name)
+        (folder / "key").write_text(there.key, "ascii")
+        environment = there.environment(f"http://127.0.0.1:{api}/api", folder / "data", port)
+        with (
+            Process(python("sandbox", api, folder / "key", *REPOSITORIES), core=machine.LOAD_CORE),
+            Process(python("backlog", size.items), environment) as bot,
+            closing(Table(folder / "peer", size.items, ready(size.items))) as table,
+        ):
+            terminal = Caller(port, token_in(folder / "data").read_text("ascii"))
+            agents = uvloop.run(_registered(terminal, size))
+            for count in size.agents:
+                for _ in range(size.repetitions if count <= AIMED else 1):
+                    uvloop.run(_compare(rows, agents[:count], bot, table, size))
+            notes = {"all ask for one item": uvloop.run(_race(agents))}
+        notes["ranking_us_an_item"] = _ranking(read_settings(environment).ledger)
+        floor = {"sync": machine.sync_latency(folder, size.syncs)}
+    names = [one for one in rows.samples if not one.startswith(SQLITE)]
+    return {
+        "name": "agents",
+        "ecos": rows.table(names),
+        "peers": rows.table(SQLITE + one for one in names),
+        "floor": floor,
+        "ratios": {
+            f"ecos / SQLite, {one}, {what}": rows.ratio(one, SQLITE + one, what)
+            for one in names
+            for what in ("claims_a_second", "p99_ms")
+        },
+        "notes": {"items": size.items, **notes},
+    }
+
+
+async def _registered(terminal: Caller, size: Size) -> list[Caller]:
+    wanted = {"ready": ready(size.items), "taken": 0, "blocked": size.items - ready(size.items)}
+    agents = []
+    with closing(terminal):
+        counts = (await terminal.call("work.ready"))["counts"]
+        assert counts == wanted, counts
+        for nth in range(max(size.agents)):
+            added = await terminal.call(
+                "agents.add", name=f"agent-{nth}", repositories=REPOSITORIES
+            )
+            agents.append(Caller(terminal.port, added["token"]))
+    return agents
+
+
+async def _compare(
+    rows: Rows, agents: Sequence[Caller], bot: Process, table: Table, size: Size
+) -> None:
+    for pace, period in PACES.items():
+        seconds = 6 if period and len(agents) == AIMED else 2
+        name, times = f"{len(agents):,} agents, {pace}", (seconds * size.tempo, period * size.tempo)
+        before, others = bot.cpu_seconds(), machine.Others.watch(bot.pid)
+        found = await measure(agents, *times)
+        found["refused_connections"] = _disconnect(agents)
+        found["other_cores"] = others.cores()
+        spent = await _idle(bot) - before
+        found["cpu_ms_a_claim_and_release"] = spent * 1000 / (found["claims"] + len(agents))
+        rows.add(name, found)
+        rows.add(SQLITE + name, await measure([table] * len(agents), *times))
+
+
+async def _idle(bot: Process) -> float:
+    """Its CPU time, when it has done what follows the answers."""
+    before = 0.0
+    while (now := bot.cpu_seconds()) - before > 0.015:
+        before = now
+        await asyncio.sleep(0.1)
+    return now
+
+
+async def _race(agents: Sequence[Caller]) -> dict[str, float]:
+    """`next` offers each agent another item, so only here the log has to decide between them."""
+    item = f"{REPOSITORIES[0]}#2"
+    answers = await asyncio.gather(*(one.call("work.claim", item=item) for one in agents))
+    return {
+        "agents": len(agents),
+        "got_it": sum(one["ok"] for one in answers),
+        "refused_connections": _disconnect(agents),
+    }
+
+
+def _disconnect(agents: Sequence[Caller]) -> int:
+    """Returns how often they were refused."""
+    refused = sum(one.refused for one in agents)
+    for one in agents:
+        one.close()
+        one.refused = 0
+    return refused
+
+
+def _ranking(path: Path) -> dict[str, float]:
+    with closing(open_ledger(path)) as ledger, resting_collector():
+        state, spent = recover(ledger), []
+        for _ in range(5):
+            start = process_time()
+            ranking(state, frozenset(state.repositories))
+            spent.append((process_time() - start) * 1e6 / len(state.items))
+    return spread(spent)

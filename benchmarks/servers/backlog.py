@@ -1,0 +1,79 @@
+"""The whole bot with ``argv[1]`` linked issues, for ``agents``.
+
+They enter the log as in an import, but many at once, which saves minutes. GitHub has only their repositories.
+"""
+
+import asyncio
+import os
+import sys
+
+import structlog
+import uvloop
+
+from benchmarks.servers.river import UNPACED
+from benchmarks.servers.run import until_told
+from bot.app import Bot, running, salt
+from bot.config.clock import wall_clock
+from bot.config.settings import read_settings
+from bot.record import codec
+from bot.record.entry import Proposal
+from bot.record.inbound import ItemChange, ItemWritten, Source
+from bot.record.payload import Received
+from bot.record.snapshots import Actor, ItemSnapshot
+from bot.record.text import Place, salted
+from bot.state.model import Repository
+from bot.vocabulary import DeliveryId, IssueId, ItemKind, ItemState
+
+REPOSITORIES = tuple(f"part-{nth}" for nth in range(10))
+
+
+def ready(items: int) -> int:
+    """Of ten issues, the first has four parts, and two wait for an issue of another repository."""
+    return items * 7 // 10
+
+
+def _issue(home: Repository, other: Repository, number: int) -> Proposal:
+    repo, words, last = home.snapshot, "To do.", number % 10
+    if last in (2, 3, 4, 5):
+        words = f"Part of #{number - last + 1}"
+    elif last in (6, 7):
+        words = f"Depends on {other.snapshot.name}#{number - 1}"
+    title, body = (salted(one, salt(), Place(repo.id, number)) for one in (f"Step {number}", words))
+    at, by, now = IssueId(repo.id, number), Actor(repo.owner, repo.name.owner), wall_clock()
+    item = ItemSnapshot(at, ItemKind.ISSUE, ItemState.OPEN, title.id, body.id, by, now, now)
+    source = Source(DeliveryId("import"), home.installation, repo, by)
+    written = ItemWritten(source, item, ItemChange.OTHER, imported=True)
+    return codec.encode(Received(written), f"import:{repo.id}/{number}", (title, body))
+
+
+async def _decided(bot: Bot) -> None:
+    while not bot.state.repositories or bot.state.imports or bot.state.waiting:  # noqa: ASYNC110 it has no event
+        await asyncio.sleep(0.01)
+
+
+async def _fill(bot: Bot, items: int) -> None:
+    """Each issue comes after the one that it names."""
+    await _decided(bot)
+    homes = [home for _, home in sorted(bot.state.repositories.items())]
+    for first in range(1, 11):
+        for nth, home in enumerate(homes):
+            numbers = range(first, items // len(homes) + 1, 10)
+            await bot.agreement.append([_issue(home, homes[nth - 1], one) for one in numbers])
+            await asyncio.sleep(0.01)
+            await _decided(bot)
+
+
+async def serve(items: int) -> None:
+    async with running(read_settings(os.environ), UNPACED) as replica, asyncio.TaskGroup() as tasks:
+        broken = tasks.create_task(replica.broken())
+        await _fill(replica.bot, items)
+        await until_told()
+        broken.cancel()
+
+
+if __name__ == "__main__":
+    structlog.configure(
+        wrapper_class=structlog.make_filtering_bound_logger("warning"),
+        logger_factory=structlog.PrintLoggerFactory(sys.stderr),
+    )
+    uvloop.run(serve(int(sys.argv[1])))
