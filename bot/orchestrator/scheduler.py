@@ -74,6 +74,7 @@ class Scheduler:
         self._order = count()
         self._loop = asyncio.get_running_loop()
         self._timer: asyncio.TimerHandle | None = None
+        self._timer_at = 0.0  # uvloop's handle for a delay of 0 has no when()
         self._quiet: asyncio.Future[None] | None = None
         self.resting = 0
 
@@ -175,9 +176,10 @@ class Scheduler:
             return
         delay = max(0, self._times[0][0] - self._now()) / 1000
         if self._timer is not None:
-            if abs(self._timer.when() - self._loop.time() - delay) <= TIMER_SLACK:
+            if abs(self._timer_at - self._loop.time() - delay) <= TIMER_SLACK:
                 return
             self._timer.cancel()
+        self._timer_at = self._loop.time() + delay
         self._timer = self._loop.call_later(delay, self._timed)
 
     def _timed(self) -> None:

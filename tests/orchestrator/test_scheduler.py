@@ -3,6 +3,7 @@
 import asyncio
 
 import pytest
+import uvloop
 
 from bot.orchestrator.scheduler import TIMER_SLACK, Scheduler, Signal
 from bot.vocabulary import Instant
@@ -115,3 +116,14 @@ async def test_times_that_nobody_waits_for_any_more_do_not_pile_up() -> None:
 
     assert len(clock.scheduler._times) < 10
     clock.scheduler.cancel(lasting=True)
+
+
+def test_two_waits_for_a_time_that_has_come_end_on_uvloop() -> None:
+    async def waits() -> list[BaseException]:
+        clock = Clock()
+        await asyncio.wait(
+            [clock.scheduler.start(Signal(clock.scheduler).wait(clock.now)) for _ in range(2)]
+        )
+        return clock.errors
+
+    assert uvloop.run(waits()) == []
