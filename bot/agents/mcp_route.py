@@ -10,13 +10,13 @@ from typing import Any
 
 from starlette.requests import Request
 from starlette.responses import JSONResponse
-from starlette.types import Message, Receive, Scope, Send
+from starlette.types import Receive, Scope, Send
 
 from bot.agents.tools import Result
 from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.messaging.http import ADVICE, while_connected
+from bot.messaging.http import ADVICE, Upload, while_connected
 from bot.messaging.rpc import wire
 from bot.messaging.rpc.server import SMALL
 from bot.messaging.tokens import OPERATOR, Grant, Tokens
@@ -25,25 +25,6 @@ from bot.webhooks.request_body import Hung, Refused, read_body
 
 TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
 _HEADERS = ADVICE | {405: {"allow": "POST"}}
-
-
-@dataclass(slots=True)
-class _Upload:
-    """A request's body, and whether more of it is to come."""
-
-    receive: Receive
-    more: bool = True
-
-    async def __call__(self) -> Message:
-        message = await self.receive()
-        self.more = message.get("more_body", False)
-        return message
-
-    async def discard(self) -> None:
-        """A client that still sends would get a reset instead of the refusal. The server limits the time."""
-        left = wire.BODY_LIMIT
-        while self.more and left > 0:
-            left -= len((await self()).get("body", b""))
 
 
 @dataclass
@@ -56,7 +37,7 @@ class McpEndpoint:
     settings: McpSettings
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        request, upload = Request(scope), _Upload(receive)
+        request, upload = Request(scope), Upload(receive)
         try:
             self._check(request)
             body = await read_body(scope, upload, SMALL, self.settings.deadline)

@@ -2,20 +2,42 @@
 
 import asyncio
 from collections.abc import Coroutine
+from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from starlette.types import Receive
+from starlette.types import Message, Receive
 
 from bot.webhooks.request_body import Hung
 
 Result = TypeVar("Result")
 
+DISCARDED = 32_000_000
+"""Bytes of a refused body that are read, at most."""
 ADVICE = {
     401: {"www-authenticate": "Bearer"},
     429: {"retry-after": "10"},
     503: {"retry-after": "1"},
 }
 """The headers that go with a status."""
+
+
+@dataclass(slots=True)
+class Upload:
+    """A request's body, and whether more of it is to come."""
+
+    receive: Receive
+    more: bool = True
+
+    async def __call__(self) -> Message:
+        message = await self.receive()
+        self.more = message.get("more_body", False)
+        return message
+
+    async def discard(self) -> None:
+        """A client that still sends would get a reset instead of the refusal. The server limits the time."""
+        left = DISCARDED
+        while self.more and left > 0:
+            left -= len((await self()).get("body", b""))
 
 
 async def while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -> Result:

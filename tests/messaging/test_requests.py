@@ -131,6 +131,7 @@ WRONG = {
     "no method": (request(method="x"), {}, 200, -32601),
     "wrong params": (request(params=[1]), {}, 200, -32602),
     "too large when unpacked": (gzip.compress(bytes(100 * SMALL)), ZIPPED, 413, -32600),
+    "10 MB": (request(params=["a" * 10_000_000]), {}, 413, -32600),
     "another encoding": (request(), {"content-encoding": "br"}, 415, -32600),
     "no deadline": (request(), {"ecos-deadline": "soon"}, 400, -32600),
 }

@@ -15,7 +15,8 @@ from starlette.types import Receive, Scope, Send
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.messaging.access import Access
-from bot.messaging.events.event import types_named
+from bot.messaging.bus.port import BATCH
+from bot.messaging.events.event import Event, types_named
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.formats import Format, format_named
 from bot.messaging.events.inbox import holder_of
@@ -55,6 +56,7 @@ class Stream:
         self._caller = caller
         self._most = min(MOST_READERS, resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 4)
         self._closed = False
+        self._blocks: dict[str, tuple[Event, Format, bytes]] = {}
         self.readers = Counter[str]()
 
     def close(self) -> None:
@@ -125,12 +127,12 @@ class Stream:
     async def _chunks(self, asked: _Asked) -> AsyncIterator[bytes]:
         """Hidden events wake it too; they change neither what is sent nor the time of a heartbeat."""
         yield f"retry: 1000\nevent: start\nid: {asked.cursor}\ndata: connected\n\n".encode()
-        news, write, beat = self._feed.news, asked.format.write, monotonic() + HEARTBEAT
+        news, beat = self._feed.news, monotonic() + HEARTBEAT
         while not self._closed:
             seen, events = news.rung, await asked.reader.read()
             if events or monotonic() >= beat:
                 self._caller(asked.request)  # the token may have been revoked
-                lines = (b"id: %s\ndata: %s\n\n" % (one.id.encode(), write(one)) for one in events)
+                lines = (self._block(one, asked.format) for one in events)
                 yield b"".join(lines) or b":\n\n"
                 beat = monotonic() + HEARTBEAT
                 await asyncio.sleep(0)
@@ -139,6 +141,16 @@ class Stream:
             else:
                 return
         raise Outage("ecos stops")
+
+    def _block(self, event: Event, format_: Format) -> bytes:
+        """Most readers get the same newest events, which are encoded once."""
+        known = self._blocks.get(event.id)
+        if known is None or known[:2] != (event, format_):
+            if len(self._blocks) >= BATCH:
+                self._blocks.clear()
+            block = b"id: %s\ndata: %s\n\n" % (event.id.encode(), format_.write(event))
+            known = self._blocks[event.id] = event, format_, block
+        return known[2]
 
 
 def _status(error: Exception) -> int:

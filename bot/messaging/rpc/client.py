@@ -31,6 +31,7 @@ class Address:
             base_url=self.url,
             headers={"authorization": f"Bearer {self.token}"},
             timeout=patience,
+            verify=parts.scheme == "https",  # loading the authorities takes 40 ms
             limits=httpx.Limits(keepalive_expiry=4),  # the server closes idle connections after 5 s
             trust_env=parts.scheme == "https",  # else a proxy would read the token
         )

@@ -12,7 +12,7 @@ from starlette.responses import Response
 
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.messaging.http import ADVICE, while_connected
+from bot.messaging.http import ADVICE, Upload, while_connected
 from bot.messaging.rpc import wire
 from bot.messaging.rpc.wire import Method, Params, Result
 from bot.messaging.tokens import OPERATOR, Grant
@@ -54,16 +54,17 @@ class Endpoint:
         self._caller = caller
 
     async def answer(self, request: Request) -> Response:
-        status, sent = 200, None
+        status, sent, upload = 200, None, Upload(request.receive)
         try:
             grant, deadline = self._caller(request), _deadline(request)
             async with asyncio.timeout(deadline / 1000):
-                sent = await _document(request, wire.BODY_LIMIT if grant.queues else SMALL)
+                sent = await _document(request, upload, wire.BODY_LIMIT if grant.queues else SMALL)
                 outcome = await while_connected(request.receive, self._outcome(grant, sent))
             self._caller(request)  # the token may have been revoked meanwhile
         except _NotJson:
             outcome = _error(wire.NOT_JSON, "the body is not JSON")
         except Refused as refused:
+            await upload.discard()
             status, outcome = refused.status, _error(wire.INVALID, str(refused))
         except TimeoutError:
             outcome = _error(wire.UNAVAILABLE, "the deadline passed before ecos had an answer")
@@ -119,16 +120,20 @@ def _deadline(request: Request) -> Duration:
     return Duration(int(text))
 
 
-async def _document(request: Request, limit: int) -> Any:
+async def _document(request: Request, upload: Upload, limit: int) -> Any:
     encoding = request.headers.get("content-encoding", "identity").lower()
     if encoding not in ("gzip", "identity"):
         raise Refused(415, "send the body as it is, or with gzip")
-    body = await read_body(request.scope, request.receive, limit, wire.LONGEST)
     try:
+        body = await read_body(request.scope, upload, limit, wire.LONGEST)
         if encoding == "gzip":
             body = zlib.decompressobj(wbits=31).decompress(body, limit + 1)
         if len(body) > limit:
-            raise Refused(413, f"the body has more than {limit:,} bytes when it is unpacked")
+            raise Refused(413, "the body is too large")
         return json.loads(body)
+    except Refused as refused:
+        raise Refused(
+            refused.status, f"{refused}, so nothing was done: send at most {limit:,} bytes"
+        ) from None
     except (zlib.error, ValueError, RecursionError):
         raise _NotJson from None
