@@ -44,6 +44,8 @@ class Caller:
         state = self.state.branch()
         state.names, state.former = (
             Map({name: repo for name, repo in table.items() if repo in self.sees})
+            if not self.sees.issuperset(table.values())
+            else table
             for table in (state.names, state.former)
         )
         grammar = name_lookup.grammar_of(state, state.app, None) if state.app else None

@@ -14,6 +14,7 @@ from bot.agents.tools import Result
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.claims.acts import LONGEST, act
+from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.ranking import awaited
@@ -131,6 +132,8 @@ class Desk:
             return cause
         token = self._calls.index(cause)
         also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
+        if notes := NOTES.of(caller.state).get(item):
+            also += f" Notes from earlier work: {len(notes)}; `context` has them."
         message = f"You hold {caller.name(item)} with token {token}.{also}"
         return {"ok": True, "message": message, "token": token} | caller.status(item)
 

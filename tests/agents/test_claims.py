@@ -57,7 +57,7 @@ def test_a_silent_holder_loses_it_and_is_refused_later(office: Office) -> None:
     assert office.status(CHORE) == "claimed ada"
     office.wait(2 * MINUTE)
     assert (office.status(CHORE), office.labels(CHORE)) == ("free", [])
-    office.call("bob", Next())
+    assert "Notes from earlier work: 1" in office.call("bob", Next())["message"]
 
     assert office.call("bob", Context(CHORE))["notes"][0]["text"] == "half done"
     for late in (
@@ -130,7 +130,7 @@ def test_a_pull_request_holds_it_until_it_ends(office: Office, merged: bool) -> 
     office.rewrite("tom", PULL, "Closes #31")
     office.wait(3 * HOUR)
     assert (office.status(CHORE), office.is_open(CHORE)) == ("in-review toms", True)
-    assert "in review, by `toms`" in office.shown("WAZAA#29")[0]
+    assert "in review, work of `toms` · [WAZAA" in office.shown("WAZAA#29")[0]
     office.says("anna", PULL, "Why this?")
     office.does(acts.MergePull if merged else acts.CloseIssue, "anna", PULL)
 

@@ -124,7 +124,7 @@ def test_a_discovered_issue_is_marked_linked_ready_and_counted() -> None:
     office.settle()
 
     assert office.text("WAZAA#32").startswith(
-        f"Filed by the agent `ada`, which found it while working on #31.\n\n````text\n{body}\n````"
+        f"Filed by the agent `ada`. Found while working on #31.\n\n````text\n{body}\n````"
     )
     assert office.links() == {("WAZAA#32", "relates", CHORE)}
     assert "WAZAA#32" in office.ready()

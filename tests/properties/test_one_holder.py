@@ -179,7 +179,7 @@ def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
     )
 
 
-@pytest.mark.parametrize("seed", range(400 if LONG else 3))
+@pytest.mark.parametrize("seed", range(400) if LONG else (0, 307, 376))
 def test_the_model_explains_all_that_is_seen(seed: int) -> None:
     Play(seed).run()
 

@@ -109,9 +109,12 @@ def _issue(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
     gone = current and login not in now.marks.assignees
     if (by_hand and added and login in now.marks.assignees) or (gone and (by_hand or not holds)):
         now = replace(now, ours=tuple(one for one in now.ours if one != login))
+    elif current and added and login and login in now.marks.assignees:  # ecos's, perhaps late
+        now = replace(now, ours=tuple(sorted({*now.ours, login})))
+    if closed := state_of(state, item) is not ItemState.OPEN:
+        now = replace(now, ours=())  # who stays assigned has the issue if it is reopened
     if now != known:
         yield MarksObserved(item, now)
-    closed = state_of(state, item) is not ItemState.OPEN
     if claim is not None and (closed or now.theirs or (holds and by_hand and gone)):
         yield ClaimEnded(
             item, End.CLOSED if closed else End.ASSIGNED if now.theirs else End.REMOVED

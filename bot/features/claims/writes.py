@@ -24,7 +24,7 @@ from bot.record.action import Action, Aspect, Desired, Refresh
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.state import window
-from bot.state.claims import CLAIMS, Stage, deciding_pull, marked, taken
+from bot.state.claims import CLAIMS, MARKS, Stage, deciding_pull, marked, taken
 from bot.state.clock import is_ahead
 from bot.state.kept import Kept
 from bot.state.model import State
@@ -67,6 +67,10 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
                 yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
         elif was and now and now.stage is Stage.DONE and was.stage is not Stage.DONE:
             yield Close(item, situation.now)
+    for item in sorted(window.changed(MARKS.of(changes.before), MARKS.of(changes.after))):
+        if before.get(item) == after.get(item):  # an assignment that came after its claim had ended
+            late = {*marked(item, changes.after).ours} - {*marked(item, changes.before).ours}
+            yield from (Assign(item, login) for login in sorted(late))
 
 
 def _label(task: Task, action: Refresh, audience: Audience) -> Task:

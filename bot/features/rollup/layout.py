@@ -48,10 +48,10 @@ def roll_up(item: IssueId, audience: Audience, changed: Instant | None = None) -
     say = TEXTS[audience.language]
     parts = (
         _head(shown, audience, say, changed or audience.now or audience.state.recorded_at),
+        _in_progress(shown, audience, say),
         _waits(shown, audience, say),
         _failing(shown, audience, say),
         _circles(shown, audience, say),
-        _in_progress(shown, audience, say),
         _ready(shown, audience, say),
         _fold(say.done(count=shown.finished), _done(shown, audience, say), shown.finished, say),
         _fold(
@@ -167,7 +167,10 @@ def _in_progress(shown: Picture, audience: Audience, say: Macros) -> str:
 
 def _who(item: IssueId, shown: Picture, audience: Audience) -> str:
     known = shown.taken.get(item)
-    return f" · {taken_words(known, audience.language)}" if known else ""
+    if known is None:
+        return ""
+    pull = f" · {audience.name(known.pull)}" if known.pull and audience.readable(known.pull) else ""
+    return f" · {taken_words(known, audience.language)}{pull}"
 
 
 def _ready(shown: Picture, audience: Audience, say: Macros) -> str:
