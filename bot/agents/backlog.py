@@ -1,6 +1,6 @@
 """What is ready for a caller. Callers who see the same repositories share one ranking."""
 
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -14,6 +14,8 @@ from bot.vocabulary import Duration, Instant, IssueId, RepoId
 LARGE, REUSED = 2_000, Duration(10_000)
 """With more items than this, an order is used for so long after a change: ranking takes about 10 µs an item."""
 KEPT = 64
+RELEASED = 50
+"""So many of the issues that an agent gave back are not offered to it again, until ecos restarts."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +29,7 @@ class Backlog:
     def __init__(self) -> None:
         self._kept: dict[tuple[frozenset[RepoId], IssueId | None], _Kept] = {}
         self._asked = Counter[IssueId]()
+        self._released: dict[str, deque[IssueId]] = {}
 
     def ranking(self, caller: Caller, plan: IssueId | None, *, exact: bool = True) -> Ranking:
         state, now, key = caller.state, caller.ports.now(), (caller.sees, plan)
@@ -52,16 +55,26 @@ class Backlog:
     def best(self, caller: Caller, plan: IssueId | None, repos: frozenset[RepoId]) -> Ranked | None:
         """The first that is ready now and that nobody is asking for. Only the order may be out of date."""
         state, claims = caller.state, CLAIMS.of(caller.state)
+        skipped = {*self._released.get(caller.holder.agent, ())}
         for exact in (False, True):
             for one in self.ranking(caller, plan, exact=exact).startable:
                 item = one.item
-                if item in claims or item in self._asked or item.repo not in repos:
+                if (
+                    item in claims
+                    or item in self._asked
+                    or item in skipped
+                    or item.repo not in repos
+                ):
                     continue
                 if is_work(item, state) and not (
                     taken(item, state) or awaited(item, state, caller.sees)
                 ):
                     return one
         return None
+
+    def released(self, caller: Caller, item: IssueId) -> None:
+        if caller.grant.agent:
+            self._released.setdefault(caller.holder.agent, deque(maxlen=RELEASED)).append(item)
 
     @contextmanager
     def asking(self, item: IssueId) -> Iterator[None]:

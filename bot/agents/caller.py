@@ -74,8 +74,7 @@ class Caller:
         return self.ports.history.text(text) if text else None
 
     def claims(self) -> dict[IssueId, Claim]:
-        agent, every = self.holder.agent, CLAIMS.of(self.state).items()
-        own = sorted(pair for pair in every if pair[1].holder.agent == agent)
+        own = claims_of(self.holder.agent, self.state).items()
         return {item: claim for item, claim in own if item.repo in self.works}
 
     async def trusts(self, author: Actor, repo: RepoId) -> bool:
@@ -111,6 +110,10 @@ class Caller:
             **({"until": timestamp(claim.until)} if claim and claim.until else {}),
             **({"pull_request": str(self.name(pull))} if pull else {}),
         }
+
+
+def claims_of(agent: str, state: State) -> dict[IssueId, Claim]:
+    return dict(sorted(pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent))
 
 
 async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:

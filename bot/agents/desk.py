@@ -1,19 +1,18 @@
 """Carries out the tools. It checks rights and sizes; who gets a claim is decided in the log."""
 
 import asyncio
-import re
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Any
 
 from bot.agents import tools
+from bot.agents.arguments import MINUTE, checked, lasting_of, pull_for
 from bot.agents.backlog import Backlog
-from bot.agents.caller import Caller, caller_of
+from bot.agents.caller import Caller, caller_of, claims_of
 from bot.agents.calls import Calls
 from bot.agents.context import context
 from bot.agents.tools import Result
-from bot.config.values import quoted
-from bot.errors import UserMistake
-from bot.features.claims.acts import LONGEST, act
+from bot.errors import Outage, UserMistake
+from bot.features.claims.acts import act
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
@@ -25,14 +24,11 @@ from bot.messaging.events.feed import Feed
 from bot.messaging.events.inbox import unread
 from bot.messaging.rpc.server import Handler, Who
 from bot.messaging.tokens import OPERATOR, Grant
-from bot.state.claims import TERMINAL, taken
-from bot.vocabulary import DAY, HOUR, Duration, Index, IssueId, RepoId
+from bot.state.claims import TERMINAL, Claim, deciding_pull, taken
+from bot.vocabulary import Duration, Index, IssueId, RepoId
 
-MINUTE = Duration(60_000)
 MOST_CLAIMS = 20
 """That one agent works on at a time; those in review do not count."""
-SIZES = {"note": 4_000, "title": 256, "body": 20_000}
-"""Characters, at most."""
 FILING_LOOKS, FILING_PAUSE = 25, 0.1
 """How often, and with how many seconds between, `discovered` looks for the number of its issue."""
 AGENTS = Who(lambda grant: grant.agent or grant == OPERATOR, "a token from `ecos agent add`")
@@ -51,8 +47,8 @@ class Desk:
             tools.Context: context,
             tools.Note: self._note,
             tools.Discovered: self._discovered,
-            tools.Release: self._finish,
-            tools.Done: self._finish,
+            tools.Release: self._release,
+            tools.Done: self._done,
             tools.Inbox: self._inbox,
         }
 
@@ -61,16 +57,20 @@ class Desk:
 
     async def call(self, grant: Grant, arguments: tools.Arguments) -> Result:
         """Raises UserMistake or Outage."""
-        caller = await caller_of(grant, self._access, self._calls.ports)
-        await self._renew(caller)
+        try:
+            caller = await caller_of(grant, self._access, self._calls.ports)
+        except Outage:  # its rights are not known, but it is alive
+            await self._renew(claims_of(grant.name, self._access.state()))
+            raise
+        await self._renew(caller.claims())
         return await self._tools[type(arguments)](caller, arguments)
 
-    async def _renew(self, caller: Caller) -> None:
+    async def _renew(self, claims: Mapping[IssueId, Claim]) -> None:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
-        now = caller.ports.now()
-        for item, claim in caller.claims().items():
+        now = self._calls.ports.now()
+        for item, claim in claims.items():
             if claim.until is not None and now - claim.seen >= min(MINUTE, claim.lasting // 10):
-                await self._calls.decide(WorkCalled(item, Verb.RENEW, caller.holder, claim.token))
+                await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
 
     async def _ready(self, caller: Caller, asked: tools.Ready) -> Result:
         plan, repos = await self._scope(caller, asked)
@@ -87,7 +87,7 @@ class Desk:
         }
 
     async def _next(self, caller: Caller, asked: tools.Next) -> Result:
-        (plan, repos), lasting = await self._scope(caller, asked), _lasting(asked.lasting)
+        (plan, repos), lasting = await self._scope(caller, asked), lasting_of(asked.lasting)
         while (best := self._backlog.best(caller, plan, repos)) is not None:
             with self._backlog.asking(best.item):
                 described = await caller.ranked(best)  # first, so that GitHub delays no token
@@ -96,7 +96,9 @@ class Desk:
                 return result | described
         counts = (await self._ready(caller, tools.Ready(asked.plan, asked.repository, 1)))["counts"]
         held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
-        message = f"Nothing is ready for {caller.holder}: {held} taken, {blocked} blocked."
+        message = (
+            f"Nothing is ready for {caller.holder}: {held} taken or given back, {blocked} blocked."
+        )
         return {
             "ok": False,
             "reason": "nothing-ready",
@@ -106,7 +108,7 @@ class Desk:
         }
 
     async def _claim(self, caller: Caller, asked: tools.Claim) -> Result:
-        item, lasting = caller.workable(asked.item), _lasting(asked.lasting)
+        item, lasting = caller.workable(asked.item), lasting_of(asked.lasting)
         if asked.token is not None:
             renewal = WorkCalled(item, Verb.RENEW, caller.holder, Index(asked.token), lasting)
             return await self._answer(caller, renewal, "You still hold {}.")
@@ -139,24 +141,33 @@ class Desk:
 
     async def _note(self, caller: Caller, asked: tools.Note) -> Result:
         call = _call(caller, Verb.NOTE, caller.workable(asked.item), asked.token)
-        return await self._answer(caller, call, "Noted at {}.", _checked("note", asked.text))
+        return await self._answer(caller, call, "Noted at {}.", checked("note", asked.text))
 
-    async def _finish(self, caller: Caller, asked: tools.Release | tools.Done) -> Result:
-        item, note = caller.workable(asked.item), asked.note and _checked("note", asked.note)
-        verb, message, known = Verb.RELEASE, "{} is released.", taken(item, caller.state)
-        if isinstance(asked, tools.Done):
-            when = "when its pull request is merged" if known and known.pull else "in a moment"
-            verb, message = Verb.DONE, f"{{}} is closed {when}."
-        return await self._answer(caller, _call(caller, verb, item, asked.token), message, note)
+    async def _release(self, caller: Caller, asked: tools.Release) -> Result:
+        call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
+        result = await self._answer(
+            caller, call, "{} is released.", asked.note and checked("note", asked.note)
+        )
+        if result["ok"]:
+            self._backlog.released(caller, call.item)
+        return result
+
+    async def _done(self, caller: Caller, asked: tools.Done) -> Result:
+        item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
+        pull = pull_for(caller, item, asked.pull_request)
+        call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull)
+        waits = pull or deciding_pull(item, caller.state)
+        message = "{} is left to its pull request." if waits else "{} is closed in a moment."
+        return await self._answer(caller, call, message, note)
 
     async def _discovered(self, caller: Caller, asked: tools.Discovered) -> Result:
         held = [one for one, claim in caller.claims().items() if claim.until]
         if asked.item is None and len(held) != 1:
             raise UserMistake("name the item at which you found it: you hold none, or several")
         item = held[0] if asked.item is None else caller.workable(asked.item)
-        title = _checked("title", " ".join(asked.title.split()))
+        title = checked("title", " ".join(asked.title.split()))
         call, body = _call(caller, Verb.FILE, item, asked.token), asked.body.strip()
-        cause = await self._decide(caller, call, body and _checked("body", body), title)
+        cause = await self._decide(caller, call, body and checked("body", body), title)
         if isinstance(cause, WorkRefused):
             return await self._refused(caller, cause)
         for _ in range(FILING_LOOKS):
@@ -231,23 +242,3 @@ def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkC
     return WorkCalled(
         item, verb, caller.holder, own.token if own else Index(token) if token else None
     )
-
-
-def _checked(what: str, words: str) -> str:
-    if not words.strip() or len(words) > SIZES[what]:
-        raise UserMistake(
-            f"nothing was done: a {what} has 1 to {SIZES[what]:,} characters, and this one has {len(words.strip()):,}"
-        )
-    return words.encode(errors="replace").decode()
-
-
-def _lasting(words: str | None) -> Duration | None:
-    if not words:
-        return None
-    found = re.fullmatch(r"([0-9]+) ?([mhd])", words.strip().lower())
-    lasting = int(found[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[found[2]] if found else 0
-    if not MINUTE <= lasting <= LONGEST:
-        raise UserMistake(
-            f"{quoted(words)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
-        )
-    return Duration(lasting)

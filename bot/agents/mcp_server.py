@@ -26,8 +26,8 @@ Call = Callable[[Method[Any, Result], Any], Awaitable[Result]]
 
 INSTRUCTIONS = (
     "ecos hands out GitHub issues, so that no two workers take the same one. Call next (or claim), keep its token, "
-    'read context, then work and leave notes. Finish with a pull request that says "Closes #N", with done if there '
-    "is none, or give up with release. Any call renews your claims; by default they end after an hour without one. "
+    'read context, then work and leave notes. Finish with a pull request that says "Closes #N" and name it in done, '
+    "or give up with release. Any call renews your claims; by default they end after an hour without one. "
     "If your token is refused, stop work on that issue. Look at inbox between steps."
 )
 

@@ -78,11 +78,12 @@ class Release(Arguments, frozen=True):
 
 
 class Done(Arguments, frozen=True):
-    """Close the issue that you hold. If a pull request closes it, that is left to the merge."""
+    """Close the issue that you hold. Name your pull request, if you have one: then it waits for the merge."""
 
     item: Item
     token: Token | None = None
     note: str = ""
+    pull_request: Item | None = None
 
 
 class Inbox(Arguments, frozen=True):

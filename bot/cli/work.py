@@ -172,7 +172,14 @@ ready_command = _command(
 next_command = _command("next", _said, *SCOPE, FOR)
 claim_command = _command("claim", _said, ITEM, FOR, TOKEN)
 release_command = _command("release", _said, ITEM, TOKEN, NOTE)
-done_command = _command("done", _said, ITEM, TOKEN, NOTE)
+done_command = _command(
+    "done",
+    _said,
+    ITEM,
+    TOKEN,
+    NOTE,
+    click.Option(["--pull-request"], metavar="ITEM", help="The one that does the work."),
+)
 note_command = _command("note", _said, ITEM, click.Argument(["text"], callback=_text), TOKEN)
 context_command = _command(
     "context",

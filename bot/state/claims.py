@@ -62,7 +62,7 @@ class Claim:
 
     @property
     def until(self) -> Instant | None:
-        """When it expires, if it does."""
+        """When it expires without a sign of life, while its holder works on it."""
         expires = self.stage in (Stage.CLAIMED, Stage.ENDING)
         return Instant(self.seen + self.lasting) if expires else None
 
@@ -78,6 +78,10 @@ class Marked:
     @property
     def theirs(self) -> tuple[str, ...]:
         return tuple(one for one in self.marks.assignees if one not in self.ours)
+
+    def owning(self, login: str, ours: bool) -> "Marked":
+        logins = {*self.ours, login} if ours else {*self.ours} - {login}
+        return Marked(self.marks, self.at, tuple(sorted(logins)))
 
 
 UNMARKED = Marked()

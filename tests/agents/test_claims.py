@@ -6,12 +6,15 @@ from itertools import permutations
 import pytest
 
 from bot.agents.tools import Claim, Context, Done, Inbox, Next, Note, Release
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
+from bot.github.port import Answer
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.direct import Port
 from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR, DeliveryId
 from bot.webhooks.translate import Texts, Translated, translate
 from tests.agents.office import MINUTE, Office
+from tests.replica.village import place
 
 CHORE, PULL = "WAZAA#31", "WAZAA#30"
 
@@ -47,7 +50,7 @@ def test_next_gives_each_another_issue(office: Office) -> None:
     results = [*map(office.result, [office.begin("ada", Next()) for _ in range(5)])]
 
     assert len({one["item"] for one in results if one["ok"]}) == 4
-    assert results[-1]["message"] == "Nothing is ready for ada: 4 taken, 0 blocked."
+    assert results[-1]["message"] == "Nothing is ready for ada: 4 taken or given back, 0 blocked."
 
 
 def test_a_silent_holder_loses_it_and_is_refused_later(office: Office) -> None:
@@ -241,3 +244,57 @@ def test_an_agent_has_a_user_s_rights_only_with_their_consent(office: Office) ->
         office.ready("toms")
     with pytest.raises(UserMistake, match="not registered"):
         office.ready("nobody")
+
+
+def test_next_goes_on_after_a_release_and_master_issues_are_no_work() -> None:
+    office = Office()
+    first = office.call("ada", Next())
+    office.call("ada", Release(first["item"], first["token"]))
+
+    assert office.call("ada", Next())["item"] != first["item"] == office.call("bob", Next())["item"]
+    assert office.call("ada", Claim("WAZAA#29"))["reason"] == "master"
+
+
+def test_who_gets_help_stays_assigned(office: Office) -> None:
+    office.says("tom", CHORE, "/ecos claim")
+    office.does(acts.Assign, "tom", CHORE, "anna")
+
+    assert office.assignees(CHORE) == ["tom", "anna"]
+
+
+def test_done_may_name_a_pull_request_that_the_readers_see(office: Office) -> None:
+    token = office.call("toms", Claim(CHORE))["token"]
+    office.act(acts.OpenPull("anna", place("Vault#7").repo, "Hidden", "Closes WAZAA#31"))
+    office.settle()
+    with pytest.raises(UserMistake, match="call done after the merge"):
+        office.call("toms", Done(CHORE, token))
+    office.call("toms", Done(CHORE, token, pull_request=PULL))
+    office.wait(2 * HOUR)
+
+    assert (office.status(CHORE), office.is_open(CHORE)) == ("in-review toms", True)
+
+
+def test_a_call_renews_while_github_is_down(
+    office: Office, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    office.call("toms", Claim(CHORE, "10m"))
+    monkeypatch.setattr(Port, "send", lambda *_: Answer(502))
+    for _ in range(3):
+        office.wait(6 * MINUTE)
+        with pytest.raises(Outage):
+            office.ready("toms")
+
+    assert office.status(CHORE) == "claimed toms"
+
+
+def test_what_github_does_not_close_is_not_forgotten(
+    office: Office, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    office.call("ada", Done(CHORE, office.call("ada", Claim(CHORE))["token"]))
+    with monkeypatch.context() as refusing:
+        refusing.setattr(Port, "send", lambda *_: Answer(422))
+        office.settle()
+    assert office.status(CHORE) == "done ada"
+    office.wait(DAY)
+
+    assert (office.status(CHORE), news(office, "ada")) == ("free", ["expired"])

@@ -26,15 +26,19 @@ class Issue:
 
     claim: Claim | None = None
     lapses: int = 0
-    assigned: str = ""
+    assigned: tuple[str, ...] = ()
     labelled: bool = False
     pull: str = ""
     open: bool = True
 
     @property
     def holder(self) -> str:
-        person = self.assigned or self.pull
+        person = min(self.assigned, default=self.pull)
         return self.claim.holder if self.claim else person and f"@{person}"
+
+    @property
+    def assignees(self) -> tuple[str, ...]:
+        return (self.holder[1:],) if self.claim and self.holder.startswith("@") else self.assigned
 
 
 @dataclass(frozen=True)
@@ -112,9 +116,9 @@ def _done(issue: Issue, deed: Deed) -> Issue:
         case "/ecos release" if own or by == MAINTAINER:
             return replace(issue, claim=None)
         case "assign":
-            return replace(issue, claim=None, assigned=by, lapses=0)
+            return replace(issue, claim=None, assigned=(*issue.assignees, by), lapses=0)
         case "unassign":
-            return replace(issue, claim=None, assigned="")
+            return replace(issue, claim=None, assigned=issue.assigned[1:])
         case "label":
             return replace(issue, labelled=True)
         case "pull":
@@ -143,5 +147,4 @@ def _settled(issue: Issue) -> Issue:
 
 def _closed(issue: Issue) -> Issue:
     """A person who finished it stays assigned."""
-    person = issue.holder[1:] if issue.claim and issue.holder.startswith("@") else ""
-    return Issue(assigned=issue.assigned or person, labelled=issue.labelled, open=False)
+    return Issue(assigned=issue.assignees, labelled=issue.labelled, open=False)

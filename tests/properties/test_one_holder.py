@@ -107,7 +107,7 @@ class Play:
         ok, meant = answer.get("ok"), getattr(asked, "item", answer.get("item") if answer else item)
         if meant != item:
             return Call("elsewhere", who, True if answer else None)
-        told = "".join(re.findall(r"(?:by|to) `(@?\w+)`", answer.get("message", "")))
+        told = "".join(re.findall(r"(?:by|to|of) `(@?\w+)`", answer.get("message", "")))
         if token := getattr(asked, "token", None):
             what = {tools.Release: "release", tools.Done: "done"}.get(type(asked), "keep")
             return Call(what, who, ok, token, told=told)
@@ -171,10 +171,9 @@ class Play:
 def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
     """Its holder, assignees and labels."""
     claimant = issue.claim.holder if issue.claim else ""
-    person = claimant[1:] if claimant.startswith("@") else issue.assigned
     return (
         (issue.holder or ("stuck" if issue.lapses >= 3 else "")) if issue.open else "closed",
-        [person] if person else [],
+        [*issue.assignees],
         ["claimed"] if issue.labelled or claimant in AGENTS else [],
     )
 

@@ -17,11 +17,11 @@ from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.needs import Asked, Asking, Needs, ask
 from bot.orchestrator.situation import Situation
 from bot.record.detail import Detail
-from bot.record.inbound import CommentWritten, Inbound, ItemWritten, Pushed
+from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten, Pushed
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
-from bot.state.claims import CLAIMS, LAPSES, closers, marked
+from bot.state.claims import CLAIMS, LAPSES, Marked, Stage, closers, marked
 from bot.state.events import state_of
 from bot.state.keys import item_key
 from bot.state.model import State
@@ -96,31 +96,43 @@ def _addressed(items: list[IssueId], written: CommentWritten, state: State) -> I
 
 
 def _issue(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
-    """An assignment is a person's unless ecos made it for a claim, and nobody made it again."""
-    state, item, login = situation.known, written.item.id, written.assignee
-    claim, seen = CLAIMS.of(state).get(item), situation.observed.details.get(MarksSeen)
-    known = now = marked(item, state)
-    current = written.item.updated_at >= known.at
-    if written.marks is not None and current and (written.marks != known.marks or login):
-        now = replace(now, marks=seen.marks if seen else written.marks, at=written.item.updated_at)
-    by_hand = written.source.sender.id != situation.me
-    holds = claim is not None and not claim.holder.agent and claim.holder.has_account(login or "")
-    added = written.marks is not None and login in written.marks.assignees
-    gone = current and login not in now.marks.assignees
-    if (by_hand and added and login in now.marks.assignees) or (gone and (by_hand or not holds)):
-        now = replace(now, ours=tuple(one for one in now.ours if one != login))
-    elif current and added and login and login in now.marks.assignees:  # ecos's, perhaps late
-        now = replace(now, ours=tuple(sorted({*now.ours, login})))
-    if closed := state_of(state, item) is not ItemState.OPEN:
+    state, item = situation.known, written.item.id
+    claim, known = CLAIMS.of(state).get(item), marked(item, state)
+    closed = state_of(state, item) is not ItemState.OPEN
+    person = claim.holder.login if claim and not claim.holder.agent else None
+    now = _marked(written, known, person, situation)
+    if closed:
         now = replace(now, ours=())  # who stays assigned has the issue if it is reopened
     if now != known:
         yield MarksObserved(item, now)
-    if claim is not None and (closed or now.theirs or (holds and by_hand and gone)):
-        yield ClaimEnded(
-            item, End.CLOSED if closed else End.ASSIGNED if now.theirs else End.REMOVED
-        )
     if (closed or now.theirs) and item in LAPSES.of(state):
         yield LapsesCleared(item)
+    if claim is None:
+        return
+    if closed or (claim.stage is Stage.DONE and written.change is ItemChange.REOPENED):
+        yield ClaimEnded(item, End.CLOSED)
+    elif now.theirs:
+        yield ClaimEnded(item, End.ASSIGNED)
+    elif person is not None and person not in now.ours:  # somebody unassigned the holder
+        yield ClaimEnded(item, End.REMOVED)
+
+
+def _marked(
+    written: ItemWritten, known: Marked, holder: str | None, situation: Situation
+) -> Marked:
+    """The newest marks. An assignment is ecos's if ecos made it last, or is about to make it for the ``holder``."""
+    login, marks, at = written.assignee, written.marks, written.item.updated_at
+    if marks is None:
+        return known
+    current, seen = at >= known.at, situation.observed.details.get(MarksSeen)
+    if current and (marks != known.marks or login):
+        known = replace(known, marks=seen.marks if seen else marks, at=at)
+    by_ecos, stands = written.source.sender.id == situation.me, login in known.marks.assignees
+    if login and stands and login in marks.assignees and (current or not by_ecos):
+        return known.owning(login, by_ecos)
+    if login and current and not stands:
+        return known.owning(login, by_ecos and login == holder)
+    return known
 
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -131,6 +143,8 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
             yield from map(item_key, _pushed_for(inbound))
         case WorkCalled() | ClaimDue():
             yield from map(item_key, closers(inbound.item, state))
+            if isinstance(inbound, WorkCalled) and inbound.pull is not None:
+                yield item_key(inbound.pull)
         case _:
             pass
 

@@ -19,12 +19,14 @@ from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.ranking import is_work
 from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
+from bot.record.link import Link, LinkDeclared, Provenance
 from bot.state.claims import CLAIMS, LAPSES, TERMINAL, Claim, Stage, taken
 from bot.state.model import State
-from bot.vocabulary import DAY, HOUR, Duration, Instant
+from bot.vocabulary import DAY, HOUR, Duration, Instant, Permission, Relation
 
 FOR_AGENTS, FOR_PEOPLE, LONGEST = HOUR, Duration(7 * DAY), Duration(30 * DAY)
 """How long a holder may be silent: unless it asks for another time, and at most."""
@@ -84,8 +86,13 @@ def _facts(
             )
         case Verb.RENEW if held:
             return (ClaimRenewed(item, call.lasting),)
+        case Verb.DONE if held and call.pull is not None:
+            by = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)
+            return (LinkDeclared(Link(call.pull, Relation.CLOSES, item), None, by, now),)
         case Verb.DONE if held:
-            return () if claim and claim.pull else (ClaimStaged(item, Stage.DONE),)
+            return (
+                () if claim and claim.pull else (ClaimRenewed(item), ClaimStaged(item, Stage.DONE))
+            )
         case Verb.RELEASE if held or (claim and maintainer):
             return (ClaimEnded(item, End.RELEASED if held else End.REMOVED),)
         case Verb.RELEASE if cleared and claim is None:
@@ -98,5 +105,7 @@ def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
     """Its own claim refuses an agent, too: another process may have the same name."""
     if not is_work(call.item, state):
         return Reason.NO_WORK
+    if not person and call.item in masters(state):
+        return Reason.MASTER
     known = taken(call.item, state)
     return None if known is None or (person and known.stage is Stage.STUCK) else Reason.TAKEN

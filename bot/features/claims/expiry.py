@@ -9,11 +9,12 @@ from bot.orchestrator.situation import Situation
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
+from bot.record.snapshots import Actor
 from bot.state.agents import agent_named, user_of
 from bot.state.claims import CLAIMS, TERMINAL, Claim, Holder, Stage, closers, deciding_pull
 from bot.state.clock import is_ahead
 from bot.state.model import State
-from bot.vocabulary import Duration, Instant, IssueId
+from bot.vocabulary import DAY, Duration, Instant, IssueId
 
 GRACE = Duration(5 * 60_000)
 """For so long after a start no claim expires: its holder could not reach ecos before."""
@@ -54,9 +55,16 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
 def _after_review(item: IssueId, holder: Holder, pull: IssueId, state: State) -> tuple[Fact, ...]:
     """The holder goes on if the pull request was somebody else's, or says no more that it closes ``item``."""
     closed = state.items.get(pull) if pull in closers(item, state) else None
-    if closed is not None and (not holder.login or holder.has_account(closed.author.login)):
+    if closed is not None and _may_be(holder, closed.author):
         return (ClaimEnded(item, End.UNMERGED),)
     return ClaimStaged(item, Stage.CLAIMED), ClaimRenewed(item)
+
+
+def _may_be(holder: Holder, author: Actor) -> bool:
+    """An agent may push as a bot, or under an account that ecos does not know."""
+    return (
+        not holder.login or holder.has_account(author.login) or (author.bot and bool(holder.agent))
+    )
 
 
 def _registered(holder: Holder, state: State) -> bool:
@@ -68,6 +76,8 @@ def _registered(holder: Holder, state: State) -> bool:
 
 def _next_time(claim: Claim) -> Instant | None:
     """The holder is warned when a fifth of its time is left."""
+    if claim.stage is Stage.DONE:
+        return Instant(claim.seen + DAY)  # GitHub has not closed it
     if claim.until is None or claim.stage is Stage.ENDING:
         return claim.until
     return Instant(claim.until - claim.lasting // 5)

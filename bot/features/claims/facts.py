@@ -116,9 +116,11 @@ class ConsentChanged(Fact):
 def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
     CLAIMS.put(branch, fact.item, Claim(fact.holder, index, fact.lasting, now), index)
     if not fact.holder.agent:
-        known = marked(fact.item, branch)
-        ours = tuple(sorted({*known.ours, fact.holder.login}))
-        MARKS.put(branch, fact.item, replace(known, ours=ours), index)
+        _own(branch, fact.item, fact.holder, True, index)
+
+
+def _own(branch: State, item: IssueId, holder: Holder, ours: bool, index: Index) -> None:
+    MARKS.put(branch, item, marked(item, branch).owning(holder.login, ours), index)
 
 
 def _renew(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> None:
@@ -134,6 +136,16 @@ def _stage(branch: State, fact: ClaimStaged, index: Index, now: Instant) -> None
 
 
 def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
+    claim = CLAIMS.of(branch).get(fact.item)
+    if (
+        claim
+        and fact.end in (End.ASSIGNED, End.CLOSED)
+        and claim.holder.login in marked(fact.item, branch).marks.assignees
+        and not claim.holder.agent
+    ):
+        _own(
+            branch, fact.item, claim.holder, False, index
+        )  # who gets help, or finished, stays assigned
     CLAIMS.drop(branch, fact.item, index)
     if fact.end is End.EXPIRED:
         LAPSES.put(branch, fact.item, LAPSES.of(branch).get(fact.item, 0) + 1, index)

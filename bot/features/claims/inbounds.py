@@ -22,7 +22,10 @@ class Verb(StrEnum):
 @kind("work-called")
 @dataclass(frozen=True, slots=True)
 class WorkCalled(FeatureInbound):
-    """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``."""
+    """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``.
+
+    ``pull``: the pull request with which it is done.
+    """
 
     item: IssueId
     verb: Verb
@@ -31,6 +34,7 @@ class WorkCalled(FeatureInbound):
     lasting: Duration | None = None
     text: TextId | None = None
     title: TextId | None = None
+    pull: IssueId | None = None
 
 
 @kind("agent-changed")

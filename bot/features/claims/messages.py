@@ -15,6 +15,7 @@ class Reason(StrEnum):
     NOT_HOLDER = "not-holder"
     NO_TOKEN = "no-token"  # noqa: S105 no secret
     NO_WORK = "no-work"
+    MASTER = "master"
     BLOCKED = "blocked"
     NOTES_FULL = "notes-full"
     BUDGET = "budget"

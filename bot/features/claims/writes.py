@@ -65,7 +65,7 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
         if (was and was.holder) != (now and now.holder) or item in changes.again:
             for holder in (one.holder for one in (was, now) if one):
                 yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
-        elif was and now and now.stage is Stage.DONE and was.stage is not Stage.DONE:
+        elif was and now and now.stage is Stage.DONE and now != was:
             yield Close(item, situation.now)
     for item in sorted(window.changed(MARKS.of(changes.before), MARKS.of(changes.after))):
         if before.get(item) == after.get(item):  # an assignment that came after its claim had ended
