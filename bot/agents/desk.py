@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
+from hashlib import sha256
 from typing import Any
 
 from bot.agents import tools
@@ -31,6 +32,9 @@ MOST_CLAIMS = 20
 """That one agent works on at a time; those in review do not count."""
 FILING_LOOKS, FILING_PAUSE = 25, 0.1
 """How often, and with how many seconds between, `discovered` looks for the number of its issue."""
+SAME_NAME = (
+    " That is your name: unless another process works under it, go on with the token in `inbox`."
+)
 AGENTS = Who(lambda grant: grant.agent or grant == OPERATOR, "a token from `ecos agent add`")
 
 
@@ -40,6 +44,7 @@ class Desk:
         self._access = access
         self._feed = feed
         self._backlog = Backlog()
+        self._filed: dict[tuple[str, IssueId, bytes], str] = {}
         self._tools: dict[type, Callable[[Caller, Any], Awaitable[Result]]] = {
             tools.Ready: self._ready,
             tools.Next: self._next,
@@ -167,13 +172,18 @@ class Desk:
         item = held[0] if asked.item is None else caller.workable(asked.item)
         title = checked("title", " ".join(asked.title.split()))
         call, body = _call(caller, Verb.FILE, item, asked.token), asked.body.strip()
-        cause = await self._decide(caller, call, body and checked("body", body), title)
+        key = caller.holder.agent, item, sha256(f"{title}\n{body!a}".encode()).digest()
+        cause = self._filed.get(key) or await self._decide(
+            caller, call, body and checked("body", body), title
+        )
         if isinstance(cause, WorkRefused):
             return await self._refused(caller, cause)
+        self._filed[key] = cause  # a repeated call gets the same issue
         for _ in range(FILING_LOOKS):
             await asyncio.sleep(FILING_PAUSE)
             filed = self._calls.filed(cause)
             if isinstance(filed, str):
+                self._filed.pop(key, None)
                 return {
                     "ok": False,
                     "reason": "not-filed",
@@ -227,10 +237,11 @@ class Desk:
     async def _refused(self, caller: Caller, said: WorkRefused) -> Result:
         lost = said.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED)
         best = self._backlog.best(caller, None, caller.works) if lost else None
+        own = SAME_NAME if lost and said.item in caller.claims() else ""
         return {
             "ok": False,
             "reason": said.reason.value,
-            "message": str(refusal(said, caller.name)),
+            "message": str(refusal(said, caller.name)) + own,
             **caller.status(said.item),
             "next": await caller.ranked(best) if best else None,
         }

@@ -15,7 +15,7 @@ from mcp.server.streamable_http_manager import StreamableHTTPSessionManager
 from starlette.types import Message, Scope, Send
 
 from bot import __version__
-from bot.agents.tools import READING, TOOLS, Arguments, Done, Result
+from bot.agents.tools import READING, TOOLS, Arguments, Done, Result, failure
 from bot.config.values import quoted
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.rpc.wire import Method
@@ -99,7 +99,7 @@ def _server(call: Call) -> Server:
         try:
             result = await call(*_checked(request.params))
         except (UserMistake, Misconfigured, Outage) as error:
-            result = {"ok": False, "message": str(error)}
+            result = failure(error)
         except Exception:  # the library would send its text to the agent, and log nothing
             log.exception("a tool failed", tool=request.params.name)
             result = {"ok": False, "message": "this is a bug in ecos: its log has the details"}
@@ -125,7 +125,8 @@ def _checked(params: types.CallToolRequestParams) -> tuple[Method[Any, Result], 
     try:
         return method, from_plain(method.params, given)
     except ValueError as error:
-        raise UserMistake(f"wrong arguments: {str(error)[:200]}") from None
+        names = ", ".join(method.params.__struct_fields__)
+        raise UserMistake(f"wrong arguments: {str(error)[:200]}; it takes {names}") from None
 
 
 def _json(value: Any) -> str:

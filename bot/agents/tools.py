@@ -7,6 +7,7 @@ from typing import Annotated, Any
 
 from msgspec import Meta, Struct
 
+from bot.errors import UserMistake
 from bot.messaging.rpc.wire import Method
 
 Item = Annotated[str, Meta(max_length=300, description="REPO#12, owner/repo#12 or its URL")]
@@ -99,3 +100,9 @@ TOOLS: dict[str, Method[Any, Result]] = {
     one.__name__.lower(): Method(f"work.{one.__name__.lower()}", one, Result, one in READING)
     for one in (Ready, Next, Claim, Context, Note, Discovered, Release, Done, Inbox)
 }
+
+
+def failure(error: Exception) -> Result:
+    """An error in the form of a refusal."""
+    reason = "wrong-input" if isinstance(error, UserMistake) else "unavailable"
+    return {"ok": False, "reason": reason, "message": str(error)}

@@ -92,7 +92,7 @@ def _url(environment: Mapping[str, str]) -> str:
         raise Misconfigured(
             "ECOS_URL is not set: give the bot's address, such as http://127.0.0.1:8000"
         ) from None
-    return re.sub(r"(?<!/)/mcp$", "", url.rstrip("/")) + "/mcp"
+    return url.rstrip("/") + "/mcp"
 
 
 def _configuration(client: str, url: str) -> Edit:
@@ -174,7 +174,9 @@ def _has(servers: Any, server: Mapping[str, Any]) -> bool:
     if not isinstance(servers, dict) or "ecos" not in servers:
         return False
     if not (isinstance(servers["ecos"], dict) and server.items() <= servers["ecos"].items()):
-        raise ValueError("it has a server ecos with other settings")
+        raise ValueError(
+            "it has a server ecos with other settings; remove that to have it written again"
+        )
     return True
 
 

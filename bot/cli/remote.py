@@ -40,5 +40,9 @@ def request(
 def as_operator(
     environment: Mapping[str, str], method: Method[Params, Result], params: Params
 ) -> Result:
-    """To the bot of the data folder, whatever token the environment has."""
-    return request({**environment, "ECOS_URL": "", "ECOS_TOKEN": ""}, method, params)
+    """To the bot of the data folder."""
+    if texts_of(environment)["ECOS_TOKEN"]:
+        raise Misconfigured(
+            "ECOS_TOKEN is set, and this is for the operator: use a terminal without it"
+        )
+    return request({**environment, "ECOS_URL": ""}, method, params)

@@ -10,11 +10,11 @@ from typing import Any
 
 import click
 
-from bot.agents.tools import TOOLS, Result
+from bot.agents.tools import TOOLS, Result, failure
 from bot.cli import remote
 from bot.cli.formatting import show, show_json
 from bot.cli.terminal import pass_settings
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
 from bot.messaging.events.event import Event
 from bot.messaging.events.follower import Follower
 from bot.messaging.events.inbox import brief
@@ -61,7 +61,12 @@ def _command(
             )
         except ValueError as error:
             raise click.UsageError(str(error)) from None
-        result = remote.request(environment, method, asked)
+        try:
+            result = remote.request(environment, method, asked)
+        except (UserMistake, Outage) as error:
+            if not as_json:
+                raise
+            result = failure(error)
         if as_json:
             show_json(result)
         else:
@@ -154,9 +159,11 @@ def _status(one: Result) -> str:
 
 def _event(one: Result) -> str:
     rest = (
-        f"{key}={value}" for key, value in one.items() if key not in ("id", "time", "type", "item")
+        f"{key}={value}"
+        for key, value in one.items()
+        if key not in ("id", "time", "type", "item", "message")
     )
-    return f"{_time(one['time'])}  {one['type']}  {one['item']}  {' '.join(rest)}"
+    return f"{_time(one['time'])}  {one['type']}  {one['item']}  {' '.join(rest)}  {one.get('message', '')}".rstrip()
 
 
 def _time(stamp: str) -> str:

@@ -36,7 +36,9 @@ def read_remote(text: Mapping[str, str]) -> Remote:
     if token and not re.fullmatch(r"ecos_[0-9a-f]+", token):
         raise Misconfigured("ECOS_TOKEN is no token of ecos: copy the whole line that ecos printed")
     seconds = whole_number(name, text[name], 1, LONGEST_REQUEST)
-    url = url and http_address("ECOS_URL", url, "https://ecos.example.org")
+    url = url and re.sub(
+        r"(?<!/)/mcp/?$", "", http_address("ECOS_URL", url, "https://ecos.example.org")
+    )
     return Remote(url, token, Duration(seconds * 1000))
 
 

@@ -80,7 +80,9 @@ class Tokens:
             raise Refused(401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token")
         grant = self._grants.get(_digest(token.strip()))
         if grant is None and not operator.sent(request):
-            raise Refused(401, "the token is wrong or revoked; `ecos token add` makes a new one")
+            raise Refused(
+                401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one"
+            )
         return grant or OPERATOR
 
     def _save(self, grants: dict[str, Grant]) -> None:

@@ -168,6 +168,8 @@ def test_done_closes_the_issue_and_frees_what_waits(office: Office) -> None:
 
 
 def test_a_person_s_claim_is_an_assignment_that_ecos_takes_back(office: Office) -> None:
+    office.says("tom", "WAZAA#29", "/ecos claim #31 for 31d")
+    assert "30 days at most" in office.said("WAZAA#29")[-1]
     office.says("tom", CHORE, "/ecos claim for 2h")
     assert (office.assignees(CHORE), office.said(CHORE)) == (["tom"], [])
     office.says("anna", CHORE, "/ecos claim")

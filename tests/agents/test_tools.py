@@ -128,6 +128,7 @@ def test_a_discovered_issue_is_marked_linked_ready_and_counted() -> None:
     )
     assert office.links() == {("WAZAA#32", "relates", CHORE)}
     assert "WAZAA#32" in office.ready()
+    assert office.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
     more = [office.call("ada", Discovered(f"Number {nth}"))["ok"] for nth in range(BUDGET)]
     assert more == [True] * (BUDGET - 1) + [False]
 

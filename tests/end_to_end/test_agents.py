@@ -31,6 +31,8 @@ async def test_from_registration_to_revocation(tmp_path: Path) -> None:
         code, out, _ = await ecos(life.environment, "claim", "FLUENCE#20")
         assert (code, out.splitlines()[0]) == (1, "gerivdb/FLUENCE#20 is claimed by `ada`.")
 
+        assert json.loads((await ecos(ada, "claim", "x#1", "--json"))[1])["reason"] == "wrong-input"
+        assert (await ecos(life.environment | ada, "agent", "revoke", "ada"))[0] == 2
         await ecos(life.environment, "agent", "revoke", "ada")
         await until(lambda: not CLAIMS.of(replica.bot.state))
         assert "wrong or revoked" in (await ecos(ada, "ready"))[2]

@@ -109,7 +109,7 @@ class Play:
             return Call("elsewhere", who, True if answer else None)
         told = "".join(re.findall(r"(?:by|to|of) `(@?\w+)`", answer.get("message", "")))
         if token := getattr(asked, "token", None):
-            what = {tools.Release: "release", tools.Done: "done"}.get(type(asked), "keep")
+            what = {"Release": "release", "Done": "done"}.get(type(asked).__name__, "keep")
             return Call(what, who, ok, token, told=told)
         if ok:
             self.tokens.append((who, item, answer["token"]))

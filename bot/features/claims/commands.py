@@ -11,7 +11,7 @@ from bot.commands.row import IN_THREADS, Group, Row
 from bot.features.claims.acts import LONGEST, act
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
-from bot.features.claims.messages import ConsentNoted, ReadyShown, WorkRefused
+from bot.features.claims.messages import ConsentNoted, ReadyShown, Reason, WorkRefused
 from bot.frozen import dataclass
 from bot.orchestrator import name_lookup
 from bot.orchestrator.command_answer import (
@@ -127,7 +127,9 @@ def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
     by, claim = _holder(speaker, state), CLAIMS.of(state).get(item)
     token = claim.token if claim and claim.holder.is_same(by) else None
-    lasting = min(said.lasting, LONGEST) if isinstance(said, Claim) and said.lasting else None
+    lasting = said.lasting if isinstance(said, Claim) else None
+    if lasting and lasting > LONGEST:
+        return Answer(WorkRefused(item, Reason.TOO_LONG))
     call = WorkCalled(
         item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, lasting
     )

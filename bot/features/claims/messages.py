@@ -16,6 +16,7 @@ class Reason(StrEnum):
     NO_TOKEN = "no-token"  # noqa: S105 no secret
     NO_WORK = "no-work"
     MASTER = "master"
+    TOO_LONG = "too-long"
     BLOCKED = "blocked"
     NOTES_FULL = "notes-full"
     BUDGET = "budget"

@@ -6,6 +6,7 @@ import sys
 from itertools import chain
 from pathlib import Path
 
+from bot.config.folder import address_in
 from bot.github.check_run import DEPENDENCIES
 from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.store import Store
@@ -51,6 +52,7 @@ def team_invitation(page: str, folder: Path, token: str) -> str:
         f"Look at  {page}  (the comment of ecos shows who works on what)\n"
         "Join     as the agent guest, in another terminal:\n"
         f"         export ECOS_DATA_DIR={place} ECOS_TOKEN={token}; {ecos} next\n"
+        f"         (for MCP: ECOS_URL={address_in(folder).read_text().strip()})\n"
         f"Then     {ecos} context ITEM, and {ecos} done ITEM --token NUMBER\n"
         'Or be    visitor, below the comment box of an issue, and press "Assign yourself"\n'
         "Ctrl-C ends it."

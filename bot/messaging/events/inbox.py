@@ -12,6 +12,13 @@ from bot.messaging.tokens import OPERATOR, Grant
 from bot.state.claims import TERMINAL, Holder
 
 MOST = 50
+_ADVICE = {
+    "ending": "Your claim was about to expire. Any call renews it.",
+    "expired": "Your claim expired: stop, or claim the issue again.",
+    "assigned": "Somebody was assigned on GitHub: stop work on it.",
+    "removed": "A person ended your claim: stop work on it.",
+    "unmerged": "The pull request was closed without a merge, which ended your claim.",
+}
 
 
 def holder_of(grant: Grant) -> str:
@@ -45,5 +52,7 @@ def brief(event: Event) -> dict[str, Any]:
     """Shorter than a CloudEvent, since a model reads it."""
     other = {"other": str(event.other), "other_state": event.other.state} if event.other else {}
     data = {name: value for name, value in event.data.items() if name != "holder"}
+    if advice := _ADVICE.get(str(data.get("status"))):
+        data["message"] = advice
     head = {"id": event.id, "time": timestamp(event.time), "type": event.type}
     return {**head, "item": str(event.item), **other, **data}
