@@ -6,7 +6,7 @@ It must never hide a failure: no retries, no sleeps, no time limits that depend 
 import os
 import socket
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +15,7 @@ import structlog
 from httpx._config import DEFAULT_TIMEOUT_CONFIG
 from hypothesis import HealthCheck, settings
 
+from bot.cluster.collector import calm_collector, resting_collector
 from tests.choice import left_out
 from tests.messaging import redis_servers
 from tests.simulation.tally import PROPERTY, told
@@ -72,6 +73,15 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         for report in terminalreporter.getreports(outcome):
             for name, value in getattr(report, "user_properties", ()):
                 terminalreporter.write_line(f"{name}: {value}")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection() -> Generator[None, object, object]:
+    """The garbage collector runs as in ``ecos serve``; else it goes through all modules and tests again and again."""
+    with resting_collector():
+        collected = yield
+    calm_collector()
+    return collected
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

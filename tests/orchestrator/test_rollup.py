@@ -223,7 +223,7 @@ def test_it_says_when_it_changed_last_and_is_not_edited_for_the_date() -> None:
     village.flow()
     village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [ ] Write it down"))
     village.flow()
-    village.wait(20 * DAY)
+    village.wait(2 * DAY)
     village.say("tom", "WAZAA#29", "Nothing new")
     village.flow()
     assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201102")
@@ -231,7 +231,7 @@ def test_it_says_when_it_changed_last_and_is_not_edited_for_the_date() -> None:
 
     village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [x] Write it down"))
     village.flow()
-    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201122")
+    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201104")
 
 
 def test_an_edit_that_says_the_same_makes_no_link_younger() -> None:

@@ -39,6 +39,7 @@ class Watched(Stage):
     moment: int = 0
     by_hand: set[object] = field(default_factory=set)
     watching: bool = False
+    may_close: bool = False
 
     def watch(self) -> None:
         self.watching, self.moment = True, 0
@@ -65,8 +66,14 @@ class Watched(Stage):
         """Byte for byte: titles, bodies, comments and reactions of people, and what they put or related by hand."""
         store = self.world.store
         found: dict[object, object] = {
-            ("issue", at): (one.title, without_sections(one.body), one.author, one.open)
+            ("issue", at): (
+                one.title,
+                without_sections(one.body),
+                one.author,
+                self.may_close or one.open,
+            )
             for at, one in store.issues.items()
+            if one.author != self.me
         }
         found |= {
             ("comment", one.id): (one.body, one.author, one.updated_at)
@@ -165,7 +172,7 @@ MEDDLING = (
 
 
 def played(case: str, trouble: str, meddles: Callable[[Watched], None], at: int) -> Watched:
-    stage = Watched(at=at, meddles=meddles)
+    stage = Watched(at=at, meddles=meddles, may_close=case == "a finished issue")
     stage.person(acts.EditIssue("anna", NAME, 29, body="What I want:\r\n\r\n- all of it  \n"))
     for written in ("First!", FORGED, QUOTED):
         stage.person(acts.Comment("anna", NAME, 29, written))

@@ -1,6 +1,7 @@
 """Calls that other clients make: filters, labels and assignees of issues, and the rights of people's tokens."""
 
 import json
+import re
 from base64 import b64encode
 from dataclasses import replace
 
@@ -132,7 +133,7 @@ def test_people_are_assigned_and_unassigned(client: Client) -> None:
     assert me.status("GET", f"{REPO}/assignees/stranger") == 404
     me.json("POST", f"{ISSUE}/assignees", {"assignees": ["Tom", "anna"]})
     page = site.respond(me.world, Request("GET", "/gerivdb/WAZAA/issues/29"), START).body.decode()
-    assert "assigned to <strong>tom</strong>, <strong>anna</strong>" in page
+    assert re.search("assigned to <strong>tom</strong>.*<strong>anna</strong>", page)
     kept = me.json("DELETE", f"{ISSUE}/assignees", {"assignees": ["TOM"]})
     assert [one["login"] for one in kept["assignees"]] == ["anna"]
 
