@@ -5,10 +5,9 @@ It does no IO, so the simulation runs the same code. The caller carries out each
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
 
 from bot.cluster.frame import to_bytes
-from bot.cluster.outcome import NoLeader, OutcomeUnknown
+from bot.cluster.outcome import NoLeader, OutcomeUnknown, Refused
 from bot.cluster.port import Receipt
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
@@ -17,6 +16,7 @@ from bot.consensus.raft.messages import Peer, ReadId
 from bot.consensus.raft.node import Node
 from bot.consensus.raft.ready import Dropped, Persist, ReadReady, Ready
 from bot.errors import Outage
+from bot.frozen import dataclass, field
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, Term
 
@@ -64,10 +64,11 @@ class _Append:
     """One batch that waits. ``tried``: some of it may already be on its way into the log."""
 
     commands: dict[int, Command]
+    size: int
     placed: dict[int, Receipt] = field(default_factory=dict)
     tried: bool = False
-    sent_to: tuple[NodeId | None, Term] = (None, Term(0))
     since: int = 0
+    again_at: int = 0
 
 
 @dataclass(slots=True)
@@ -75,6 +76,7 @@ class _Barrier:
     read: ReadId
     index: Index | None = None
     since: int = 0
+    again_at: int = 0
 
 
 class Driver:
@@ -87,6 +89,8 @@ class Driver:
         self._appends: dict[Ticket, _Append] = {}
         self._barriers: dict[Ticket, _Barrier] = {}
         self._waits: dict[CommandId, Ticket] = {}
+        self._unsent: dict[Ticket, None] = {}  # sent with the next turn
+        self._leadership: tuple[NodeId | None, Term] = (None, Term(0))
         self._ticket = 0
         self._number = 0
         self._now = 0
@@ -106,18 +110,23 @@ class Driver:
         return self.node.member.log.applied
 
     def append(self, batch: Sequence[Proposal], now: Instant) -> Ticket:
-        """Propose ``batch``, in order. The :class:`Answer` has the returned ticket."""
+        """Propose ``batch``, in order. The :class:`Answer` has the returned ticket. Raises ``Refused``."""
+        member = self.node.member
+        encoded = list(map(to_bytes, batch))
+        size, limit = sum(map(len, encoded)), member.options.entry_size
+        if size > limit:
+            raise Refused(f"a batch has {size} bytes with its texts, {limit} at most in a group")
         ticket = self._next_ticket()
         first, self._number = self._number + 1, self._number + len(batch)
         oldest = next(iter(self._waits), None)  # a dict keeps the order of insertion
         settled = first if oldest is None else oldest.number
         commands = {}
-        for number, proposal in enumerate(batch, first):
-            command_id = CommandId(self.node.member.me, self._incarnation, number)
-            commands[number] = Command(command_id, settled, to_bytes(proposal))
+        for number, data in enumerate(encoded, first):
+            command_id = CommandId(member.me, self._incarnation, number)
+            commands[number] = Command(command_id, settled, data)
             self._waits[command_id] = ticket
-        self._appends[ticket] = _Append(commands, since=self._now)
-        self._try(ticket, now)
+        self._appends[ticket] = _Append(commands, size, since=self._now)
+        self._unsent[ticket], member.clock = None, now
         return ticket
 
     def barrier(self, now: Instant) -> Ticket:
@@ -126,7 +135,7 @@ class Driver:
         self._number += 1
         read = ReadId(self.node.member.me, self._incarnation, self._number)
         self._barriers[ticket] = _Barrier(read, since=self._now)
-        self._ask(read, now)
+        self._unsent[ticket], self.node.member.clock = None, now
         return ticket
 
     def seek_lead(self, now: Instant) -> None:
@@ -148,33 +157,36 @@ class Driver:
         """The connection to ``peer`` broke: messages may be lost, and if ``peer`` leads, it may have crashed."""
         if self.node.member.leader == peer:
             self.node.forget_leader()
+            self._leadership = (None, Term(0))
         else:
             self.node.unreachable(peer)
 
-    def tick(self, now: Instant) -> None:
-        """One tick has passed: run elections and heartbeats, retry waiting calls, and give up the oldest."""
-        self._now += 1
+    def tick(self, now: Instant, passed: int = 1) -> None:
+        """One tick for elections and heartbeats. Waiting calls are ``passed`` ticks older: retry, or give up."""
+        self._now += passed
         self.node.member.clock = now
         self.node.tick()
+        self.node.remind_successor()
         for ticket, append in list(self._appends.items()):
-            waited = self._now - append.since
-            if waited >= self._patience.give_up:
+            if self._now - append.since >= self._patience.give_up:
                 self._give_up(ticket, append)
-            elif self._should_try(append, waited):
-                self._try(ticket, now)
+            elif self._now >= append.again_at:
+                self._unsent[ticket] = None
         for ticket, barrier in list(self._barriers.items()):
-            waited = self._now - barrier.since
-            if waited >= self._patience.give_up:
+            if self._now - barrier.since >= self._patience.give_up:
                 del self._barriers[ticket]
                 refusal = NoLeader("no majority confirms who leads; ask again")
                 self._answers.append(Answer(ticket, error=refusal))
-            elif waited and waited % self._patience.again == 0 and barrier.index is None:
-                self._ask(barrier.read, now)
+            elif self._now >= barrier.again_at:
+                self._unsent[ticket] = None
         self._collect()
 
     def turn(self) -> Turn | None:
         """What to do next; None if there is nothing to do, or the last turn is not finished."""
-        if self._doing is not None or not (self.node.has_ready or self._answers):
+        if self._doing is not None:
+            return None
+        self._send()
+        if not (self._answers or self.node.has_ready):
             return None
         self._doing = ready = self.node.ready()
         return Turn(ready.early, ready.persist)
@@ -184,7 +196,7 @@ class Driver:
         ready, self._doing = self._doing, None
         assert ready is not None
         self.node.advance()
-        for entry in ready.apply:
+        for entry in ready.apply if self._waits else ():
             self._place(entry)
         for response in ready.respond:
             self._hear_response(response)
@@ -192,28 +204,37 @@ class Driver:
         answers, self._answers = tuple(self._answers), []
         return Settled(ready.late, committed, answers)
 
-    def _should_try(self, append: _Append, waited: int) -> bool:
-        """The leader has changed since it was sent, or it may have been lost."""
-        leader = self._leadership()
-        moved = leader != append.sent_to and leader[0] is not None
-        return moved or (waited > 0 and waited % self._patience.again == 0)
+    def _send(self) -> None:
+        """Propose what is due, in as few messages as possible. A new leader gets everything that waits."""
+        member = self.node.member
+        due, self._unsent = self._unsent, {}
+        before, self._leadership = self._leadership, (member.leader, member.term)
+        if member.leader is None:
+            return
+        together: list[_Append] = []
+        size = 0
+        for ticket in due if before == self._leadership else [*self._appends, *self._barriers]:
+            if append := self._appends.get(ticket):
+                if together and size + append.size > member.options.message_size:
+                    self._try(together)
+                    together, size = [], 0
+                together.append(append)
+                size += append.size
+            elif (barrier := self._barriers.get(ticket)) and barrier.index is None:
+                barrier.again_at = self._now + self._patience.again
+                self.node.read_index(barrier.read)
+                self._collect()
+        if together:
+            self._try(together)
 
-    def _leadership(self) -> tuple[NodeId | None, Term]:
-        return self.node.member.leader, self.node.member.term
-
-    def _try(self, ticket: Ticket, now: Instant) -> None:
-        append = self._appends[ticket]
-        missing = [one for number, one in append.commands.items() if number not in append.placed]
-        self.node.member.clock = now
+    def _try(self, appends: list[_Append]) -> None:
+        self._collect()
+        missing = [c for one in appends for n, c in one.commands.items() if n not in one.placed]
         self.node.propose(*missing)
         dropped = any(isinstance(one, Dropped) for one in self.node.member.responses)
-        append.tried = append.tried or not dropped
-        append.sent_to = (None, Term(0)) if dropped else self._leadership()
-        self._collect()
-
-    def _ask(self, read: ReadId, now: Instant) -> None:
-        self.node.member.clock = now
-        self.node.read_index(read)
+        for append in appends:
+            append.tried = append.tried or not dropped
+            append.again_at = self._now + (1 if dropped else self._patience.again)
         self._collect()
 
     def _collect(self) -> None:
@@ -221,7 +242,8 @@ class Driver:
         responses, self.node.member.responses = self.node.member.responses, []
         for response in responses:
             self._hear_response(response)
-        self._pass_barriers()
+        if responses:
+            self._pass_barriers()
 
     def _hear_response(self, response: ReadReady | Dropped) -> None:
         match response:
@@ -242,7 +264,7 @@ class Driver:
         append.placed[entry.content.id.number] = Receipt(entry.index, entry.term)
         if len(append.placed) == len(append.commands):
             del self._appends[ticket]
-            receipts = tuple(append.placed[number] for number in append.commands)
+            receipts = tuple(map(append.placed.__getitem__, append.commands))
             self._answers.append(Answer(ticket, receipts))
 
     def _pass_barriers(self) -> None:

@@ -27,7 +27,7 @@ _decode = msgspec.msgpack.Decoder(_Proposal).decode
 
 
 def to_bytes(proposal: Proposal) -> bytes:
-    texts = tuple(_to_wire(text) for text in proposal.texts)
+    texts = tuple(map(_to_wire, proposal.texts)) if proposal.texts else ()
     return _encode(_Proposal(proposal.kind, proposal.key, proposal.payload, texts))
 
 
@@ -37,7 +37,8 @@ def from_bytes(data: bytes) -> Proposal:
         wire = _decode(data)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         raise BrokenInvariant(f"no proposal in these bytes: {error}") from error
-    return Proposal(wire.kind, wire.key, wire.payload, tuple(_to_text(one) for one in wire.texts))
+    texts = tuple(map(_to_text, wire.texts)) if wire.texts else ()
+    return Proposal(wire.kind, wire.key, wire.payload, texts)
 
 
 def _to_wire(text: Text) -> _Text:

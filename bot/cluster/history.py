@@ -56,23 +56,30 @@ class Slot:
 class Vote:
     """What this replica has promised its peers. ``term`` and ``starts`` never decrease.
 
-    ``member``: the group member that owns this disk; ``starts``: how often it has started on it.
+    ``member``: the member of ``group`` that owns this disk; ``starts``: how often it has started on it.
+    ``checkpoint``: what the agreement needs to start without reading the whole log; it is opaque here.
     """
 
     term: Term = NO_TERM
     candidate: ReplicaId | None = None
     member: ReplicaId | None = None
     starts: int = 0
+    group: str | None = None
+    checkpoint: bytes = b""
 
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """One atomic write, applied in this order: vote, cut, append, commit."""
+    """One atomic write, applied in this order: vote, cut, append, commit.
+
+    Without ``sync``, a power loss before the next synced write may undo it, unless it erases a text.
+    """
 
     vote: Vote | None = None
     cut_after: Index | None = None
     slots: Sequence[Slot] = ()
     commit_to: Index | None = None
+    sync: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,7 +180,10 @@ class History(Reading, Protocol):
     def tip(self) -> Tip: ...
 
     def slots(self, after: Index, limit: int = PAGE) -> tuple[Slot, ...]:
-        """Slots after ``after``, committed or not, with the texts that were stored with them."""
+        """Slots after ``after``, committed or not, with the texts that were stored with them.
+
+        There may be fewer than ``limit`` if they have more than a megabyte.
+        """
 
     def write(self, change: Change) -> tuple[Committed, ...]:
         """Make ``change`` durable, all of it or nothing; returns what it committed, in order.

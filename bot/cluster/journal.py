@@ -5,13 +5,13 @@ The log is never truncated, so a follower that is far behind gets entries, not a
 
 import re
 from bisect import bisect_right
-from collections import OrderedDict
-from dataclasses import replace
 from struct import Struct
 
+from msgspec import MsgspecError, msgpack
+
 from bot.cluster.frame import from_bytes, to_bytes
+from bot.cluster.history import START, History, Slot, Vote
 from bot.cluster.history import Change as Write
-from bot.cluster.history import History, Slot, Vote
 from bot.cluster.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import (
@@ -20,6 +20,7 @@ from bot.consensus.raft.entry import (
     Entry,
     HardState,
     Opening,
+    Position,
     Snapshot,
 )
 from bot.consensus.raft.membership import (
@@ -32,13 +33,16 @@ from bot.consensus.raft.membership import (
 from bot.consensus.raft.ready import Persist
 from bot.consensus.raft.storage import bounded
 from bot.errors import BrokenInvariant, Misconfigured
+from bot.frozen import replace
 from bot.record import codec
 from bot.record.entry import Committed, Proposal
 from bot.record.payload import MembershipChanged
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
-CACHED = 4_096
-"""Entries kept in memory; older ones are read from the disk."""
+CACHED = 2 * 1024 * 1024
+"""Bytes of the newest entries that are kept in memory; older ones are read from the disk."""
+REPLAYED = 8 * 1024 * 1024
+"""Bytes of entries after which a checkpoint is due, however few they are."""
 NOBODY = NodeId(0)
 _MARK = Struct(">QQQQ")
 
@@ -54,12 +58,20 @@ def node_of(replica: ReplicaId) -> NodeId:
 
 
 class Journal:
-    """Implements ``Storage`` on ``history``. ``founders`` is the configuration before the first entry."""
+    """Implements ``Storage`` on ``history``. ``founders`` is the configuration at ``founded``.
 
-    def __init__(self, history: History, founders: Configuration) -> None:
+    The entries up to ``founded`` are older than the group. They are copied, and mean nothing to the protocol.
+    """
+
+    def __init__(self, history: History, founders: Configuration, founded: Index = START) -> None:
         self._history = history
         self._founders = founders
-        self._cache: OrderedDict[Index, Entry] = OrderedDict()
+        self._founded = founded
+        self._cache: list[Entry] = []  # consecutive entries, up to the last
+        self._cached = 0  # their bytes, or more
+        self._checkpoint = history.vote().checkpoint
+        self._covered = founded  # by the last checkpoint of this start
+        self._uncovered = 0  # bytes written since
         self._page: list[Entry] = []  # consecutive entries, last read from the disk
         self._terms = self._read_terms()  # (first index, term), ascending
 
@@ -85,7 +97,27 @@ class Journal:
         return HardState(vote.term, candidate, head.index)
 
     def snapshot(self) -> Snapshot:
-        return Snapshot(configuration=self._founders)
+        """Where a start begins: at the checkpoint, unless it is an earlier group's. It is never sent."""
+        head = self._history.head().index
+        if self._checkpoint:
+            try:
+                kept = msgpack.decode(self._checkpoint, type=Snapshot)
+            except MsgspecError as error:
+                raise Misconfigured(
+                    f"the ledger's checkpoint is damaged ({error}): join again with an empty folder"
+                ) from error
+            if self._founded < kept.last.index <= head:
+                return kept
+        index = min(self._founded, head)
+        return Snapshot(Position(index, self.term(index) or Term(0)), self._founders)
+
+    def needs_checkpoint(self, applied: Index, every: int) -> bool:
+        return applied - self._covered >= (1 if self._uncovered > REPLAYED else every)
+
+    def checkpoint(self, applied: Snapshot) -> None:
+        """Store configuration and sessions with the next change."""
+        self._checkpoint = msgpack.encode(applied)
+        self._covered, self._uncovered = applied.last.index, 0
 
     def first(self) -> Index:
         return Index(1)
@@ -107,12 +139,14 @@ class Journal:
     def entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
         found: list[Entry] = []
         total, at = 0, after
-        while at < upto and (total <= size or not found):
+        while at < upto:
             for entry in self._some(at, upto):
-                found.append(entry)
                 total += entry.size
+                if total > size and found:
+                    return tuple(found)
+                found.append(entry)
             at = found[-1].index
-        return bounded(found, size)
+        return tuple(found)
 
     def write(self, wanted: Persist) -> tuple[Committed, ...]:
         """Make ``wanted`` durable in one atomic step; returns what it committed. Raises as ``History.write``."""
@@ -126,11 +160,13 @@ class Journal:
             raise BrokenInvariant("a snapshot of a log that nobody truncates")
         last = self.last()
         first = wanted.entries[0].index if wanted.entries else Index(last + 1)
+        vote = self._vote(wanted.hard or self.hard())
         return Write(
-            vote=None if wanted.hard is None else self._vote(wanted.hard),
+            vote=None if vote == self._history.vote() else vote,
             cut_after=Index(first - 1) if first <= last else None,
             slots=[slot_of(entry) for entry in wanted.entries],
             commit_to=wanted.hard.commit if wanted.hard and wanted.hard.commit else None,
+            sync=wanted.sync,
         )
 
     def wrote(self, wanted: Persist) -> None:
@@ -141,29 +177,34 @@ class Journal:
         first = entries[0].index
         if self._page and first <= self._page[-1].index:
             self._page = []
-        while self._cache and next(reversed(self._cache)) >= first:
-            self._cache.popitem()
+        while self._cache and self._cache[-1].index >= first:
+            self._cache.pop()
         while self._terms and self._terms[-1][0] >= first:
             self._terms.pop()
         for entry in entries:
-            self._cache[entry.index] = entry
             if not self._terms or self._terms[-1][1] != entry.term:
                 self._terms.append((entry.index, entry.term))
-        while len(self._cache) > CACHED:
-            self._cache.popitem(last=False)
+        size = sum(entry.size for entry in entries)
+        self._cache += entries
+        self._cached += size
+        self._uncovered += size
+        if self._cached > CACHED:
+            self._cache = list(bounded(self._cache[::-1], CACHED // 2))[::-1]
+            self._cached = sum(entry.size for entry in self._cache)
 
     def _vote(self, hard: HardState) -> Vote:
         candidate = None if hard.vote is None else replica_of(hard.vote)
-        return replace(self._history.vote(), term=hard.term, candidate=candidate)
+        before = self._history.vote()
+        return replace(before, term=hard.term, candidate=candidate, checkpoint=self._checkpoint)
 
     def _some(self, after: Index, upto: Index) -> list[Entry]:
-        found: list[Entry] = []
-        while (entry := self._cache.get(Index(after + len(found) + 1))) and entry.index <= upto:
-            found.append(entry)
-        if found:
-            return found
+        if self._cache and (start := after + 1 - self._cache[0].index) >= 0:
+            return self._cache[start : start + upto - after]
         if not self._page or not self._page[0].index <= after + 1 <= self._page[-1].index:
-            self._page = [entry_of(slot) for slot in self._history.slots(after)]
+            self._page = [
+                _inherited(slot) if slot.index <= self._founded else entry_of(slot)
+                for slot in self._history.slots(after)
+            ]
         start = after + 1 - self._page[0].index
         return self._page[start : start + upto - after]
 
@@ -193,6 +234,7 @@ def slot_of(entry: Entry) -> Slot:
         case Command(id=command_id, settled=settled, data=data):
             said = from_bytes(data)
             mark = _MARK.pack(command_id.origin, command_id.incarnation, command_id.number, settled)
+            mark = b"" if command_id.origin == NOBODY else mark
             return Slot(*at, said.kind, said.key, said.payload, stamp, said.texts, mark)
         case MembershipChange() as change:
             said = codec.encode(MembershipChanged(in_words(change)), MEMBERSHIP_CHANGED)
@@ -209,18 +251,21 @@ def entry_of(slot: Slot) -> Entry:
         case kind if kind == MEMBERSHIP_CHANGED:
             written: MembershipChanged = codec.from_bytes(slot.kind, slot.payload)
             return Entry(slot.index, slot.term, from_words(written.change), slot.stamped_at)
+        case _ if not slot.mark:
+            return _inherited(slot)
         case _:
-            command_id, settled = _command_id(slot)
-            data = to_bytes(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
-            return Entry(slot.index, slot.term, Command(command_id, settled, data), slot.stamped_at)
+            origin, incarnation, number, settled = _MARK.unpack(slot.mark)
+            return _command(slot, CommandId(origin, incarnation, number), settled)
 
 
-def _command_id(slot: Slot) -> tuple[CommandId, int]:
-    """An entry written before the group existed has no mark; it gets an id that no member uses."""
-    if not slot.mark:
-        return CommandId(NOBODY, 0, slot.index), slot.index
-    origin, incarnation, number, settled = _MARK.unpack(slot.mark)
-    return CommandId(NodeId(origin), incarnation, number), settled
+def _inherited(slot: Slot) -> Entry:
+    """An entry written before the group existed, of any kind, is a command with an id that no member uses."""
+    return _command(slot, CommandId(NOBODY, 0, slot.index), slot.index)
+
+
+def _command(slot: Slot, command_id: CommandId, settled: int) -> Entry:
+    data = to_bytes(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
+    return Entry(slot.index, slot.term, Command(command_id, settled, data), slot.stamped_at)
 
 
 def in_words(change: MembershipChange) -> str:

@@ -276,7 +276,7 @@ class Ledger(LedgerReader):
         known = {one.name for one in fields(Vote)}
         return Vote(**{name: value for name, value in rows.items() if name in known})
 
-    def _set_meta(self, name: str, value: str | int | None) -> None:
+    def _set_meta(self, name: str, value: str | int | bytes | None) -> None:
         self._db.execute("INSERT OR REPLACE INTO meta VALUES (?, ?)", (name, value))
 
 

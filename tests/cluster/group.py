@@ -2,17 +2,19 @@
 
 import asyncio
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from typing import cast
 
 from bot.cluster.driver import Patience
 from bot.cluster.history import History
+from bot.cluster.journal import node_of, replica_of
 from bot.cluster.memory import Memory
+from bot.cluster.peers import Hear, Identity, Peers
 from bot.cluster.port import Role
 from bot.cluster.raft import Membership, Pace, Raft
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
-from bot.consensus.raft.messages import Peer
-from bot.vocabulary import Instant
+from bot.vocabulary import Index, Instant, ReplicaId
 
 ONCE = ("received",)
 NEVER = 10**9
@@ -25,18 +27,55 @@ class Wire:
 
     members: dict[NodeId, Raft] = field(default_factory=dict)
     cut: set[NodeId] = field(default_factory=set)
+    ends: dict[NodeId, "End"] = field(default_factory=dict)
+    largest: int = 0
 
-    def send(self, message: Peer) -> None:
-        asyncio.get_running_loop().call_soon(self._arrive, message)
+    def links(self, one: NodeId, other: NodeId) -> bool:
+        return one != other and {one, other} <= self.members.keys() - self.cut
 
-    def _arrive(self, message: Peer) -> None:
-        target = self.members.get(message.target)
-        if target is not None and not {message.source, message.target} & self.cut:
-            target.hear(message)
+    def lose(self, node: NodeId) -> None:
+        """Cut it off, and tell the others, as when its process is killed."""
+        self.cut.add(node)
+        for other in self.members.keys() - self.cut:
+            self.ends[other].lost(replica_of(node))
+
+
+class End:
+    """The part of ``Peers`` that Raft uses."""
+
+    heard: Hear
+    lost: Callable[[ReplicaId], None]
+
+    def __init__(self, wire: Wire, node: NodeId) -> None:
+        self.me = Identity(f"member-{node}", str(node), replica_of(node))
+        self._wire, self._node = wire, node
+        wire.ends[node] = self
+
+    @property
+    def connected(self) -> list[Identity]:
+        return [end.me for to, end in self._wire.ends.items() if self._wire.links(self._node, to)]
+
+    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+        self._wire.largest = max(self._wire.largest, len(body))
+        asyncio.get_running_loop().call_soon(self._arrive, node_of(to), body)
+        return True
+
+    def hear(self, topic: str, handler: Hear) -> None:
+        self.heard = handler
+
+    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+        self.lost = handler
+
+    def _arrive(self, to: NodeId, body: bytes) -> None:
+        if self._wire.links(self._node, to):
+            self._wire.ends[to].heard(self.me, body)
 
 
 class Group:
     """``size`` founders, started at once, each on its own history."""
+
+    pace = Pace(tick=0.01, patience=Patience(again=10, give_up=NEVER))
+    founded = Index(0)
 
     def __init__(
         self, size: int, now: int = 7, disk: Callable[[NodeId], History] = lambda _: Memory(ONCE)
@@ -50,9 +89,9 @@ class Group:
             self.start(node, fresh=True)
 
     def start(self, node: NodeId, *, fresh: bool = False) -> Raft:
-        member = Membership(node, self.founders, fresh)
-        pace = Pace(tick=0.01, seed=node, patience=Patience(give_up=NEVER))
-        raft = Raft(self.histories[node], member, self.wire, lambda: self.now, pace)
+        member = Membership(node, self.founders, fresh, self.founded)
+        peers, pace = cast("Peers", End(self.wire, node)), replace(self.pace, seed=node)
+        raft = Raft(self.histories[node], member, peers, lambda: self.now, pace)
         self.wire.members[node] = raft
         return raft
 
@@ -67,4 +106,8 @@ class Group:
         return next(one for one in self.members if one.status().role is Role.FOLLOWER)
 
     async def close(self) -> None:
-        await asyncio.gather(*(member.close() for member in self.members))
+        async def close(node: NodeId) -> None:
+            await self.wire.members[node].close()
+            self.wire.lose(node)
+
+        await asyncio.gather(*map(close, self.wire.members))

@@ -1,10 +1,11 @@
 """Entries of the log, and what a replica must keep on disk. The protocol does not read the commands' bytes."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
+from bot.consensus.raft.sent import Sent
+from bot.frozen import dataclass, field
 from bot.vocabulary import Index, Term
 
 OVERHEAD = 64
@@ -12,7 +13,7 @@ OVERHEAD = 64
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class CommandId:
+class CommandId(Sent):
     """Identifies one proposal permanently, however often it is sent: the ``number``-th since ``origin`` started.
 
     ``incarnation`` counts the starts of ``origin``. It is on disk before the first proposal is sent.
@@ -24,7 +25,7 @@ class CommandId:
 
 
 @dataclass(frozen=True, slots=True)
-class Command:
+class Command(Sent):
     """A proposal. Its incarnation will not send those with a number below ``settled`` again (§6.3)."""
 
     id: CommandId
@@ -33,7 +34,7 @@ class Command:
 
 
 @dataclass(frozen=True, slots=True)
-class Opening:
+class Opening(Sent):
     """The empty entry with which a leader starts its term, so that earlier entries can be committed (§3.6.2)."""
 
     leader: NodeId
@@ -43,7 +44,7 @@ Content = Command | MembershipChange | Opening
 
 
 @dataclass(frozen=True, slots=True)
-class Position:
+class Position(Sent):
     """Index and term of an entry, to compare two logs (§3.6.1): the later term wins, then the longer log."""
 
     index: Index
@@ -54,7 +55,7 @@ class Position:
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class Entry(Sent):
     """``stamp`` is the clock of the leader that appended it; the protocol never reads it."""
 
     index: Index

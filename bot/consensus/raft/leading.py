@@ -100,9 +100,7 @@ def send_append(member: Member, to: NodeId, *, even_empty: bool = True) -> bool:
 
 def appended(member: Member, message: AppendEntriesResponse) -> None:
     """A follower's answer: send the next entries, or go back to where the logs may match (§3.5)."""
-    progress = member.progress.get(message.source)
-    if progress is None:
-        return
+    progress = member.progress[message.source]
     progress.active = True
     if message.hint is not None:
         _go_back(member, message.source, progress, message)
@@ -124,9 +122,7 @@ def appended(member: Member, message: AppendEntriesResponse) -> None:
 
 def heard(member: Member, message: HeartbeatResponse) -> None:
     """The follower is alive: retry what it lacks, and count the answer as a confirmation for reads (§6.4)."""
-    progress = member.progress.get(message.source)
-    if progress is None:
-        return
+    progress = member.progress[message.source]
     progress.active, progress.paused_sending = True, False
     if progress.match < member.log.last or progress.flow is Flow.PROBE:
         send_append(member, message.source)
@@ -147,7 +143,10 @@ def commit(member: Member) -> bool:
 def transfer(member: Member, message: TransferLeadership) -> None:
     """Accept no more proposals, update the successor, then tell it to start. Lasts one election timeout (§3.10)."""
     to, progress = message.to, member.progress.get(message.to)
-    if progress is None or progress.learner or to in {member.me, member.successor}:
+    if progress is None or progress.learner or to == member.successor:
+        return
+    if to == member.me:  # calls off a transfer
+        member.successor = None
         return
     member.elapsed = 0
     member.successor = to
@@ -217,6 +216,8 @@ def _refusal(member: Member, change: MembershipChange) -> str | None:
     """Why ``change`` may not be appended: one change at a time, and only what the configuration allows (§4.1)."""
     if member.last_change > member.log.applied:
         return f"the change at {member.last_change} is not applied yet"
+    if change.joint and not change.changes:
+        return "a joint configuration needs at least one change"
     try:
         member.configuration.changed(change)
     except UserMistake as mistake:

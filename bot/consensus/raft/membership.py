@@ -4,12 +4,14 @@ A change is a pure function of the configuration before it. Source: dissertation
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import StrEnum
 from typing import assert_never
 
 from bot.consensus.quorum import Joint, Majority, NodeId, spelled
+from bot.consensus.raft.sent import Sent
 from bot.errors import UserMistake
+from bot.frozen import dataclass
 
 NOBODY: frozenset[NodeId] = frozenset()
 
@@ -38,7 +40,7 @@ class Transition(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class MembershipChange:
+class MembershipChange(Sent):
     """An entry of the log. Without changes it ends a joint configuration."""
 
     changes: tuple[Change, ...] = ()

@@ -1,10 +1,10 @@
 """The messages between members. Each contains the term of its sender."""
 
-from dataclasses import dataclass
-
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, Entry, Position, Snapshot
 from bot.consensus.raft.membership import MembershipChange
+from bot.consensus.raft.sent import Sent
+from bot.frozen import dataclass
 from bot.vocabulary import Index, Term
 
 NO_TERM = Term(0)
@@ -14,7 +14,7 @@ NOWHERE = Position(Index(0), Term(0))
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class ReadId:
+class ReadId(Sent):
     """Identifies one linearizable read, as ``CommandId`` identifies a command."""
 
     origin: NodeId
@@ -23,7 +23,7 @@ class ReadId:
 
 
 @dataclass(frozen=True, slots=True)
-class Message:
+class Message(Sent):
     source: NodeId
     target: NodeId
     term: Term
@@ -135,5 +135,6 @@ Peer = (
 )
 
 FROM_LEADER = AppendEntries | Heartbeat | InstallSnapshot
+ANSWERS = AppendEntriesResponse | HeartbeatResponse | RequestVoteResponse
 ANSWERS_OF_THE_DISK = AppendEntriesResponse | RequestVoteResponse
 """Promises: they are sent once the promised data is on disk."""

@@ -73,6 +73,11 @@ class Node:
         me = self.member.me
         self.step(TransferLeadership(me, me, self.member.term, to))
 
+    def remind_successor(self) -> None:
+        """A successor ignores the request to lead while it has a membership change to apply."""
+        if self.member.successor is not None:
+            leading.hand_over(self.member, self.member.successor)
+
     def campaign(self) -> None:
         """Start an election, as after an election timeout."""
         election.timed_out(self.member)

@@ -1,11 +1,10 @@
 """What the caller must do for the protocol, in the order in which it must be done."""
 
-from dataclasses import dataclass, field
-
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Content, Entry, HardState, Snapshot
 from bot.consensus.raft.messages import Peer, ReadId
+from bot.frozen import dataclass, field
 from bot.vocabulary import Index
 
 

@@ -6,6 +6,7 @@ from bot.consensus.raft import election, following, leading, reading
 from bot.consensus.raft.automaton import Role, Why
 from bot.consensus.raft.member import Member
 from bot.consensus.raft.messages import (
+    ANSWERS,
     FROM_LEADER,
     NO_TERM,
     AppendEntries,
@@ -29,6 +30,9 @@ def step(member: Member, message: Peer) -> None:
     """Handle one message. Never waits; the results are in the member's outbox."""
     if isinstance(message, RequestVote | RequestVoteResponse):
         election.learn(member, message)
+    # a removed member must not end a term with its answer (§4.2.3)
+    if message.source not in member.progress and isinstance(message, ANSWERS):
+        return
     if not _of_this_term(member, message):
         return
     match member.role, message:

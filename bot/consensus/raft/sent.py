@@ -1,0 +1,17 @@
+"""The base of the types that members send to each other. Use it with ``dataclass`` of ``bot.frozen``.
+
+Each is encoded as its class name followed by its fields. So names and order are part of the protocol between releases:
+add a field only at the end, with a default.
+"""
+
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+
+if TYPE_CHECKING:
+
+    class Sent: ...
+
+else:
+
+    class Sent(Struct, frozen=True, order=True, tag=True, array_like=True, gc=False): ...
