@@ -72,7 +72,8 @@ class Vote:
 class Change:
     """One atomic write, applied in this order: vote, cut, append, commit.
 
-    Without ``sync``, a power loss before the next synced write may undo it, unless it erases a text.
+    Without ``sync``, a power loss before the next synced write may undo it, unless it erases a text or commits a
+    change of membership: a removed member may be gone by then.
     """
 
     vote: Vote | None = None

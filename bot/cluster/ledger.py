@@ -1,18 +1,19 @@
 """The log on disk: one SQLite file, written by one thread of one process.
 
-A change is one transaction and one sync. After a failed write the ledger accepts no further change:
+A change is one transaction and at most one sync. After a failed write the ledger accepts no further change:
 only a restart shows what is on the disk.
 """
 
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
-from dataclasses import asdict, fields, replace
+from dataclasses import asdict, fields
 from pathlib import Path
 from typing import Any, NoReturn
 
 import apsw
 
+from bot.cluster import tables
 from bot.cluster.chain import settle
 from bot.cluster.checkpoint import Checkpointer
 from bot.cluster.history import (
@@ -29,27 +30,13 @@ from bot.cluster.history import (
     erases_nothing,
 )
 from bot.cluster.outcome import NotCommitted, OutcomeUnknown, Stopped
+from bot.cluster.port import MEMBERSHIP_CHANGED
 from bot.cluster.reader import LedgerReader
-from bot.cluster.rows import Row, slot_of, text_of, text_row
 from bot.cluster.schema import WriterLock, close, damage, open_writer
 from bot.errors import Misconfigured
 from bot.record.entry import Committed
-from bot.record.text import Text
-from bot.vocabulary import Index, Instant, Term
+from bot.vocabulary import Index, Term, TextId
 
-_ROWS = 64
-"""Rows per statement. Fewer calls into SQLite are faster, since each one releases and retakes Python's GIL."""
-
-_INSERT = """INSERT INTO entries
-    (idx, term, kind, key, stamped_at, recorded_at, first, hash, mark, payload) VALUES """
-_INSERT_TEXTS = "INSERT OR IGNORE INTO texts VALUES "
-_ERASE = "DELETE FROM texts WHERE id IN "
-_SETTLE = "UPDATE entries SET recorded_at = ?, first = ?, hash = ? WHERE idx = ?"
-_KNOWN = "SELECT kind, key, recorded_at FROM entries WHERE first = 1 AND key IN "
-_SLOTS = """SELECT idx, term, kind, key, payload, stamped_at, mark FROM entries
-    WHERE idx > ? ORDER BY idx LIMIT ?"""
-_TEXTS_OF = """SELECT id, salt, content, repo, number, comment FROM texts
-    WHERE idx = ? ORDER BY rowid"""
 _TIP = "SELECT idx, term FROM entries ORDER BY idx DESC LIMIT 1"
 _FORGET_SNAPSHOTS = """DELETE FROM snapshots WHERE rowid NOT IN
     (SELECT rowid FROM snapshots ORDER BY idx DESC, fold_version DESC LIMIT ?)"""
@@ -83,11 +70,14 @@ class Ledger(LedgerReader):
             self._once_kinds = frozenset(once_kinds)
             self._erases = erases
             self._writing = threading.Lock()
+            self._synchronous = synchronous
+            self._syncing = True
             self._fault: Exception | None = None
             try:
                 self._head = super().head()
                 self._tip = self._read_tip()
                 self._vote = self._read_vote()
+                self._open = self._read_open()  # the slots after the head
             except apsw.Error as error:
                 raise Misconfigured(f"{path}: {damage(error)}") from error
             self._checkpoints = Checkpointer(path, vfs, synchronous, self._fail)
@@ -115,17 +105,22 @@ class Ledger(LedgerReader):
         return self._tip
 
     def slots(self, after: Index, limit: int = PAGE) -> tuple[Slot, ...]:
-        rows = self._all(_SLOTS, (after, limit))
-        return tuple(replace(slot_of(row), texts=self._texts_of(row[0])) for row in rows)
+        with self._reading:
+            return tables.read_slots(self._reader, after, limit)
 
     def write(self, change: Change) -> tuple[Committed, ...]:
         with self._writing:
             self._refuse_when_stopped()
             check(change, self._head, self._tip, self._vote)
             self._bound_wal()
-            with self._transaction():
-                settled = self._apply(change)
-                erased = self._erase(settled)
+            kept = None if change.cut_after is None else change.cut_after - self._head.index
+            slots = [*self._open[:kept], *change.slots]
+            due = [] if change.commit_to is None else slots[: change.commit_to - self._head.index]
+            settled, erased = self._settle(due)
+            sync = change.sync or erased or any(one.kind == MEMBERSHIP_CHANGED for one in due)
+            with self._transaction(sync=bool(sync)):
+                self._apply(change, settled, erased)
+            self._open = slots[len(due) :]
             self._vote = change.vote or self._vote
             if change.slots:
                 self._tip = Tip(change.slots[-1].index, change.slots[-1].term)
@@ -155,80 +150,38 @@ class Ledger(LedgerReader):
                 self._db.execute(_FORGET_SNAPSHOTS, (SNAPSHOTS_KEPT,))
 
     @contextmanager
-    def _transaction(self) -> Iterator[None]:
+    def _transaction(self, *, sync: bool = True) -> Iterator[None]:
+        """With ``NORMAL``, a power loss may undo the newest transactions, but it cannot damage the file."""
         try:
+            if sync != self._syncing:
+                self._db.pragma("synchronous", self._synchronous if sync else "NORMAL")
+                self._syncing = sync
             self._db.execute("BEGIN IMMEDIATE")
             yield
         except Exception as error:  # noqa: BLE001 - any error must undo the whole change
             self._roll_back(error)
         self._commit()
 
-    def _apply(self, change: Change) -> list[tuple[Committed, bytes]]:
+    def _apply(self, change: Change, settled: tables.Settled, erased: Sequence[TextId]) -> None:
         if change.vote is not None:
             for name, value in asdict(change.vote).items():
                 self._set_meta(name, value)
         if change.cut_after is not None:
-            self._db.execute("DELETE FROM entries WHERE idx > ?", (change.cut_after,))
-            self._db.execute("DELETE FROM texts WHERE idx > ?", (change.cut_after,))
-        settled = self._settle(change)
-        self._insert(change.slots, {done.entry.index: (done, digest) for done, digest in settled})
-        return settled
+            tables.cut(self._db, change.cut_after)
+        tables.store(self._db, change.slots, settled)
+        if erased:
+            tables.erase(self._db, erased)
 
-    def _erase(self, settled: Sequence[tuple[Committed, bytes]]) -> bool:
-        """Delete the texts that the committed entries erase, in the same transaction; ``secure_delete`` wipes them."""
-        texts = [text for done, _ in settled for text in self._erases(done.entry)]
-        for start in range(0, len(texts), _ROWS):
-            some = texts[start : start + _ROWS]
-            self._db.execute(_ERASE + _marks(len(some)), some)
-        return bool(texts)
-
-    def _settle(self, change: Change) -> list[tuple[Committed, bytes]]:
-        if change.commit_to is None:
-            return []
-        end = change.commit_to
-        new = [slot for slot in change.slots if slot.index <= end]
-        old_end = new[0].index - 1 if new else end
-        waiting = old_end - self._head.index
-        rows = self._db.execute(_SLOTS, (self._head.index, waiting)).fetchall()
-        old = [slot_of(row) for row in rows]
-        slots = old + new
-        settled = settle(self._head, slots, self._known(slots), self._once_kinds)
-        if old:
-            self._db.executemany(
-                _SETTLE,
-                [
-                    (done.entry.recorded_at, done.first, digest, done.entry.index)
-                    for done, digest in settled[: len(old)]
-                ],
-            )
-        return settled
-
-    def _known(self, slots: Sequence[Slot]) -> dict[tuple[str, str], Instant]:
-        keys = list({slot.key for slot in slots if slot.kind in self._once_kinds})
-        known: dict[tuple[str, str], Instant] = {}
-        for start in range(0, len(keys), _ROWS):
-            some = keys[start : start + _ROWS]
-            for kind, key, time in self._db.execute(_KNOWN + _marks(len(some)), some):
-                known[kind, key] = max(time, known.get((kind, key), time))
-        return known
-
-    def _insert(self, slots: Sequence[Slot], settled: dict[Index, tuple[Committed, bytes]]) -> None:
-        entries: list[Row] = []
-        texts: list[Row] = []
-        for slot in slots:
-            done = settled.get(slot.index)
-            fate = (done[0].entry.recorded_at, done[0].first, done[1]) if done else (None,) * 3
-            head = (slot.index, slot.term, slot.kind, slot.key, slot.stamped_at)
-            entries.append((*head, *fate, slot.mark, slot.payload))
-            texts += (text_row(text, slot.index) for text in slot.texts)
-        self._insert_rows(_INSERT, entries)
-        self._insert_rows(_INSERT_TEXTS, texts)
-
-    def _insert_rows(self, sql: str, rows: list[Row]) -> None:
-        for start in range(0, len(rows), _ROWS):
-            some = rows[start : start + _ROWS]
-            marks = ", ".join([_marks(len(some[0]))] * len(some))
-            self._db.execute(sql + marks, [value for row in some for value in row])
+    def _settle(self, slots: Sequence[Slot]) -> tuple[tables.Settled, list[TextId]]:
+        """What committing ``slots`` makes of them, and the texts that they erase. Writes nothing."""
+        if not slots:
+            return [], []
+        try:
+            keys = {slot.key for slot in slots if slot.kind in self._once_kinds}
+            settled = settle(self._head, slots, tables.known(self._db, keys), self._once_kinds)
+            return settled, [text for done, _ in settled for text in self._erases(done.entry)]
+        except Exception as error:  # noqa: BLE001 - any error must stop the ledger
+            self._roll_back(error)
 
     def _commit(self) -> None:
         try:
@@ -264,8 +217,11 @@ class Ledger(LedgerReader):
         self._checkpoints.grown(pages)
         return apsw.SQLITE_OK
 
-    def _texts_of(self, index: Index) -> tuple[Text, ...]:
-        return tuple(text_of(row) for row in self._all(_TEXTS_OF, (index,)))
+    def _read_open(self) -> list[Slot]:
+        slots: list[Slot] = []
+        while some := self.slots(slots[-1].index if slots else self._head.index):
+            slots += some
+        return slots
 
     def _read_tip(self) -> Tip:
         row = self._one(_TIP, ())
@@ -278,7 +234,3 @@ class Ledger(LedgerReader):
 
     def _set_meta(self, name: str, value: str | int | bytes | None) -> None:
         self._db.execute("INSERT OR REPLACE INTO meta VALUES (?, ?)", (name, value))
-
-
-def _marks(count: int) -> str:
-    return "(" + ", ".join("?" * count) + ")"

@@ -111,15 +111,15 @@ class Raft:
 
     async def confirm(self, fence: Fence) -> None:
         """A slow round is repeated: this process may have been frozen, and another elected, since the answers left."""
-        clock = asyncio.get_running_loop().time
+        loop = asyncio.get_running_loop()
         self._refuse_when_stopped()
         for _ in range(CONFIRMATIONS):
-            began = clock()
+            began = loop.time()
             if fence == self.fence:
                 await self.barrier()
             if fence != self.fence:
                 raise NotCommitted(f"term {fence.term} does not lead any more")
-            if clock() - began < FRESH * self._pace.timeout:
+            if loop.time() - began < FRESH * self._pace.timeout:
                 return
         raise NotCommitted("the majority answers too slowly to confirm who leads; ask again")
 

@@ -23,6 +23,8 @@ _BUSY_MS = 10_000
 _PATIENCE_MS = 100
 """How long a checkpoint waits for readers. It is short, since the writer may be waiting for the checkpoint."""
 _FULL = 2
+_STATEMENTS = 320
+"""Prepared statements that are kept: the writer has one for each number of rows."""
 _BESIDE = ("-wal", "-shm", "-journal")
 """Suffixes of the files that SQLite keeps beside a database."""
 _NAME = "name the bot's folder in ECOS_DATA_DIR"
@@ -136,7 +138,7 @@ def open_checkpointer(path: Path, vfs: str | None, synchronous: str) -> apsw.Con
 
 
 def close(db: apsw.Connection) -> None:
-    """Close, ignoring errors of the disk: they lose nothing, since every commit is synced already."""
+    """Close, ignoring errors of the disk: they lose nothing, since all that was promised is synced already."""
     with suppress(apsw.Error):
         db.close(force=True)
 
@@ -187,7 +189,7 @@ def _make_files_private(path: Path) -> None:
 
 def _connect(path: Path | str, flags: int, vfs: str | None) -> apsw.Connection:
     try:
-        db = apsw.Connection(str(path), flags=flags, vfs=vfs)
+        db = apsw.Connection(str(path), flags=flags, vfs=vfs, statementcachesize=_STATEMENTS)
     except apsw.Error as error:
         raise Misconfigured(f"{path}: cannot be opened: {error}") from error
     db.set_busy_timeout(_BUSY_MS)

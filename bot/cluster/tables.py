@@ -1,0 +1,100 @@
+"""The statements with which the ledger writes and reads its slots. The caller holds the lock and the transaction."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from functools import cache
+from itertools import chain, groupby
+from operator import itemgetter
+
+import apsw
+
+from bot.cluster.history import Slot
+from bot.cluster.rows import Row, slot_of, text_of, text_row
+from bot.frozen import replace
+from bot.record.entry import BATCH_LIMIT, Committed
+from bot.vocabulary import Index, Instant, TextId
+
+Settled = Sequence[tuple[Committed, bytes]]
+"""Committed entries, each with its hash."""
+
+_ROWS = 64
+"""Rows per statement. Fewer calls into SQLite are faster, since each one releases and retakes Python's GIL."""
+
+_INSERT = """INSERT INTO entries
+    (idx, term, kind, key, stamped_at, recorded_at, first, hash, mark, payload) VALUES {}"""
+_INSERT_TEXTS = "INSERT OR IGNORE INTO texts VALUES {}"
+_ERASE = "DELETE FROM texts WHERE id IN ({})"
+_SETTLE = """UPDATE entries SET recorded_at = column2, first = column3, hash = column4
+    FROM (VALUES {}) WHERE idx = column1"""
+_KNOWN = "SELECT kind, key, recorded_at FROM entries WHERE first = 1 AND key IN ({})"
+_SLOTS = """SELECT e.idx, term, kind, key, payload, stamped_at, mark,
+    (SELECT sum(length(content)) FROM texts WHERE idx = e.idx)
+    FROM entries e WHERE e.idx > ? ORDER BY e.idx LIMIT ?"""
+_TEXTS = """SELECT idx, id, salt, content, repo, number, comment FROM texts
+    WHERE idx > ? AND idx <= ? ORDER BY idx, rowid"""
+
+
+def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[Slot, ...]:
+    """With their texts. Ends after the slot with which they have a megabyte."""
+    slots: dict[Index, Slot] = {}
+    size = 0
+    with db, closing(db.execute(_SLOTS, (after, limit))) as rows:
+        for row in rows:
+            slots[row[0]] = slot_of(row[:-1])
+            size += len(row[4]) + (row[-1] or 0)
+            if size > BATCH_LIMIT:
+                break
+        texts = db.execute(_TEXTS, (after, after + len(slots))).fetchall()
+    for index, some in groupby(texts, itemgetter(0)):
+        slots[index] = replace(slots[index], texts=tuple(text_of(row[1:]) for row in some))
+    return tuple(slots.values())
+
+
+def known(db: apsw.Connection, keys: set[str]) -> dict[tuple[str, str], Instant]:
+    """When the last ``first`` entry of each kind was recorded under these keys."""
+    found: dict[tuple[str, str], Instant] = {}
+    for statement in _statements(_KNOWN, [(key,) for key in keys]):
+        for kind, key, time in db.execute(*statement):
+            found[kind, key] = max(time, found.get((kind, key), time))
+    return found
+
+
+def cut(db: apsw.Connection, after: Index) -> None:
+    db.execute("DELETE FROM entries WHERE idx > ?", (after,))
+    db.execute("DELETE FROM texts WHERE idx > ?", (after,))
+
+
+def store(db: apsw.Connection, slots: Sequence[Slot], settled: Settled) -> None:
+    """Insert ``slots``, and commit ``settled``, whether they are among these or older."""
+    fates = {one.entry.index: (one.entry.recorded_at, one.first, digest) for one, digest in settled}
+    entries: list[Row] = []
+    texts: list[Row] = []
+    for slot in slots:
+        head = (slot.index, slot.term, slot.kind, slot.key, slot.stamped_at)
+        entries.append(head + fates.pop(slot.index, (None, None, None)) + (slot.mark, slot.payload))
+        if slot.texts:
+            texts += (text_row(text, slot.index) for text in slot.texts)
+    _run(db, _SETTLE, [(index, *fate) for index, fate in fates.items()])
+    _run(db, _INSERT, entries)
+    _run(db, _INSERT_TEXTS, texts)
+
+
+def erase(db: apsw.Connection, texts: Sequence[TextId]) -> None:
+    """``secure_delete`` wipes them."""
+    _run(db, _ERASE, [(text,) for text in texts])
+
+
+def _run(db: apsw.Connection, sql: str, rows: list[Row]) -> None:
+    for statement in _statements(sql, rows):
+        db.execute(*statement)
+
+
+def _statements(sql: str, rows: list[Row]) -> Iterator[tuple[str, Row]]:
+    for start in range(0, len(rows), _ROWS):
+        some = rows[start : start + _ROWS]
+        yield _marked(sql, len(some), len(some[0])), tuple(chain.from_iterable(some))
+
+
+@cache
+def _marked(sql: str, rows: int, columns: int) -> str:
+    return sql.format(", ".join(["(" + ", ".join("?" * columns) + ")"] * rows))

@@ -1,0 +1,210 @@
+"""A Raft member as an engine: who leads, what it accepts, and how it stops."""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+
+import pytest
+from msgspec import msgpack
+
+from bot.cluster import wire
+from bot.cluster.driver import Patience
+from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
+from bot.cluster.pace import MIB, OPTIONS, Membership
+from bot.cluster.port import Fence
+from bot.consensus.quorum import NodeId
+from bot.consensus.raft.entry import Command, CommandId, Entry, Position
+from bot.consensus.raft.messages import AppendEntries, Forward, Heartbeat
+from bot.errors import Misconfigured
+from bot.record.entry import Proposal
+from bot.record.text import salted
+from bot.vocabulary import Index, ReplicaId, Term
+from tests.cluster.group import NEVER, Group
+from tests.cluster.meshes import until
+
+ONE, TWO, THREE = map(NodeId, (1, 2, 3))
+SOME = [Proposal("received", "k", b"")]
+LONG = 10**6
+"""Ticks that pass only when a test moves the clock."""
+
+
+class Calm(Group):
+    """No timeout ever starts an election, and no call is repeated after a time."""
+
+    pace = replace(
+        Group.pace,
+        options=replace(OPTIONS, election_ticks=LONG),
+        patience=Patience(again=NEVER, give_up=10 * LONG),
+    )
+
+
+def played(story: Callable[[Group, Fence], Awaitable[None]]) -> Callable[[], None]:
+    """In a calm group of three, whose first member leads."""
+
+    async def whole() -> None:
+        group = Calm(3)
+        await story(group, await group.members[0].claim())
+        await group.close()
+
+    return lambda: asyncio.run(whole())
+
+
+def freeze(ticks: int) -> None:
+    """As after SIGSTOP and SIGCONT: the clock has moved, and nothing else."""
+    loop = asyncio.get_running_loop()
+    before = loop.time
+    loop.time = lambda: before() + ticks * Calm.pace.tick  # type: ignore[method-assign]
+
+
+def test_a_sole_voter_leads_without_a_timeout() -> None:
+    async def story() -> None:
+        group, seen = Calm(1), []
+        (raft,) = group.members
+        raft.on_lead(lambda: seen.append((raft.fence, raft.status().committed)))
+        await raft.append(SOME)
+        await group.close()
+        assert [fence for fence, _ in seen] == [Fence(Term(1), ReplicaId("replica-1")), None]
+        assert seen[0][1] >= 1
+
+    asyncio.run(story())
+
+
+@played
+async def test_waiting_calls_go_to_the_successor_of_a_lost_leader(
+    group: Group, fence: Fence
+) -> None:
+    group.wire.cut.add(ONE)
+    calls = asyncio.gather(group.members[2].append(SOME), group.members[2].barrier())
+    await asyncio.sleep(0.01)
+    group.wire.lose(ONE)
+    (receipt,), _index = await calls
+    assert receipt.term > 1
+
+
+@played
+async def test_a_voter_that_is_behind_does_not_block_the_failover(
+    group: Group, fence: Fence
+) -> None:
+    group.wire.cut.add(TWO)
+    await group.members[0].append(SOME)
+    group.wire.cut.clear()
+    group.wire.lose(ONE)
+    await until(lambda: group.members[2].fence)
+
+
+@played
+async def test_one_lost_connection_does_not_end_the_term(group: Group, fence: Fence) -> None:
+    group.wire.ends[TWO].lost(fence.replica)
+    await group.members[1].append(SOME)
+    await group.members[0].confirm(fence)
+
+
+@played
+async def test_a_leader_that_closes_hands_over(group: Group, fence: Fence) -> None:
+    await group.members[0].close()
+    assert group.leader() is not group.members[0]
+
+
+@played
+async def test_the_fence_is_gone_before_the_next_term_is_in_the_tail(
+    group: Group, fence: Fence
+) -> None:
+    old, seen = group.members[0], []
+    old.on_lead(lambda: seen.append((old.fence, old.status().committed)))
+    old.hand_over(ReplicaId("replica-3"))
+    await old.append(SOME)
+    assert seen == [(None, 1)]
+    assert group.leader() is group.members[2]
+
+
+@played
+async def test_answers_from_before_a_freeze_confirm_nothing(group: Group, fence: Fence) -> None:
+    end, unread = group.wire.ends[ONE], []
+    heard, end.heard = end.heard, lambda *message: unread.append(message)
+    confirming = asyncio.create_task(group.members[0].confirm(fence))
+    await until(lambda: any(b"ReadId" in body for _, body in unread))
+    group.wire.lose(ONE)
+    await group.members[1].append(SOME)
+    freeze(LONG)
+    for message in unread:
+        heard(*message)
+    await asyncio.sleep(0.01)
+    end.heard = heard
+    group.wire.cut.clear()
+    with pytest.raises(NotCommitted):
+        await confirming
+
+
+@played
+async def test_calls_give_up_by_the_clock_though_ticks_were_missed(
+    group: Group, fence: Fence
+) -> None:
+    group.wire.cut.add(THREE)
+    group.wire.lose(ONE)
+    calls = [asyncio.create_task(one.append(SOME)) for one in group.members[:2]]
+    await asyncio.sleep(0.01)
+    freeze(10 * LONG)
+    errors = await asyncio.gather(*calls, return_exceptions=True)
+    assert list(map(type, errors)) == [OutcomeUnknown, NoLeader]
+
+
+@played
+async def test_appends_of_one_turn_travel_together(group: Group, fence: Fence) -> None:
+    end, bodies = group.wire.ends[ONE], []
+    end.heard = lambda _sender, body: bodies.append(body)
+    calls = asyncio.gather(*(group.members[1].append(SOME) for _ in range(50)))
+    await until(lambda: any(b"Forward" in body for body in bodies))
+    sent = [one for body in bodies for one in wire.decode(body) if isinstance(one, Forward)]
+    assert [len(one.contents) for one in sent] == [50]
+    group.wire.lose(ONE)
+    await calls
+
+
+@played
+async def test_large_texts_are_copied_and_too_large_ones_refused(
+    group: Group, fence: Fence
+) -> None:
+    text = salted("x" * 10 * MIB, bytes(16))
+    large = Proposal("received", "k", b"", (text,))
+    with pytest.raises(Refused, match="with its texts"):
+        await group.members[1].append([large] * 5)
+    await group.members[1].append([large])
+    await group.members[2].barrier()
+    assert group.histories[THREE].text(text.id) == text.content
+
+
+@played
+async def test_what_is_unreadable_or_not_the_senders_is_dropped(group: Group, fence: Fence) -> None:
+    ends = group.wire.ends
+    wrong = [Heartbeat(THREE, ONE, Term(9), Index(0)), Heartbeat(TWO, THREE, Term(9), Index(0))]
+    for body in (b"", b"\xc1", wire.encode([["Heartbeat", "x"]]), wire.encode(wrong)):
+        ends[ONE].heard(ends[TWO].me, body)
+    assert group.members[0].fence == fence
+
+
+@played
+async def test_an_error_in_the_core_stops_the_member(group: Group, fence: Fence) -> None:
+    raft, ends = group.members[0], group.wire.ends
+    calls = asyncio.gather(raft.append(SOME), raft.barrier(), return_exceptions=True)
+    await asyncio.sleep(0)
+    ends[ONE].heard(ends[TWO].me, wire.encode([Heartbeat(TWO, ONE, fence.term, Index(0))]))
+    assert (raft.fence, raft.status().fault) == (None, "2 and 1 lead term 1")
+    assert list(map(type, await calls)) == [OutcomeUnknown, Stopped]
+    with pytest.raises(Stopped):
+        await anext(raft.tail(Index(1)))
+
+
+def test_the_encoding_stays_readable_for_other_releases() -> None:
+    entry = Entry(Index(6), Term(3), Command(CommandId(TWO, 7, 9), 8, b"x"), 10)
+    message = AppendEntries(ONE, TWO, Term(3), Position(Index(5), Term(2)), (entry,), Index(4))
+    entries = [["Entry", 6, 3, ["Command", ["CommandId", 2, 7, 9], 8, b"x"], 10]]
+    plain = ["AppendEntries", 1, 2, 3, ["Position", 5, 2], entries, 4]
+
+    assert msgpack.decode(wire.encode(message)) == plain
+    assert wire.decode(msgpack.encode([[*plain, "a newer field"]])) == [message]
+
+
+@pytest.mark.parametrize("name", ["a", "replica-0", "replica-01", f"replica-{2**64}"])
+def test_an_id_that_cannot_be_stored_is_refused(name: ReplicaId) -> None:
+    with pytest.raises(Misconfigured, match="replica-N"):
+        Membership.of(name, ReplicaId("replica-1"), Index(0))

@@ -1,0 +1,160 @@
+"""A group that is founded on an existing log: members join, catch up, and start again."""
+
+import asyncio
+import tracemalloc
+from pathlib import Path
+
+import pytest
+
+from bot.cluster.history import PAGE, Change, History, Slot, Vote
+from bot.cluster.journal import replica_of
+from bot.cluster.ledger import Ledger
+from bot.cluster.memory import Memory
+from bot.cluster.pace import MIB, OPTIONS, Membership
+from bot.cluster.port import TERM_STARTED, Electorate
+from bot.cluster.raft import Raft
+from bot.consensus.quorum import NodeId
+from bot.frozen import replace
+from bot.record.entry import Proposal
+from bot.record.text import salted
+from bot.vocabulary import Index, Instant, Term
+from tests.cluster.group import ONCE, Group
+from tests.cluster.meshes import until
+
+WORDS = salted("words", bytes(16))
+SOME = [Proposal("received", "k", b"")]
+
+
+class Counting(Ledger):
+    read_slots = 0
+
+    def slots(self, after: Index, limit: int = PAGE) -> tuple[Slot, ...]:
+        found = super().slots(after, limit)
+        self.read_slots += len(found)
+        return found
+
+
+def solo(history: History, entries: int) -> History:
+    first = Slot(Index(1), Term(1), TERM_STARTED, "8c1e-a-uuid", b"", Instant(1), (WORDS,))
+    history.write(Change(Vote(Term(1)), slots=[first], commit_to=Index(1)))
+    for start in range(2, entries + 1, 1_000):
+        some = map(Index, range(start, min(start + 1_000, entries + 1)))
+        slots = [Slot(at, Term(1), "received", str(at), bytes(400), Instant(1)) for at in some]
+        history.write(Change(slots=slots, commit_to=slots[-1].index))
+    return history
+
+
+def found(history: History, founder: int) -> Group:
+    group, name = Group(0), replica_of(NodeId(founder))
+    group.founded = history.head().index
+    group.founders = Membership.of(name, name, group.founded).founders
+    join(group, founder, history)
+    return group
+
+
+def join(group: Group, node: int, history: History) -> Raft:
+    history.write(Change(replace(history.vote(), member=replica_of(NodeId(node)))))
+    group.histories[NodeId(node)] = history
+    return group.start(NodeId(node))
+
+
+async def steer(group: Group, *nodes: int) -> None:
+    wanted = Electorate(frozenset(replica_of(NodeId(node)) for node in nodes))
+    while any(group.wire.members[NodeId(node)].electorate != wanted for node in nodes):
+        for member in group.members:
+            assert member.status().fault is None
+            member.steer(wanted.voters)
+        await asyncio.sleep(0.005)
+
+
+def test_the_log_of_a_solo_and_of_an_earlier_group_is_copied_and_has_no_effect() -> None:
+    async def story() -> None:
+        history = solo(Memory(ONCE), 5)
+        earlier = found(history, 1)
+        join(earlier, 2, Memory(ONCE))
+        await steer(earlier, 1, 2)
+        await earlier.members[1].append(SOME * 1_000)
+        await earlier.members[0].append(SOME)
+        await earlier.close()
+        history.write(Change(cut_after=history.head().index))
+        assert history.vote().checkpoint
+
+        group, copy = found(history, 7), Memory(ONCE)
+        joiner = join(group, 2, copy)  # the same id: old marks would hide its proposals
+        await steer(group, 7, 2)
+        await joiner.append(SOME)
+        await until(lambda: copy.head() == history.head())
+        assert copy.text(WORDS.id) == WORDS.content
+
+        await steer(group, 2)
+        await joiner.append(SOME)
+        await group.close()
+
+    asyncio.run(story())
+
+
+def test_a_start_reads_only_the_end_of_the_log_and_knows_the_same(tmp_path: Path) -> None:
+    async def story() -> None:
+        with Ledger(tmp_path / "1") as ledger:
+            group = found(solo(ledger, 1), 1)
+            other = join(group, 2, Memory())
+            await steer(group, 1, 2)
+            await other.append(SOME)
+            for _ in range(10):
+                await group.members[0].append(SOME * 400)
+            before = group.members[0]
+            group.wire.lose(NodeId(1))
+            await before.close()
+        with Counting(tmp_path / "1") as ledger:
+            again = join(group, 1, ledger)
+            assert ledger.read_slots < 2 * group.pace.checkpoint
+            assert again.electorate == before.electorate
+            assert again._member.sessions.applied == before._member.sessions.applied
+            await group.close()
+
+    asyncio.run(story())
+
+
+@pytest.mark.parametrize("entries", [8_000, pytest.param(200_000, marks=pytest.mark.long)])
+def test_a_learner_catches_up_in_pieces_and_resumes(tmp_path: Path, entries: int) -> None:
+    async def story(source: Counting) -> None:
+        group = found(source, 1)
+        leader = group.members[0]
+        await leader.claim()
+        with Ledger(tmp_path / "2", ONCE) as copy:
+            learner = join(group, 2, copy)
+            leader.steer(frozenset(one.status().replica for one in group.members))
+            await leader.append(SOME)
+            await anext(learner.tail(Index(entries // 2)))
+            await learner.close()
+            assert copy.head().index < entries
+        source.read_slots = 0
+        with Ledger(tmp_path / "2", ONCE) as copy:
+            join(group, 2, copy)
+            await steer(group, 1, 2)
+            await until(lambda: copy.head() == source.head())
+            await group.close()
+        assert source.read_slots < entries
+        assert group.wire.largest < 4 * OPTIONS.window.size
+
+    with Counting(tmp_path / "1", ONCE) as source:
+        solo(source, entries)
+        if entries > 8_000:
+            tracemalloc.start()
+        try:
+            asyncio.run(story(source))
+            assert tracemalloc.get_traced_memory()[1] < 32 * MIB
+        finally:
+            tracemalloc.stop()
+
+
+def test_a_page_of_slots_is_bounded_by_its_texts(tmp_path: Path) -> None:
+    texts = [salted(letter * (MIB // 2 + 1), bytes(16)) for letter in "abc"]
+    slots = tuple(
+        Slot(Index(at), Term(1), "k", "k", b"", Instant(0), (text,))
+        for at, text in enumerate(texts, 1)
+    )
+    with Ledger(tmp_path / "1") as ledger:
+        ledger.write(Change(slots=slots))
+
+        assert ledger.slots(Index(0)) == slots[:2]
