@@ -1,19 +1,15 @@
 """The composition root: the only file that builds the production objects and connects them. It makes no decisions.
 
-``running`` runs one replica.
+``running.py`` starts and stops them.
 """
 
-import asyncio
 import os
-from collections.abc import AsyncIterator, Callable, Mapping
-from contextlib import AsyncExitStack, asynccontextmanager
+from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass, field, replace
-from functools import partial
 from pathlib import Path
 from typing import Any
 
 import apsw
-import structlog
 from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 from starlette.routing import Route
@@ -23,14 +19,13 @@ from bot.agents.desk import Desk
 from bot.agents.mcp_route import McpEndpoint
 from bot.agents.registry import Registry
 from bot.cluster.collector import resting_collector
+from bot.cluster.history import Snapshot
 from bot.cluster.ledger import Ledger
 from bot.cluster.port import Agreement, Role
-from bot.cluster.private import write_private
 from bot.cluster.schema import damage
-from bot.cluster.snapshots import keep_snapshots
 from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
-from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied, replica_id
+from bot.config.folder import replica_id
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.settings import Settings
 from bot.crews.port import Crews
@@ -43,20 +38,26 @@ from bot.github.client import GithubkitClient
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
+from bot.group.ownership import refuse_alone
+from bot.group.service import GroupService
+from bot.group.status import GroupMeters
+from bot.group.versions import own_version
 from bot.messaging.access import Access
-from bot.messaging.bus.choice import open_bus
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import Terms
 from bot.messaging.jobs.crews import QueuedCrews, performer
 from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import Perform
 from bot.messaging.routes import messaging_routes
-from bot.messaging.service import Messaging
+from bot.messaging.service import Basis, Messaging
+from bot.messaging.tokens import tokens_to_import
 from bot.operator_acts import OperatorActs
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.orchestrator.ports import Ports
 from bot.orchestrator.recovery import refuse_newer, snapshot_of
 from bot.record import codec
+from bot.record.group import Version
+from bot.record.payload import Payload
 from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
 from bot.replica import ONCE_KINDS, App, Replica
 from bot.state.model import State
@@ -66,9 +67,6 @@ from bot.webhooks.health import Check, Health
 from bot.webhooks.meters import Meters
 from bot.webhooks.operator import Operator
 from bot.webhooks.routes import Front, routes
-from bot.webhooks.server import Server, listen, url_of
-
-log = structlog.get_logger()
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,12 +90,13 @@ def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
 
 @dataclass(frozen=True, slots=True)
 class Ground:
-    """The clock and the ledger of a replica, and wrappers around the log and GitHub, for tests."""
+    """The clock, the ledger and the version of a replica, and wrappers around the log and GitHub, for tests."""
 
     now: Callable[[], Instant] = wall_clock
     ledger: Callable[[Path], Ledger] = open_ledger
     agreement: Callable[[Agreement], Agreement] = lambda real: real
     github: Callable[[GitHub], GitHub] = lambda real: real
+    version: Callable[[], Version] = own_version
 
 
 def salt() -> bytes:
@@ -109,8 +108,18 @@ def _bounded(limits: LoopLimits, crews: CrewSettings | None) -> LoopLimits:
     return limits if crews is None else replace(limits, run=crews.run, day=crews.day)
 
 
+def _agreement(
+    settings: Settings, ledger: Ledger, ground: Ground
+) -> tuple[GroupService | None, Agreement]:
+    if settings.group is None:
+        refuse_alone(ledger, ledger.path)
+        return None, ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
+    group = GroupService(settings.group, ledger, settings.data_dir, ground.now, ground.version())
+    return group, group.engine
+
+
 class Bot:
-    """The parts of one replica, connected."""
+    """The parts of one replica, connected. ``group`` and ``member`` are ``None`` if it runs alone."""
 
     def __init__(
         self, settings: Settings, ledger: Ledger, bus: Bus, tempo: Tempo, ground: Ground
@@ -122,9 +131,12 @@ class Bot:
             str(settings.app_id), load_key(settings.private_key, settings.key_variable), ground.now
         )
         self.github = GithubkitClient(settings.github_api_url, auth, timeout=tempo.client_timeout)
-        self.agreement = ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
+        self.group, self.agreement = _agreement(settings, ledger, ground)
+        self.member = self.group.member if self.group else None
+        log = self.member.log if self.member else self.agreement
         access = Access(lambda: self.state, self.github, wall_clock)
-        self.messaging = Messaging(settings.data_dir, bus, ledger, access, tempo.jobs)
+        basis = Basis(ledger, log)
+        self.messaging = Messaging(settings.data_dir, bus, basis, access, tempo.jobs)
         queues = self.messaging.dispatchers
         pages = QueuedPages(self.github, settings.github_api_url, queues[IMPORTS], ground.now)
         self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
@@ -133,8 +145,8 @@ class Bot:
         if settings.crews is not None:
             self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)
             self.performers[CREWS] = performer(self.crews, settings.crews.model)
-        github, folded = ground.github(pages), self.messaging.feed.folded
-        self._ports = Ports(ground.now, ledger, self.agreement, github, queued, folded=folded)
+        github, folded = ground.github(pages), self._folded
+        self._ports = Ports(ground.now, ledger, log, github, queued, folded=folded)
         self.replica = Replica(
             App(settings.app_id, settings.pages, settings.github_host),
             self._ports,
@@ -151,10 +163,18 @@ class Bot:
         self.meters.missing(lambda: len(self.state.missed))
         self.registry.register(self.replica.meters())
         self.registry.register(self.messaging)
+        if self.group is not None:
+            self.registry.register(GroupMeters(self.group.status))
 
     @property
     def state(self) -> State:
         return self.replica.state
+
+    def _folded(self, before: State, after: State, payload: Payload | None) -> None:
+        if self.member is not None:
+            self.member.folded(before, after, payload)
+        self.messaging.folded(before, after, payload)
+        self.desk.folded(before, after, payload)
 
     def recover(self) -> None:
         """Restore the state and the waiting causes from the ledger."""
@@ -162,23 +182,42 @@ class Bot:
             refuse_newer(self.ledger.newest_fold(), self.ledger.newest("decided"))
             with resting_collector():
                 self.replica.recover()
+            self.messaging.tokens.read()
         except apsw.Error as error:
             raise Misconfigured(f"{self.ledger.path}: {damage(error)}") from error
 
     async def claim(self) -> None:
-        """Become the leader, and adopt the policy if it changed. The HTTP server starts only after that."""
+        """Lead alone. The HTTP server starts only after that."""
         fence = await self.agreement.claim()
-        await self.replica.adopt(self.settings.policy)
-        await self.replica.upgrade(self.ledger.newest("decided"))
+        await self.prepare()
+        await self.agreement.append(tokens_to_import(self.settings.data_dir, self.ledger))
+        self.messaging.tokens.read()
         self.shell.lead(fence, await self.agreement.barrier())
+
+    async def prepare(self) -> None:
+        """Append what a new policy or a new version of ecos needs."""
+        if self.group is None:
+            await self.replica.adopt(self.settings.policy)
+        else:
+            await self.group.adopt(self.replica, self.settings.policy)
+        await self.replica.upgrade(self.ledger.newest("decided"))
+
+    def snapshot(self, state: State) -> Snapshot | None:
+        """None until the group has agreed on this version, so that the older ecos can still open the ledger."""
+        ahead = self.member is not None and self.member.roster.version != self.member.version
+        return None if ahead else snapshot_of(state)
 
     def web(self, token: str) -> tuple[Front, Callable[[], None]]:
         """All routes, and a function that ends the requests that wait for news."""
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
-        door = self.replica.door(self._hook(self.settings.app_id, secrets), self.meters.webhook)
-        health = Health({"log": self._log_check, "leader": self._leader_check}, self.registry)
+        hook, group = self._hook(self.settings.app_id, secrets), self.group
+        door = self.replica.door(hook, self.meters.webhook, self.member)
+        leader = group.check if group else self._leader_check
+        health = Health({"log": self._log_check, "leader": leader}, self.registry)
         acts = OperatorActs(self.replica, self._ports, self.settings.pages, self._report)
-        operator = Operator(token, acts.speak)
+        operator = Operator(
+            token, group.speaking(self.replica, acts.speak) if group else acts.speak
+        )
         methods = (*self.desk.handlers(), *self._agents.handlers())
         further, close = messaging_routes(self.messaging, operator, methods)
         mcp = McpEndpoint(self.desk.call, self.messaging.tokens, operator, self.settings.mcp)
@@ -195,91 +234,3 @@ class Bot:
 
     def _leader_check(self) -> Check:
         return Check(self.shell.leading, f"term {self.agreement.status().term}")
-
-
-@asynccontextmanager
-async def running(
-    settings: Settings, tempo: Tempo | None = None, ground: Ground | None = None
-) -> AsyncIterator["Running"]:
-    """Run one replica. On exit, writes that are under way finish first, then the log closes.
-
-    Raises Misconfigured if this machine refuses the folder or the address.
-    """
-    make_folder(settings.data_dir)
-    refuse_emptied(settings.data_dir)
-    async with AsyncExitStack() as stack:
-        ledger = (ground or Ground()).ledger(settings.ledger)
-        stack.callback(ledger.close)
-        listening = listen(settings.host, settings.port)
-        stack.callback(listening.close)
-        bus = await open_bus(settings.redis_url, settings.data_dir)
-        stack.push_async_callback(bus.close)
-        bot = Bot(settings, ledger, bus, tempo or Tempo(), ground or Ground())
-        bot.recover()
-        await stack.enter_async_context(bot.github)
-        stack.push_async_callback(bot.agreement.close)
-        stack.push_async_callback(bot.crews.close)
-        after = bot.state.applied
-        await bot.claim()
-        bot.messaging.start(bot.performers, settings.local_queues)
-        stack.push_async_callback(bot.messaging.close)
-        leading = asyncio.create_task(bot.shell.run(after))
-        ending = asyncio.Event()
-        keep = keep_snapshots(bot.ledger, lambda: bot.state, snapshot_of, ending)
-        keeping = asyncio.create_task(keep)
-        stack.push_async_callback(_ended, bot, leading, ending, keeping)
-        front, end_requests = bot.web(operator_token(settings.data_dir))
-        server = Server(front, bot.meters.connection)
-        serving = asyncio.create_task(server.serve(sockets=[listening]))
-        stack.push_async_callback(_stopped, server, serving)
-        stack.callback(end_requests)
-        url = url_of(listening)
-        address = address_in(settings.data_dir)
-        write_private(address, f"{url}\n")
-        stack.callback(address.unlink, missing_ok=True)
-        yield Running(bot, url, leading, serving, partial(_kill, bot, server, keeping))
-
-
-@dataclass(frozen=True, slots=True)
-class Running:
-    """A running replica. :meth:`broken` waits until it ends by itself, and raises the error that ended it.
-
-    ``kill`` ends it as SIGKILL would: work in progress stays undone. Leaving the context then only cleans up.
-    """
-
-    bot: Bot
-    url: str
-    leading: "asyncio.Task[None]"
-    serving: "asyncio.Task[None]"
-    kill: Callable[[], None]
-
-    async def broken(self) -> None:
-        await asyncio.wait({self.leading, self.serving}, return_when=asyncio.FIRST_COMPLETED)
-        for task in (self.leading, self.serving):
-            if task.done():
-                task.result()
-
-
-def _kill(bot: Bot, server: Server, keeping: "asyncio.Task[None]") -> None:
-    bot.shell.halt()
-    server.force_exit = True
-    keeping.cancel()
-
-
-async def _ended(
-    bot: Bot,
-    leading: "asyncio.Task[None]",
-    ending: asyncio.Event,
-    keeping: "asyncio.Task[None]",
-) -> None:
-    await bot.shell.stop()
-    await asyncio.wait({leading})
-    ending.set()
-    await asyncio.wait({keeping})
-    if not leading.cancelled() and leading.exception() is not None:
-        log.error("stopped by an error", error=repr(leading.exception()))
-
-
-async def _stopped(server: Server, serving: "asyncio.Task[None]") -> None:
-    server.should_exit = True
-    await asyncio.wait({serving})

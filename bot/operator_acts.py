@@ -49,6 +49,8 @@ class OperatorActs:
                 erased = Erased(tuple(texts), f"{operator}: {why}")
                 await self.ports.log.append([codec.encode(erased, f"terminal:{uuid.uuid4()}")])
                 return {"done": True}
+            case {"group": _}:
+                raise UserMistake("this ecos runs alone: `ecos group init` makes a group")
             case _:
                 raise UserMistake(
                     "an act has words, a path, a cause and a verdict, or texts to erase"
@@ -58,11 +60,13 @@ class OperatorActs:
         cause = f"terminal:{uuid.uuid4()}"
         answer = asyncio.create_task(self.replica.shell.answer(cause))
         proposal = codec.encode(Received(OperatorSpoke(operator, words)), cause)
-        await self.ports.log.append([proposal])
         try:
+            await self.ports.log.append([proposal])
             messages = await asyncio.wait_for(answer, ANSWER_PATIENCE)
         except TimeoutError:
             raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
+        finally:
+            answer.cancel()
         audience = Audience(
             self.replica.state, with_typed(words, self.ports.history.text), self.pages
         )

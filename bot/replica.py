@@ -29,7 +29,7 @@ from bot.state.agents import bot_works_in
 from bot.state.backlog import What, backlog
 from bot.state.model import State
 from bot.vocabulary import Duration, IssueId, TextId
-from bot.webhooks.door import Door, Hook
+from bot.webhooks.door import Door, Hook, Lag
 from bot.webhooks.meters import Waiting, WorkMeters
 from bot.webhooks.translate import Texts
 from bot.webhooks.translate.table import handles
@@ -129,7 +129,12 @@ class Replica:
             again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode(again, "upgrade")])
 
-    def door(self, hook: Hook, count: Callable[[str, str], None] = lambda *_: None) -> Door:
+    def door(
+        self,
+        hook: Hook,
+        count: Callable[[str, str], None] = lambda *_: None,
+        lag: Lag | None = None,
+    ) -> Door:
         """``count`` is called with the event and the outcome of each delivery."""
 
         def admits(inbound: Inbound) -> bool:
@@ -145,6 +150,7 @@ class Replica:
                 self._salt, self._standing, lambda bot, repo: bot_works_in(bot, repo, self.state)
             ),
             count,
+            lag,
         )
 
     async def _propose(self, proposal: Proposal) -> None:
@@ -154,10 +160,11 @@ class Replica:
     def _standing(self, place: Place, content: str) -> TextId | None:
         """The text of the item's title or body if that is known to be ``content``.
 
-        None while texts may be about to be erased: the known one would go, but the new one must stay.
+        None while texts may be about to be erased: the known one would go, but the new one must stay. A follower
+        may be behind, and cannot tell.
         """
         item = self.state.items.get(IssueId(place.repo, place.number))
-        if item is None or self._context.leaving:
+        if item is None or self._context.leaving or not self.shell.leading:
             return None
         known = (text for text in (item.title, item.body) if text is not None)
         return next((text for text in known if self._context.words(text) == content), None)

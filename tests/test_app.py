@@ -27,7 +27,7 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
         life.say("anna", "/ecos help")
         with LedgerReader(life.settings().ledger) as history:
             while (kept := history.latest_snapshot(FOLD_VERSION)) is None:
-                assert not replica.leading.done()
+                assert not replica.ended
                 await asyncio.sleep(0.01)
             await settled(life, replica)
             folded = recover(history, history.head().index)

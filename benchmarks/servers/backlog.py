@@ -12,7 +12,7 @@ import uvloop
 
 from benchmarks.servers.river import UNPACED
 from benchmarks.servers.run import until_told
-from bot.app import Bot, running, salt
+from bot.app import Bot, salt
 from bot.config.clock import wall_clock
 from bot.config.settings import read_settings
 from bot.record import codec
@@ -21,6 +21,7 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import Actor, ItemSnapshot
 from bot.record.text import Place, salted
+from bot.running import running
 from bot.state.model import Repository
 from bot.vocabulary import DeliveryId, IssueId, ItemKind, ItemState
 

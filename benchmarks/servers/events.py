@@ -12,8 +12,8 @@ import uvloop
 
 from benchmarks.servers.river import UNPACED
 from benchmarks.servers.run import until_told
-from bot.app import running
 from bot.config.settings import read_settings
+from bot.running import running
 
 
 async def serve() -> list[float]:

@@ -9,9 +9,10 @@ import structlog
 import uvloop
 
 from benchmarks.servers.run import until_told
-from bot.app import Tempo, running
+from bot.app import Tempo
 from bot.config.settings import read_settings
 from bot.github.limits import Limits
+from bot.running import running
 from bot.vocabulary import Duration
 
 ENDLESS = 10**9

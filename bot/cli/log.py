@@ -68,23 +68,28 @@ def export_command(environment: Mapping[str, str], to: str | None) -> None:
 def backup_command(environment: Mapping[str, str], file: str) -> int:
     """Copy the ledger into a new FILE, also while the bot runs, and check the copy."""
     target = Path(file)
-    part = target.with_name(f"{target.name}.part")
     with opened_ledger(environment) as history:
         if os.path.lexists(target):
             raise Misconfigured(f"{file} exists already: name a new file")
-        try:
-            part.unlink(missing_ok=True)
-            make_private(part)
-            history.copy_to(part)
-            with part.open("rb") as written:
-                os.fsync(written.fileno())
-            part.rename(target)
-        except (OSError, apsw.Error) as error:
-            part.unlink(missing_ok=True)
-            reason = getattr(error, "strerror", None) or error
-            raise Outage(f"{file} cannot be written: {reason}") from None
+        copy_ledger(history, target)
     with LedgerReader(target) as copy:
         return _tell(copy.verify())
+
+
+def copy_ledger(history: LedgerReader, target: Path) -> None:
+    """``target`` appears whole or not at all. Raises Outage."""
+    part = target.with_name(f"{target.name}.part")
+    try:
+        part.unlink(missing_ok=True)
+        make_private(part)
+        history.copy_to(part)
+        with part.open("rb") as written:
+            os.fsync(written.fileno())
+        part.rename(target)
+    except (OSError, apsw.Error) as error:
+        part.unlink(missing_ok=True)
+        reason = getattr(error, "strerror", None) or error
+        raise Outage(f"{target} cannot be written: {reason}") from None
 
 
 @click.command("rebuild")

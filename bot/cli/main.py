@@ -18,7 +18,7 @@ from bot import __version__
 from bot.cli.comment_commands import catalogue_commands
 from bot.cli.erase import erase_command
 from bot.cli.formatting import LOST_ITEM
-from bot.cli.log import log_group, rebuild_command
+from bot.cli.log import backup_command, log_group, rebuild_command
 from bot.cli.logs import Redaction, configure_logs, secrets_of
 from bot.cli.parked import parked_group
 from bot.cli.status import status_command
@@ -36,7 +36,7 @@ WIDTH = 100
 LATE = {
     name: f"bot.cli.{name}:{name}_command"
     for name in (
-        *("agent", "check", "config", "demo", "doctor", "events", "graph", "jobs", "mcp"),
+        *("agent", "check", "config", "demo", "doctor", "events", "graph", "group", "jobs", "mcp"),
         *("receive", "sandbox", "serve", "setup", "simulate", "token", "worker"),
     )
 } | {
@@ -114,6 +114,7 @@ for _command in (
     parked_group,
     erase_command,
     log_group,
+    backup_command,
     rebuild_command,
     version_command,
 ):

@@ -3,32 +3,42 @@
 import asyncio
 import signal
 from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
 
 import click
 import structlog
 import uvloop
 
-from bot.app import Running, running
 from bot.cli.terminal import pass_settings
 from bot.cluster.collector import calm_collector
 from bot.config.folder import make_folder
+from bot.config.group import read_group_file
 from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
 from bot.errors import BrokenInvariant, Outage
 from bot.github.app_auth import load_key
+from bot.running import Running, running
 
 log = structlog.get_logger()
 
 
 @click.command("serve")
+@click.option(
+    "--group",
+    metavar="FILE",
+    help="Run as a member of a group, with its file from `ecos group init`.",
+)
 @pass_settings
-def serve_command(environment: Mapping[str, str]) -> None:
+def serve_command(environment: Mapping[str, str], group: str | None) -> None:
     """Run the bot until SIGTERM or Ctrl-C.
 
     The settings come from the environment (see docs/running.md). A write to GitHub that is under way is finished first,
     within ten seconds; everything else is in the log and continues at the next start.
     """
     settings = read_settings(environment, load_key, make_folder)
+    if group is not None:
+        settings = replace(settings, group=read_group_file(Path(group)))
     for name, advice in misspelt(environment):
         log.warning(name, doubt=advice)
     for doubt in doubts(settings.policy) if settings.policy else ():

@@ -25,8 +25,10 @@ from bot.orchestrator.cause_history import (
 from bot.orchestrator.log_text import when
 from bot.orchestrator.trace import Trace
 from bot.record.action import Refresh, action_id
+from bot.record.clients import InboxRead, TokenChanged
 from bot.record.detail import Ended
 from bot.record.features import with_features
+from bot.record.group import GroupChanged
 from bot.record.inbound import Inbound
 from bot.record.message import StatusShown, WhyShown
 from bot.record.payload import (
@@ -151,6 +153,15 @@ class Story:
                 yield f"{self._led(term)} began"
             case MembershipChanged(change):
                 yield f"the group of replicas changed: {change}"
+            case GroupChanged(group, added, joined, removed, agreed):
+                told = [f"{seat.name} added" for seat in added]
+                told += [f"{replica} joined" for _, replica in joined]
+                told += [f"certificate {serial[:8]} revoked" for serial in removed]
+                yield f"{group}: {', '.join([*told, f'now at {agreed}'] if agreed else told)}"
+            case TokenChanged(digest, grant):
+                yield f"token {digest[:8]} " + (f"added as {grant.name}" if grant else "revoked")
+            case InboxRead(holder, index):
+                yield f"{holder} has read its inbox up to entry {index}"
             case Erased(texts, why):
                 yield f"{len(texts)} texts erased: {why}"
 
@@ -187,7 +198,7 @@ class Story:
         return f"{told}; {', '.join(part for part in parts if part)}"
 
     def _led(self, term: Term) -> str:
-        return f"term {term} of replica {self.leaders.get(term, '?')[:8]}"
+        return f"term {term} of replica {self.leaders.get(term, '?').removeprefix('replica-')[:8]}"
 
 
 def _received(life: tuple[Event, ...]) -> Inbound | None:

@@ -1,9 +1,9 @@
-"""The interface of an agreed log. ``solo`` implements it with one replica, ``raft`` with a group.
+"""The interface of an agreed log. ``solo`` implements it with one replica, ``raft`` and ``etcd`` with a group.
 
 Code that uses it must not depend on which one it is.
 """
 
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Callable, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Protocol
@@ -115,3 +115,35 @@ class Agreement(Log, Protocol):
 
     async def close(self) -> None:
         """Commit what is waiting, then accept nothing more. Closing twice is harmless."""
+
+
+@dataclass(frozen=True, slots=True)
+class Electorate:
+    """``learners`` get the log, and do not vote."""
+
+    voters: frozenset[ReplicaId] = frozenset()
+    learners: frozenset[ReplicaId] = frozenset()
+
+
+class Engine(Agreement, Protocol):
+    """An agreement of several replicas. They elect a leader by themselves; each may append and ask for a barrier."""
+
+    @property
+    def fence(self) -> Fence | None:
+        """Set while this replica leads, from when the start of its term is in :meth:`tail`."""
+
+    @property
+    def electorate(self) -> Electorate | None:
+        """As of the committed log. ``None`` if the replicas do not vote themselves."""
+
+    def on_lead(self, changed: Callable[[], None]) -> None:
+        """``changed`` is called whenever :attr:`fence` has changed, before entries of a later term are in the tail."""
+
+    def hand_over(self, to: ReplicaId) -> None:
+        """Try once to make ``to`` the leader. Does nothing unless this replica leads."""
+
+    def steer(self, wanted: frozenset[ReplicaId]) -> None:
+        """Take the next step, if one is safe now, towards these voters. Does nothing unless this replica leads.
+
+        A new replica becomes a learner, and a voter once it has caught up.
+        """

@@ -7,6 +7,7 @@ write-ahead log from shrinking.
 import re
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import closing
 from pathlib import Path
 from typing import Any, Self
 
@@ -170,10 +171,12 @@ class LedgerReader:
         """Write the ledger as it is now into ``path``, a new or empty file. Others may write the ledger meanwhile.
 
         Unlike a copy of the files, it has no erased texts in unused pages, and needs no write-ahead log beside it.
-        Raises apsw.Error.
+        It belongs to no group: a member that went on from it would have forgotten its votes. Raises apsw.Error.
         """
         with self._reading:
             self._reader.execute("VACUUM INTO ?", (str(path),))
+        with closing(apsw.Connection(str(path))) as copy:
+            copy.execute("DELETE FROM meta WHERE name NOT IN ('schema', 'term')")
 
     def _verify_texts(self, log: LogCheck) -> LogCheck:
         after = 0

@@ -25,7 +25,7 @@ PAUSE = 10.0
 async def keep_snapshots(
     ledger: Ledger,
     state: Callable[[], State],
-    snapshot_of: Callable[[State], Snapshot],
+    snapshot_of: Callable[[State], Snapshot | None],
     ending: asyncio.Event,
 ) -> None:
     """Run until ``ending`` is set, then save once more."""
@@ -40,8 +40,9 @@ async def keep_snapshots(
             await asyncio.to_thread(_save, ledger, now, snapshot_of)
 
 
-def _save(ledger: Ledger, state: State, snapshot_of: Callable[[State], Snapshot]) -> None:
+def _save(ledger: Ledger, state: State, snapshot_of: Callable[[State], Snapshot | None]) -> None:
     try:
-        ledger.save_snapshot(snapshot_of(state))
+        if (snapshot := snapshot_of(state)) is not None:
+            ledger.save_snapshot(snapshot)
     except Outage as outage:
         log.warning("no snapshot was kept", reason=str(outage))

@@ -38,6 +38,11 @@ def address_in(folder: Path) -> Path:
     return folder / "address"
 
 
+def policy_in(folder: Path) -> Path:
+    """The hash of the policy with which a member of a group last started."""
+    return folder / "policy.hash"
+
+
 def settings_in(folder: Path) -> Path:
     """The settings that `ecos setup` wrote."""
     return folder / "ecos.env"

@@ -13,6 +13,7 @@ from bot.config.crews import read_crew_settings
 from bot.config.faults import Faults
 from bot.config.folder import ledger_in
 from bot.config.given import SECRET, webhook_secrets
+from bot.config.group import GroupFile
 from bot.config.messaging import QUEUES, McpSettings, local_queues, read_mcp, redis_url
 from bot.config.policy import read_policy
 from bot.config.values import http_address, key_file, repeated, whole_number
@@ -112,6 +113,7 @@ class Settings:
     redis_url: str | None = field(default=None, repr=False)
     local_queues: tuple[str, ...] = QUEUES
     mcp: McpSettings = McpSettings()
+    group: GroupFile | None = None
 
     @property
     def ledger(self) -> Path:

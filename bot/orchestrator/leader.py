@@ -15,8 +15,10 @@ from bot.orchestrator.import_worker import ImportWorker
 from bot.orchestrator.reconcile_worker import Inbox, ReconcileWorker
 from bot.orchestrator.survey_worker import SurveyWorker
 from bot.orchestrator.sweeping import sweeps
+from bot.record.clients import InboxRead, TokenChanged
 from bot.record.fact import WritingAllowed
 from bot.record.features import with_features
+from bot.record.group import GroupChanged
 from bot.record.payload import (
     Attempting,
     Decided,
@@ -106,7 +108,9 @@ class Leader:
             case Reconciled(lost=since):
                 if since is not None:
                     self._surveying.lost()
-            case Erased() | TermStarted() | MembershipChanged() | None:
+            case Erased() | TermStarted() | MembershipChanged() | GroupChanged() | None:
+                pass
+            case TokenChanged() | InboxRead():
                 pass
             case _:
                 assert_never(payload)

@@ -7,8 +7,10 @@ from enum import StrEnum
 
 from bot.frozen import dataclass, field
 from bot.record.action import Action, ActionId
+from bot.record.clients import InboxRead, TokenChanged
 from bot.record.detail import Details
 from bot.record.fact import Fact
+from bot.record.group import GroupChanged
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.observed import Observed
@@ -253,6 +255,9 @@ class Erased:
 Payload = (
     TermStarted
     | MembershipChanged
+    | GroupChanged
+    | TokenChanged
+    | InboxRead
     | PolicyAdopted
     | FilesRead
     | Received

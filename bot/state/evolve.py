@@ -13,8 +13,10 @@ from immutables import Map
 from bot.errors import BrokenInvariant
 from bot.frozen import replace
 from bot.record import codec
+from bot.record.clients import InboxRead, TokenChanged
 from bot.record.comment_place import comment_place
 from bot.record.entry import Committed
+from bot.record.group import GroupChanged
 from bot.record.inbound import FeatureInbound, ImportEnded, Inbound, OperatorSpoke, SweepDue
 from bot.record.payload import (
     Attempting,
@@ -130,8 +132,8 @@ def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
         case TermStarted(term):
             branch.term = term
             deliveries.begin(branch)
-        case MembershipChanged():
-            pass  # the members of the group are not part of the state
+        case MembershipChanged() | GroupChanged() | TokenChanged() | InboxRead():
+            pass  # these are not part of the state
         case Erased():
             erasing.settle(branch, payload, key)
         case _:

@@ -8,6 +8,7 @@ import re
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import Protocol
 
 import structlog
 from starlette.types import Receive, Scope, Send
@@ -70,6 +71,14 @@ TOO_MUCH = Answer(413, "too-large", "the delivery is too large for the log\n")
 AWAY = Answer(503, "unavailable", "not committed: please deliver again\n")
 
 
+class Lag(Protocol):
+    """A member of a group, whose state may be behind; far behind while it is ``starting``."""
+
+    starting: bool
+
+    async def catch_up(self) -> None: ...
+
+
 @dataclass(frozen=True, slots=True)
 class Door:
     """``propose`` returns once committed, or raises Outage; ``admits`` says whether the policy lists the owner."""
@@ -79,6 +88,7 @@ class Door:
     admits: Callable[[Inbound], bool]
     texts: Texts
     count: Callable[[str, str], None]
+    lag: Lag | None = None
     memory: Memory = field(default_factory=lambda: Memory(MEMORY))
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
@@ -132,9 +142,17 @@ class Door:
             return Answer(
                 400, "malformed", "X-GitHub-Event or X-GitHub-Delivery is missing or invalid\n"
             )
-        return await self._receive(event.decode(), DeliveryId(delivery.decode()), body)
+        guid = DeliveryId(delivery.decode())
+        try:
+            return await self._bounded(self._receive(event.decode(), guid, body))
+        except (Outage, TimeoutError) as outage:
+            key = cause_of(self.hook.app_id, guid)
+            _log.warning("delivery not committed", key=key, why=type(outage).__name__)
+            return AWAY
 
     async def _receive(self, event: str, delivery: DeliveryId, body: bytes) -> Answer:
+        if self.lag is not None and self.lag.starting:
+            await self.lag.catch_up()
         try:
             meaning = translate(event, delivery, body, self.texts)
         except Malformed as mistake:
@@ -142,6 +160,8 @@ class Door:
             return Answer(400, "malformed", f"{mistake}\n")
         if isinstance(meaning, Ignored):
             return NOT_OURS
+        if self.lag is not None and not self.admits(meaning.inbound):
+            await self.lag.catch_up()  # its owner may have been added a moment ago
         if not self.admits(meaning.inbound):
             return NOT_LISTED
         key = cause_of(self.hook.app_id, delivery)
@@ -149,24 +169,17 @@ class Door:
         if len(proposal.payload) > ENTRY_LIMIT:
             _log.error("delivery exceeds an entry", delivery=delivery, size=len(proposal.payload))
             return TOO_MUCH
-        return await self._commit(proposal)
-
-    async def _commit(self, proposal: Proposal) -> Answer:
-        try:
-            await self._bounded(self.propose(proposal))
-        except (Outage, TimeoutError) as outage:
-            _log.warning("delivery not committed", key=proposal.key, why=type(outage).__name__)
-            return AWAY
+        await self.propose(proposal)
         return COMMITTED
 
-    async def _bounded(self, commit: Awaitable[object]) -> None:
+    async def _bounded(self, commit: Awaitable[Answer]) -> Answer:
         """As ``asyncio.timeout``, but at a sixth of its cost, since every delivery needs it."""
         task = asyncio.current_task()
         assert task is not None, "a server answers each request in a task"
         limit = self.hook.commit_patience / 1000
         timer = asyncio.get_running_loop().call_later(limit, task.cancel, _OVERDUE)
         try:
-            await commit
+            return await commit
         except asyncio.CancelledError as ended:
             if ended.args != (_OVERDUE,) or task.uncancel():
                 raise  # the task is cancelled for another reason

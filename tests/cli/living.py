@@ -6,7 +6,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from bot.app import Running, Tempo, running
+from bot.app import Tempo
 from bot.config.clock import wall_clock
 from bot.config.settings import Settings, read_settings
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
@@ -14,6 +14,7 @@ from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
+from bot.running import Running, running
 from bot.vocabulary import DAY, RepoName
 from tests.sandbox.client import APP_ID, SECRET, private_key, world_from
 
@@ -109,13 +110,13 @@ async def lived_in(life: Life, tempo: Tempo = PATIENT) -> AsyncIterator[Running]
 
 async def settled(life: Life, replica: Running) -> None:
     """Wait until nothing is under way any more."""
-    while not _quiet(life, replica):
-        if replica.leading.done() or replica.serving.done():
+    while not is_quiet(life, replica):
+        if replica.ended:
             await replica.broken()
         await asyncio.sleep(0.01)
 
 
-def _quiet(life: Life, replica: Running) -> bool:
+def is_quiet(life: Life, replica: Running) -> bool:
     state, ledger = replica.bot.state, replica.bot.ledger
     folded = state.applied == ledger.head().index and state.term > 0 and state.installations
     busy = state.waiting or state.outbox or state.imports or replica.bot.replica.leader.busy

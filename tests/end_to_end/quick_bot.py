@@ -4,12 +4,13 @@ import asyncio
 import os
 import sys
 
-from bot.app import Tempo, running
+from bot.app import Tempo
 from bot.config.settings import read_settings
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.task import Patience
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
 from bot.orchestrator.limits import Limits
+from bot.running import running
 from bot.vocabulary import Duration
 
 PATIENCE = Patience(Duration(1_000), Duration(500))

@@ -7,9 +7,9 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.app import Running
 from bot.messaging.events.event import TOPIC
-from bot.messaging.tokens import Grant
+from bot.record.clients import Grant
+from bot.running import Running
 from bot.webhooks.connection import Limits
 from bot.webhooks.share import Share
 from tests.cli.living import STORY, Life, lived_in, sandbox, settled
@@ -55,9 +55,10 @@ async def test_a_follower_goes_on_after_a_restart_until_its_token_is_revoked(
 async def test_each_token_does_only_what_it_is_for(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life, lived_in(life) as replica, httpx.AsyncClient() as client:
         tokens, folder = replica.bot.messaging.tokens, life.settings().data_dir
-        reader, worker = map(tokens.add, (Grant("r", True), Grant("w", queues=("crews",))))
+        reader = await tokens.add(Grant("r", True))
+        worker = await tokens.add(Grant("w", queues=("crews",)))
         operator = (folder / "operator.token").read_text()
-        assert reader not in (folder / "tokens.json").read_text()
+        assert reader not in str([*replica.bot.ledger.read()])
         for token, status in ((reader, 200), (worker, 403), (operator, 401), ("ecos_0", 401)):
             client.headers = {"authorization": f"Bearer {token}", "x-forwarded-for": "proxy"}
             assert (await client.get(f"{replica.url}/events?follow=false")).status_code == status
@@ -76,7 +77,7 @@ async def test_readers_take_no_room_from_webhooks(
     monkeypatch.setattr("bot.webhooks.server.usual_limits", lambda: Limits(Share(3, 3), 3_600))
     monkeypatch.setattr("bot.messaging.events.stream.MOST_BY_TOKEN", 5)
     async with sandbox(tmp_path) as life, lived_in(life) as replica, AsyncExitStack() as stack:
-        token = replica.bot.messaging.tokens.add(Grant("r", True))
+        token = await replica.bot.messaging.tokens.add(Grant("r", True))
         client = await stack.enter_async_context(httpx.AsyncClient(base_url=replica.url))
         client.headers["authorization"] = f"Bearer {token}"
         answers = [

@@ -17,12 +17,17 @@ from mcp.types import CallToolResult, ListToolsResult, TextContent
 
 from bot.agents.mcp_route import McpEndpoint
 from bot.agents.tools import TOOLS
-from bot.app import Running
+from bot.cluster.memory import Memory
+from bot.cluster.solo import Solo
+from bot.config.clock import wall_clock
 from bot.config.messaging import McpSettings, read_mcp
 from bot.config.settings import texts_of
 from bot.errors import Misconfigured
-from bot.messaging.tokens import Grant, Tokens
-from bot.vocabulary import DAY, Duration
+from bot.messaging.group import Group
+from bot.messaging.tokens import Tokens
+from bot.record.clients import Grant
+from bot.running import Running
+from bot.vocabulary import DAY, Duration, ReplicaId
 from bot.webhooks.operator import Operator
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ROOT, Served, begin, ecos, forked
@@ -150,7 +155,8 @@ async def test_a_refused_request_gets_the_reason_and_changes_nothing(tmp_path: P
         life.environment["ECOS_MCP_ORIGINS"] = "https://app.test:443/"
         async with lived_in(life) as bot, http((await agent(life, bot))["ECOS_TOKEN"]) as web:
             url, tokens = f"{bot.url}/mcp", bot.bot.messaging.tokens
-            reader, unknown = map(tokens.add, (Grant("r", True), Grant("u", agent=True)))
+            reader = await tokens.add(Grant("r", True))
+            unknown = await tokens.add(Grant("u", agent=True))
             for headers, status, why in (
                 ({"host": "localhost.c.test"}, 421, "ECOS_MCP_HOSTS"),
                 ({"origin": "https://app.test:8"}, 403, "ECOS_MCP_ORIGINS"),
@@ -175,22 +181,31 @@ async def test_a_refused_request_gets_the_reason_and_changes_nothing(tmp_path: P
             assert (await web.post(url, json=request("ready"))).status_code == 401
 
 
+@pytest.fixture
+async def tokens() -> AsyncIterator[Tokens]:
+    history = Memory(frozenset())
+    log = Solo(history, ReplicaId("replica-1"), wall_clock)
+    await log.claim()
+    yield Tokens(history, log, Group())
+    await log.close()
+
+
 @pytest.mark.parametrize("said", ["no answer within", "revoked", "a bug in ecos", "half ?"])
-async def test_a_call_is_answered_whatever_its_tool_does(tmp_path: Path, said: str) -> None:
-    tokens, late = Tokens(tmp_path / "tokens"), said == "no answer within"
+async def test_a_call_is_answered_whatever_its_tool_does(tokens: Tokens, said: str) -> None:
+    late = said == "no answer within"
 
     async def tool(*_: Any) -> dict[str, Any]:
         if late:
             await asyncio.Event().wait()
         if said == "revoked":
-            tokens.revoke("a")
+            await tokens.revoke("a")
         if said == "a bug in ecos":
             raise KeyError
         return {"title": "half \ud83d"}
 
     settings = McpSettings(deadline=Duration(1) if late else DAY)
     wire = httpx.ASGITransport(McpEndpoint(tool, tokens, Operator("t", tool), settings))
-    async with http(tokens.add(Grant("a", agent=True)), transport=wire) as web:
+    async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
         assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
 
 
@@ -207,8 +222,8 @@ def test_the_bot_starts_without_the_library() -> None:
     subprocess.run([sys.executable, "-c", check], check=True)
 
 
-async def test_a_refusal_waits_until_the_client_has_sent_its_body(tmp_path: Path) -> None:
-    tokens, pieces = Tokens(tmp_path / "tokens"), [bytes(100_000)] * 100
+async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: Tokens) -> None:
+    pieces = [bytes(100_000)] * 100
 
     async def body() -> AsyncIterator[bytes]:
         while pieces:
@@ -219,6 +234,6 @@ async def test_a_refusal_waits_until_the_client_has_sent_its_body(tmp_path: Path
 
     endpoint = McpEndpoint(tool, tokens, Operator("t", tool), McpSettings(deadline=DAY))
     wire = httpx.ASGITransport(endpoint)
-    async with http(tokens.add(Grant("a", agent=True)), transport=wire) as web:
+    async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
         answer = await web.post("http://localhost/mcp", content=body())
     assert (answer.status_code, len(pieces)) == (413, 0)

@@ -8,13 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import Running
 from bot.config.clock import wall_clock
 from bot.features.drafts.draft_runner import DraftRunner
 from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import Terms
+from bot.messaging.jobs.spread import Taker
 from bot.record.draft import CrewFault, Engine
+from bot.running import Running
 from bot.vocabulary import Duration
 from tests.cli.living import PATIENT, STORY, WAZAA, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import FRESH, Served, begin, ecos, until
@@ -97,7 +98,7 @@ async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_pa
             workers = replica.bot.replica.leader._features
             assert [one._reserved for one in workers if isinstance(one, DraftRunner)] == [{}]
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
-            assert await replica.bot.messaging.dispatchers["crews"].claim("w", 0) is None
+            assert await replica.bot.messaging.dispatchers["crews"].claim(Taker("w"), 0) is None
             await settled(life, replica)
             assert not OPEN.of(replica.bot.state)
 

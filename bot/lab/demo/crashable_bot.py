@@ -10,7 +10,7 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field, replace
 from enum import Enum
 
-from bot.app import Ground, Running, Tempo, running
+from bot.app import Ground, Tempo
 from bot.cluster.outcome import Stopped
 from bot.cluster.port import Agreement, Receipt
 from bot.config.settings import Settings
@@ -19,6 +19,7 @@ from bot.github.port import Call, GitHub, Outcome
 from bot.lab.demo.between import Between
 from bot.lab.demo.machine import Machine
 from bot.record.entry import Proposal
+from bot.running import Running, running
 
 
 class Death(Enum):
@@ -85,7 +86,7 @@ class CrashableBot:
         if self._rising is not None:
             if self._rising.done():
                 self._rising.result()
-        elif self.run.leading.done() or self.run.serving.done():
+        elif self.run.ended:
             await self.run.broken()
 
     async def broken(self) -> None:
@@ -95,7 +96,7 @@ class CrashableBot:
                 await asyncio.wait({self._rising})
                 await self.mind()
             run = self.run
-            await asyncio.wait({run.leading, run.serving}, return_when=asyncio.FIRST_COMPLETED)
+            await asyncio.wait(run.tasks, return_when=asyncio.FIRST_COMPLETED)
             if self.up and run is self.run:
                 await run.broken()
                 return

@@ -1,0 +1,160 @@
+"""``ecos group init``: makes a group from the ledger of this machine, from a backup, or from nothing."""
+
+import asyncio
+import re
+import shlex
+from collections.abc import Mapping, Sequence
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import apsw
+import click
+
+from bot.app import open_ledger
+from bot.cli.formatting import show
+from bot.cli.log import copy_ledger
+from bot.cli.terminal import pass_environment
+from bot.cluster.etcd.address import EtcdAddress
+from bot.cluster.etcd.founding import check
+from bot.cluster.reader import LedgerReader
+from bot.cluster.schema import damage
+from bot.config.folder import ledger_in, make_folder, refuse_emptied
+from bot.config.group import AUTHORITY, etcd_endpoint, host_and_port, member_name
+from bot.config.settings import data_dir
+from bot.config.values import quoted
+from bot.errors import Misconfigured
+from bot.group.changes import check_seats
+from bot.group.founding import GroupFolder, found
+from bot.orchestrator.recovery import refuse_newer
+from bot.record.group import Seat
+
+SEAT = "NAME=HOST:PORT"
+_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+folder_option = click.option(
+    "--folder",
+    type=click.Path(file_okay=False, path_type=Path),
+    default="ecos-group",
+    show_default=True,
+    help="Where the files of the group are.",
+)
+
+
+@click.command("init")
+@click.argument("members", nargs=-1, required=True, metavar=f"{SEAT}...")
+@folder_option
+@click.option("--from", "backup", type=_FILE, help="Begin with this file from `ecos backup`.")
+@click.option("--etcd", metavar="URL,...", help="Keep the log in etcd instead of running Raft.")
+@click.option("--etcd-ca", type=_FILE, help="The authority of etcd's certificates.")
+@click.option("--etcd-certificate", type=_FILE, help="The client certificate for etcd.")
+@click.option("--etcd-key", type=_FILE, help="Its key.")
+@pass_environment
+def init_command(
+    environment: Mapping[str, str], /, members: tuple[str, ...], folder: Path, **options: Any
+) -> None:
+    """Make a group: an authority, and two files for each member.
+
+    Run it on the machine of the first member, while ecos is stopped. The ledger in ECOS_DATA_DIR becomes that member's,
+    with all that is in it. HOST:PORT is where the other members reach each one; it is not the port for webhooks.
+    """
+    seats, etcd, files = [*map(seat_of, members)], _etcd(options), GroupFolder(folder)
+    data = data_dir(environment)
+    init(data, files, seats, etcd, options["backup"])
+    show(f"The files of the group are in {folder}. {tolerance(len(seats), etcd=bool(etcd))}\n")
+    file = shlex.quote(str(files.file(seats[0].name)))
+    show(f"Start {seats[0].name} here, with the ledger in {data}:\n  ecos serve --group {file}")
+    for seat in seats[1:]:
+        show(how_to_start(files, seat))
+    show(f"\nKeep {files.certificate(AUTHORITY)} secret: it makes new members.")
+
+
+def init(
+    data: Path,
+    files: GroupFolder,
+    seats: Sequence[Seat],
+    etcd: EtcdAddress | None = None,
+    backup: Path | None = None,
+) -> None:
+    """``data``: the data folder of the first of ``seats``."""
+    check_seats(seats, etcd=etcd is not None)
+    if etcd is not None:
+        asyncio.run(check(etcd))
+    make_folder(data)
+    refuse_emptied(data)
+    path = ledger_in(data)
+    try:
+        files.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if any(files.path.iterdir()):
+            raise Misconfigured(f"{files.path} is not empty: name a new --folder")
+        if backup is not None:
+            _restore(backup, path)
+        with closing(open_ledger(path)) as ledger:
+            refuse_newer(ledger.newest_fold(), ledger.newest("decided"))
+            if (owner := ledger.vote().group) is not None:
+                raise Misconfigured(
+                    f"{path} belongs to {owner}: use `ecos group add`; or, for a new group, "
+                    "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
+                )
+            asyncio.run(found(ledger, files, seats, etcd))
+    except OSError as error:
+        raise unwritable(files, error) from None
+    except apsw.Error as error:
+        raise Misconfigured(f"{backup or path}: {damage(error)}") from None
+
+
+def seat_of(text: str) -> Seat:
+    """A member takes first the jobs of the repositories behind its address, or else of the one with its name."""
+    given, sign, rest = text.partition("=")
+    if not sign:
+        raise Misconfigured(f"{quoted(text)} is no member: write {SEAT}, such as a=10.0.0.1:7000")
+    name, (address, *repositories) = member_name(given), rest.lower().split(",")
+    if host_and_port(address)[0] in ("0.0.0.0", "::"):  # noqa: S104 it is refused
+        raise Misconfigured(f"others cannot connect to {address}: name the machine of {name}")
+    for one in repositories:
+        if not re.fullmatch(r"([\w-]+/)?[\w.-]+", one, re.ASCII):
+            raise Misconfigured(f"{quoted(one)} is no repository: put spaces between members")
+    return Seat(name, address, "", tuple(repositories) or (name,))
+
+
+def tolerance(members: int, *, etcd: bool) -> str:
+    """One sentence on how many may fail."""
+    spare = members - 1 if etcd else (members - 1) // 2
+    if members == 1:
+        return "A single member tolerates no failure."
+    failures = {0: "no failure", 1: "1 failure"}.get(spare, f"{spare} failures")
+    if etcd:
+        return f"{members} members tolerate {failures}, as long as etcd works."
+    even = "" if members % 2 else f", the same as {members - 1}: a majority is {members // 2 + 1}"
+    return f"{members} members tolerate {failures}{even}."
+
+
+def how_to_start(files: GroupFolder, seat: Seat) -> str:
+    file, host = files.file(seat.name), host_and_port(seat.address)[0]
+    return (
+        f"Copy {file} and {files.certificate(seat.name).name} to {host}, and start {seat.name} "
+        f"with its own ECOS_DATA_DIR:\n  ecos serve --group {file.name}"
+    )
+
+
+def unwritable(files: GroupFolder, error: OSError) -> Misconfigured:
+    return Misconfigured(f"{files.path} cannot be used ({error.strerror}): name another --folder")
+
+
+def _restore(backup: Path, path: Path) -> None:
+    if any(path.with_name(path.name + end).exists() for end in ("", "-wal")):
+        raise Misconfigured(f"{path.parent} has a ledger: name a new folder in ECOS_DATA_DIR")
+    with LedgerReader(backup) as source:
+        refuse_newer(source.newest_fold(), source.newest("decided"))
+        if not (found := source.verify()).holds:
+            raise Misconfigured(f"{backup}: entry {found.bad} is damaged: use another backup")
+        copy_ledger(source, path)
+
+
+def _etcd(options: Mapping[str, Any]) -> EtcdAddress | None:
+    files = [options[f"etcd_{name}"] for name in ("ca", "certificate", "key")]
+    if options["etcd"] is None:
+        if any(files):
+            raise click.UsageError("The files for etcd need --etcd.")
+        return None
+    endpoints = tuple(etcd_endpoint("--etcd", one) for one in options["etcd"].split(","))
+    return EtcdAddress(endpoints, "", *files)

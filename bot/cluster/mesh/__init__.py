@@ -1,0 +1,1 @@
+"""Connections between the members of a group: TCP with mutual TLS."""

@@ -1,0 +1,99 @@
+"""Reads the file of one member of a group, and the names and addresses that people type."""
+
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+from bot.cluster.etcd.address import EtcdAddress
+from bot.config.document import Entry, read_document
+from bot.config.values import http_address, quoted
+from bot.errors import Misconfigured
+from bot.vocabulary import Index, ReplicaId
+
+AUTHORITY = "authority"
+"""The name of the files from which those of members are made."""
+_NAME = re.compile(r"[a-z0-9][a-z0-9_.-]{0,39}")
+_ADDRESS = re.compile(
+    r"(?:\[([0-9a-fA-F:.]+)\]|((?:[\w-]{1,63}\.)*[\w-]{1,63})):(\d{1,5})", re.ASCII
+)
+_AGAIN = "use a member's file as `ecos group init` or `ecos group add` wrote it"
+
+
+@dataclass(frozen=True, slots=True)
+class GroupFile:
+    """``founder`` was the only voter at entry ``founded``; what is before that entry was not written by this group."""
+
+    group: str
+    founder: ReplicaId
+    founded: Index
+    certificate: Path
+    listen: tuple[str, int]
+    etcd: EtcdAddress | None = None
+
+
+def member_name(text: str) -> str:
+    """In lower case. Raises Misconfigured, as all functions here do."""
+    name = text.strip().lower()
+    if not _NAME.fullmatch(name) or name == AUTHORITY:
+        raise Misconfigured(
+            f"{quoted(text)} is no name for a member: use up to 40 letters, digits, '.', '-' and '_', "
+            f"and not {AUTHORITY}"
+        )
+    return name
+
+
+def host_and_port(text: str) -> tuple[str, int]:
+    found = _ADDRESS.fullmatch(text)
+    if found is None or not 0 < int(found[3]) < 2**16:
+        raise Misconfigured(f"{quoted(text)} is no address: write HOST:PORT, such as 10.0.0.1:7000")
+    return found[1] or found[2], int(found[3])
+
+
+def etcd_endpoint(name: str, text: str) -> str:
+    return http_address(name, text.strip(), "https://10.0.0.1:2379").rstrip("/")
+
+
+def read_group_file(path: Path) -> GroupFile:
+    """Paths in the file start from its folder."""
+    needed = ("group", "founder", "founded", "certificate", "listen")
+    rows = _rows(read_document(path), needed, ("etcd",))
+    group = _like(rows["group"], r"group-[0-9a-f]+")
+    try:
+        listen = host_and_port(str(rows["listen"].value).strip())
+    except Misconfigured as wrong:
+        raise rows["listen"].mistake(str(wrong)) from None
+    return GroupFile(
+        group,
+        ReplicaId(_like(rows["founder"], r"replica-[0-9]{1,18}")),
+        Index(int(_like(rows["founded"], r"[0-9]{1,18}"))),
+        path.parent / rows["certificate"].text(),
+        listen,
+        _etcd(rows["etcd"], group, path) if "etcd" in rows else None,
+    )
+
+
+def _etcd(entry: Entry, group: str, path: Path) -> EtcdAddress:
+    rows = _rows(entry, ("endpoints",), ("ca", "certificate", "key"))
+    listed = rows.pop("endpoints").rows("[https://10.0.0.1:2379]")
+    endpoints = tuple(etcd_endpoint(f"{path}: endpoints", one.text()) for one in listed)
+    if not endpoints:
+        raise entry.mistake("endpoints is empty: name the addresses of etcd")
+    files = {key: path.parent / one.text() for key, one in rows.items()}
+    return EtcdAddress(endpoints, group, **files)
+
+
+def _rows(entry: Entry, needed: tuple[str, ...], optional: tuple[str, ...]) -> dict[str, Entry]:
+    rows = dict(entry.named("")) if isinstance(entry.value, dict) else {}
+    for key in needed:
+        if key not in rows:
+            raise entry.mistake(f"{key} is missing: {_AGAIN}")
+    for key, row in rows.items():
+        if key not in needed + optional:
+            raise row.misplaced(f"unknown; the keys are {', '.join(needed + optional)}")
+    return rows
+
+
+def _like(entry: Entry, pattern: str) -> str:
+    if not re.fullmatch(pattern, str(entry.value)):
+        raise entry.mistake(f"was changed: {_AGAIN}")
+    return str(entry.value)

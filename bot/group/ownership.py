@@ -1,0 +1,40 @@
+"""Whose ledger this is. One that is used by another member, or without its group, would let two logs diverge."""
+
+from dataclasses import replace
+from pathlib import Path
+from secrets import randbelow
+
+from bot.cluster.history import Change, History
+from bot.errors import Misconfigured
+from bot.vocabulary import ReplicaId
+
+
+def new_replica() -> ReplicaId:
+    """Random, so that a member that lost its disk, and its votes with it, never votes under its old id."""
+    return ReplicaId(f"replica-{1 + randbelow(2**53 - 1)}")
+
+
+def assign(history: History, group: str, name: str, replica: ReplicaId) -> None:
+    owned = replace(history.vote(), candidate=None, member=replica, group=f"{name} of {group}")
+    history.write(Change(vote=owned))
+
+
+def enrolled(history: History, group: str, name: str, path: Path) -> ReplicaId:
+    """The id of this member; a new one if its ledger at ``path`` is empty. Raises Misconfigured."""
+    if history.vote().group is None and not history.tip().index:
+        assign(history, group, name, new_replica())
+    vote = history.vote()
+    if vote.member is None or vote.group != f"{name} of {group}":
+        whose = f"belongs to {vote.group}" if vote.group else "is not from this group"
+        raise Misconfigured(
+            f"{path} {whose}: give {name} of {group} a folder of its own in ECOS_DATA_DIR, or move that file away"
+        )
+    return vote.member
+
+
+def refuse_alone(history: History, path: Path) -> None:
+    if (owner := history.vote().group) is not None:
+        raise Misconfigured(
+            f"{path} belongs to {owner}: start it with `ecos serve --group FILE`; "
+            "to run alone, stop all members and restore a backup"
+        )

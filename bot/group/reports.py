@@ -1,0 +1,62 @@
+"""What members tell each other of themselves, a few times a second."""
+
+from bot.cluster.peers import Identity, Peers
+from bot.frozen import dataclass
+from bot.record import codec
+from bot.record.group import Version
+from bot.vocabulary import Index, ReplicaId
+
+TOPIC = "report"
+STALE = 15
+"""Rounds without a report after which a member counts as down."""
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """``starting``, ``able``: see ``Member``. ``digests``: the hashes of its state at the last checkpoints."""
+
+    release: str
+    version: Version
+    applied: Index
+    starting: bool
+    able: bool
+    digests: tuple[tuple[Index, str], ...]
+
+    def agrees(self, other: "Report") -> bool | None:
+        """Whether both had the same state at their last common checkpoint. ``None``: it cannot be compared."""
+        mine, theirs = dict(self.digests), dict(other.digests)
+        common = mine.keys() & theirs.keys()
+        if not common or self.version.fold != other.version.fold:
+            return None
+        return mine[max(common)] == theirs[max(common)]
+
+
+class Reports:
+    """``current``: of the members that are up, this one included."""
+
+    def __init__(self, peers: Peers) -> None:
+        self.current: dict[ReplicaId, Report] = {}
+        self._peers = peers
+        self._heard: dict[ReplicaId, int] = {}
+        self._round = 0
+        peers.hear(TOPIC, self._hear)
+        peers.on_lost(self._forget)
+
+    def exchange(self, own: Report) -> None:
+        """Call it once in each round."""
+        self._round += 1
+        self.current[self._peers.me.replica] = own
+        body = codec.dump(own)
+        for peer in self._peers.connected:
+            self._peers.tell(peer.replica, TOPIC, body)
+        for replica, heard in [*self._heard.items()]:
+            if self._round - heard > STALE:
+                self._forget(replica)
+
+    def _hear(self, peer: Identity, body: bytes) -> None:
+        self.current[peer.replica] = codec.load(Report, body)
+        self._heard[peer.replica] = self._round
+
+    def _forget(self, replica: ReplicaId) -> None:
+        self.current.pop(replica, None)
+        self._heard.pop(replica, None)

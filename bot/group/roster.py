@@ -1,0 +1,45 @@
+"""The members of a group and its version, folded from the log. Every version of ecos must get the same result."""
+
+from bot.cluster.history import Reading
+from bot.record import codec
+from bot.record.group import GroupChanged, Seat, Version
+from bot.vocabulary import ReplicaId
+
+KEY = "group"
+"""The key of all entries that change a group."""
+
+
+class Roster:
+    """``seats``: by name. ``replicas``: by serial, of removed members too. ``revoked``: the serials of those."""
+
+    def __init__(self, group: str, history: Reading) -> None:
+        self.group = group
+        self.seats: dict[str, Seat] = {}
+        self.replicas: dict[str, ReplicaId] = {}
+        self.revoked: set[str] = set()
+        self.version: Version | None = None
+        for one in history.by_key(KEY):
+            change = codec.decode(one.entry)
+            if isinstance(change, GroupChanged):
+                self.apply(change)
+
+    def apply(self, change: GroupChanged) -> None:
+        """Changes of an earlier group have no effect, nor has a name that is taken, or removing the last member."""
+        if change.group != self.group:
+            return
+        for seat in change.added:
+            if seat.serial not in self.revoked:
+                self.seats.setdefault(seat.name, seat)
+        self.replicas.update(change.joined)
+        left = {name: one for name, one in self.seats.items() if one.serial not in change.removed}
+        if any(one.serial in self.replicas for one in left.values()):
+            self.seats = left
+            self.revoked.update(change.removed)
+        if change.agreed and change.agreed.covers(self.version):
+            self.version = change.agreed
+
+    @property
+    def joined(self) -> dict[ReplicaId, Seat]:
+        """The members that have started at least once."""
+        seats = self.seats.values()
+        return {self.replicas[one.serial]: one for one in seats if one.serial in self.replicas}

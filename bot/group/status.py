@@ -1,0 +1,117 @@
+"""The condition of a group as one member sees it: for ``ecos group status`` and ``/metrics``."""
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from prometheus_client.core import GaugeMetricFamily, Metric
+from prometheus_client.registry import Collector
+
+from bot.group.member import Member
+from bot.record.group import Seat
+
+UP = ("leader", "follower")
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """``role``: leader, follower, learner (it joins) or down. ``same_state``: as the member that was asked."""
+
+    name: str
+    address: str
+    repositories: tuple[str, ...]
+    role: str = "down"
+    entry: int | None = None
+    version: str | None = None
+    same_state: bool | None = None
+    note: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class GroupStatus:
+    """``asked``: whose view this is. ``acting``: the leader decides and writes. ``spare``: how many more may fail."""
+
+    group: str
+    engine: str
+    asked: str
+    leader: str | None
+    term: int
+    acting: bool
+    spare: int
+    healthy: bool
+    version: str | None
+    members: tuple[Row, ...]
+
+
+def status_of(member: Member, problems: Mapping[str, str]) -> GroupStatus:
+    """``problems``: why there is no connection, by name."""
+    roster, electorate, up = member.roster, member.engine.electorate, member.reports.current
+    rows = tuple(_row(member, seat, problems) for seat in roster.seats.values())
+    leader = roster.joined.get(member.leader) if member.leader else None
+    acting = leader is not None and member.leader in up and up[member.leader].able
+    needed = len(electorate.voters) // 2 + 1 if electorate else 1
+    return GroupStatus(
+        group=roster.group,
+        engine="etcd" if electorate is None else "raft",
+        asked=member.peers.me.name,
+        leader=leader.name if leader else None,
+        term=member.engine.status().term,
+        acting=acting,
+        spare=max(0, sum(row.role in UP for row in rows) - needed),
+        healthy=acting and all(row.role in UP and row.same_state is not False for row in rows),
+        version=str(roster.version) if roster.version else None,
+        members=rows,
+    )
+
+
+def summary(status: GroupStatus) -> str:
+    up = f"{sum(row.role in UP for row in status.members)} of {len(status.members)} members are up"
+    if not status.members:
+        source = "etcd" if status.engine == "etcd" else "the first member"
+        return f"{status.asked} has no log yet: it waits for a connection with {source}."
+    if status.leader is None:
+        needed = "etcd must answer" if status.engine == "etcd" else "a majority must be connected"
+        return f"{status.asked} knows no leader, and refuses webhooks: {up}, and {needed}."
+    if not status.acting:
+        return f"{status.leader} leads, but decides nothing yet: {up}."
+    return f"{status.leader} leads (term {status.term}). {up}; {status.spare or 'none'} of them may fail."
+
+
+def _row(member: Member, seat: Seat, problems: Mapping[str, str]) -> Row:
+    row, up = Row(seat.name, seat.address, seat.repositories), member.reports.current
+    me, electorate, agreed = member.peers.me, member.engine.electorate, member.roster.version
+    peer = next((one for one in (me, *member.peers.connected) if one.serial == seat.serial), None)
+    if peer is None or peer.replica not in up or me.replica not in up:
+        return replace(row, note=problems.get(seat.name, "no answer"))
+    report = up[peer.replica]
+    votes = peer.replica in (electorate.voters if electorate else member.roster.joined)
+    same, joined = report.agrees(up[me.replica]), votes and not report.starting
+    notes = {
+        "its ecos is too old for this group": not report.version.covers(agreed),
+        f"its state differs from that of {me.name}": same is False,
+        "catches up with the log": not joined,
+        "waits until all have the newer ecos": report.version != agreed,
+    }
+    return replace(
+        row,
+        role="leader" if peer.replica == member.leader else "follower" if joined else "learner",
+        entry=report.applied,
+        version=f"{report.release} ({report.version})",
+        same_state=same,
+        note=next((note for note, holds in notes.items() if holds), ""),
+    )
+
+
+@dataclass(frozen=True)
+class GroupMeters(Collector):
+    status: Callable[[], GroupStatus]
+
+    def collect(self) -> Iterator[Metric]:
+        status = self.status()
+        for name, meaning, value in (
+            ("leads", "1 if this member leads.", status.leader == status.asked),
+            ("acting", "1 if the group has a leader that acts.", status.acting),
+            ("healthy", "1 if it acts, and all members are up and agree.", status.healthy),
+            ("spare", "Members that may still fail.", status.spare),
+            ("term", "Rises with each new leader.", status.term),
+        ):
+            yield GaugeMetricFamily(f"ecos_group_{name}", meaning, value)

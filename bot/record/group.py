@@ -1,0 +1,49 @@
+"""What the log says about a group of replicas. It is not part of the state: see ``bot/group/roster.py``."""
+
+from bot.frozen import dataclass
+from bot.record.kind import kind
+from bot.vocabulary import ReplicaId
+
+
+@dataclass(frozen=True, slots=True)
+class Seat:
+    """One member. ``serial``: of its certificate. ``repositories``: those whose jobs it takes first."""
+
+    name: str
+    address: str
+    serial: str
+    repositories: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Version:
+    """What a release of ecos supports. ``kinds``: the newest version of each kind in the log, sorted."""
+
+    fold: int
+    rules: int
+    kinds: tuple[tuple[str, int], ...]
+
+    def covers(self, other: "Version | None") -> bool:
+        """Whether this release can read all that ``other`` writes."""
+        if other is None or other == self:
+            return True
+        known = dict(self.kinds)
+        readable = all(known.get(name, 0) >= version for name, version in other.kinds)
+        return readable and self.fold >= other.fold and self.rules >= other.rules
+
+    def __str__(self) -> str:
+        return f"fold {self.fold}, rules {self.rules}"
+
+
+@kind("group-changed")
+@dataclass(frozen=True, slots=True)
+class GroupChanged:
+    """``joined``: serials, each with the replica that has this certificate now. ``removed``: serials. ``agreed``: what
+    members may write from here on.
+    """
+
+    group: str
+    added: tuple[Seat, ...] = ()
+    joined: tuple[tuple[str, ReplicaId], ...] = ()
+    removed: tuple[str, ...] = ()
+    agreed: Version | None = None

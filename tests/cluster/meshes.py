@@ -1,0 +1,63 @@
+"""Meshes of one group on this machine."""
+
+import asyncio
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from pathlib import Path
+
+from bot.cluster.mesh.certificates import Authority, Credentials
+from bot.cluster.mesh.mesh import Mesh
+from bot.vocabulary import ReplicaId
+from bot.webhooks.server import listen
+
+
+class Meshes:
+    """The n-th one that is started is ``replica-n``."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.authority = Authority.new("g")
+        self.addresses: dict[str, str] = {}
+        self.tasks: dict[Mesh, asyncio.Task[None]] = {}
+
+    @property
+    def all(self) -> list[Mesh]:
+        return list(self.tasks)
+
+    def credentials(self, name: str, authority: Authority | None = None) -> Credentials:
+        path = self.folder / f"{name}.pem"
+        path.write_text((authority or self.authority).issue(name))
+        return Credentials.read(path)
+
+    def start(self, name: str, group: str = "g", authority: Authority | None = None) -> Mesh:
+        """It connects to those that were started before."""
+        replica = ReplicaId(f"replica-{len(self.tasks) + 1}")
+        mesh = Mesh(group, replica, self.credentials(name, authority))
+        mesh.expect(dict(self.addresses), ())
+        listening = listen("127.0.0.1", 0)
+        self.addresses[name] = f"127.0.0.1:{listening.getsockname()[1]}"
+        self.tasks[mesh] = asyncio.create_task(mesh.run(listening))
+        return mesh
+
+    async def stop(self, *some: Mesh) -> None:
+        for mesh in some:
+            self.tasks[mesh].cancel()
+        await asyncio.gather(*(self.tasks[mesh] for mesh in some), return_exceptions=True)
+
+
+async def until(holds: Callable[[], object]) -> None:
+    while not holds():  # noqa: ASYNC110 any condition
+        await asyncio.sleep(0.005)
+
+
+@asynccontextmanager
+async def meshes(folder: Path, *names: str) -> AsyncIterator[Meshes]:
+    """From when all are connected."""
+    group = Meshes(folder)
+    try:
+        for name in names:
+            group.start(name)
+        await until(lambda: all(len(one.connected) == len(names) - 1 for one in group.all))
+        yield group
+    finally:
+        await group.stop(*group.all)

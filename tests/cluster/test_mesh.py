@@ -1,0 +1,189 @@
+"""Who may connect to a member, what arrives, and what is bounded."""
+
+import asyncio
+import ssl
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+import uvloop
+
+from bot.cluster.mesh import mesh as module
+from bot.cluster.mesh.certificates import Authority
+from bot.cluster.mesh.link import HEAD, QUEUE_LIMIT, Kind
+from bot.cluster.peers import MESSAGE_LIMIT, Identity
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.vocabulary import ReplicaId
+from tests.cluster.meshes import Meshes, meshes, until
+
+Play = Callable[[Callable[[Meshes], Awaitable[None]]], None]
+RAW = ReplicaId("replica-9")
+
+
+@pytest.fixture
+def play(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Play:
+    monkeypatch.setattr(module, "ROUND", 0.01)
+    monkeypatch.setattr(module, "SILENCE", 10**9)
+
+    async def whole(story: Callable[[Meshes], Awaitable[None]]) -> None:
+        async with meshes(tmp_path, "a", "b") as group:
+            await story(group)
+
+    return lambda story: uvloop.run(whole(story))
+
+
+async def raw(
+    group: Meshes, hello: bytes = b"1 g replica-9", context: ssl.SSLContext | None = None
+) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+    """A connection to ``a``."""
+    host, port = group.addresses["a"].split(":")
+    context = context or group.credentials("raw").client
+    reader, writer = await asyncio.open_connection(host, port, ssl=context)
+    writer.write(HEAD.pack(len(hello), Kind.HELLO, 0, 0) + hello)
+    return reader, writer
+
+
+async def rest(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> bytes:
+    """What comes until the member closes the connection."""
+    read = b""
+    with suppress(OSError):
+        read = await reader.read()
+    writer.transport.abort()
+    return read
+
+
+def test_messages_of_any_size_arrive_in_order_with_their_sender(play: Play) -> None:
+    async def story(group: Meshes) -> None:
+        a, b = group.all
+        heard: list[tuple[Identity, bytes]] = []
+        b.hear("t", lambda who, body: heard.append((who, body)))
+        bodies = [b"", b"x", bytes(range(256)) * 10_000, b"y"]
+        assert a.tell(b.me.replica, "unknown", b"z")
+        assert all(a.tell(b.me.replica, "t", body) for body in bodies)
+        assert not a.tell(b.me.replica, "t", bytes(MESSAGE_LIMIT + 1))
+        await until(lambda: len(heard) == len(bodies))
+        assert heard == [(a.me, body) for body in bodies]
+
+    play(story)
+
+
+def test_a_request_ends_with_its_answer_its_error_or_the_connection(play: Play) -> None:
+    async def story(group: Meshes) -> None:
+        a, b = group.all
+        lost: list[ReplicaId] = []
+        a.on_lost(lost.append)
+
+        async def answer(_: Identity, body: bytes) -> bytes:
+            if body == b"wrong":
+                raise UserMistake("no")
+            if body == b"stop":
+                await group.stop(b)
+            return b"%d" % (2 * int(body))
+
+        b.serve("t", answer)
+        both = (a.ask(b.me.replica, "t", body) for body in (b"1", b"2"))
+        assert await asyncio.gather(*both) == [b"2", b"4"]
+        for body, error, words in (
+            (b"wrong", UserMistake, "no"),
+            (b"bug", Outage, "see the log of b"),
+            (b"stop", Outage, "connection to b was lost"),
+            (b"1", Outage, "cannot be reached"),
+        ):
+            with pytest.raises(error, match=words):
+                await a.ask(b.me.replica, "t", body)
+        assert lost == [b.me.replica]
+
+    play(story)
+
+
+@pytest.mark.parametrize("certified", [False, True])
+def test_a_client_without_a_certificate_of_the_group_hears_nothing(
+    play: Play, certified: bool
+) -> None:
+    async def story(group: Meshes) -> None:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        if certified:
+            context = group.credentials("raw", Authority.new("g")).client
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        reader, writer = await raw(group, context=context)
+        with suppress(OSError):
+            assert await reader.read(1) == b""
+        writer.transport.abort()
+        assert len(group.all[0].connected) == 1
+
+    play(story)
+
+
+@pytest.mark.parametrize(
+    ("name", "of", "stranger", "why"),
+    [
+        ("c", "g", True, "no certificate of this group"),
+        ("c", "other", False, "another group"),
+        ("b", "g", False, "another process is connected as b"),
+    ],
+)
+def test_a_wrong_member_is_told_why(
+    play: Play, name: str, of: str, stranger: bool, why: str
+) -> None:
+    async def story(group: Meshes) -> None:
+        a, b = group.all
+        wrong = group.start(name, of, Authority.new("g") if stranger else None)
+        await until(lambda: why in wrong.problems.get("a", "") or len(a.connected) > 1)
+        assert a.connected == [b.me]
+
+    play(story)
+
+
+def test_another_protocol_is_refused(play: Play) -> None:
+    async def story(group: Meshes) -> None:
+        a = group.all[0]
+        _, writer = await raw(group, b"2 g replica-9")
+        await until(lambda: a.problems or len(a.connected) > 1)
+        writer.transport.abort()
+        assert "protocol is not 1" in a.problems["raw"]
+
+    play(story)
+
+
+def test_a_revoked_member_is_cut_off_and_ends(play: Play) -> None:
+    async def story(group: Meshes) -> None:
+        a, b = group.all
+        a.expect({}, {b.me.serial})
+        assert not a.connected
+        with pytest.raises(Misconfigured, match="b was removed"):
+            await group.tasks[b]
+
+    play(story)
+
+
+def test_a_frame_past_the_limit_closes_the_connection_unread(play: Play) -> None:
+    async def story(group: Meshes) -> None:
+        reader, writer = await raw(group)
+        await until(lambda: len(group.all[0].connected) == 2)
+        writer.write(HEAD.pack(MESSAGE_LIMIT + 1, Kind.TELL, 0, 0))
+        await rest(reader, writer)
+        await until(lambda: len(group.all[0].connected) == 1)
+        assert not group.all[0].tell(RAW, "t", b"")
+
+    play(story)
+
+
+def test_little_waits_for_a_frozen_member_and_it_is_given_up(
+    play: Play, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def story(group: Meshes) -> None:
+        a, piece, sent = group.all[0], bytes(2**20), 0
+        lost: list[ReplicaId] = []
+        a.on_lost(lost.append)
+        _, writer = await raw(group)
+        await until(lambda: len(a.connected) == 2)
+        while a.tell(RAW, "t", piece):
+            sent += len(piece)
+            assert sent < 4 * QUEUE_LIMIT
+            await asyncio.sleep(0)
+        monkeypatch.setattr(module, "SILENCE", 5)
+        await until(lambda: RAW in lost)
+        writer.transport.abort()
+
+    play(story)
