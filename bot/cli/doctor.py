@@ -11,6 +11,7 @@ from bot.cli.checkup.crews import crews
 from bot.cli.checkup.files import files
 from bot.cli.checkup.finding import Finding, Status, ok, warn, wrong
 from bot.cli.checkup.gates import gates
+from bot.cli.checkup.group import group
 from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
 from bot.cli.formatting import show
@@ -81,6 +82,7 @@ def _service(state: State, history: Reading, told: Mapping[str, Any]) -> Iterato
     else:
         yield ok("service", f"for {', '.join(served(state))}")
     yield from _signatures(told)
+    yield from group(told)
     yield from messaging(told)
     if told.get("ending"):
         yield warn("GitHub", told["ending"])

@@ -1,4 +1,4 @@
-"""The list of all features. In production, no other code names them."""
+"""The list of all features. The core names none of them."""
 
 from bot.features.adoption import ADOPTION
 from bot.features.checks import CHECKS

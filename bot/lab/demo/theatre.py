@@ -43,6 +43,7 @@ from bot.messaging.rpc.client import Address, Client
 from bot.messaging.rpc.wire import LONGEST
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.record.policy import Policy
+from bot.running import Running
 from bot.vocabulary import DAY, Duration, Instant
 
 APP_ID = 29
@@ -110,7 +111,7 @@ class Theatre:
     _clients: dict[Address, Client] = field(default_factory=dict)
 
     @property
-    def run(self) -> app.Running:
+    def run(self) -> Running:
         """The bot since its last start."""
         return self.bot.run
 
