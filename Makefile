@@ -19,7 +19,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test test-long test-redis redis links coverage reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test test-long test-redis redis etcd links coverage reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -84,37 +84,51 @@ test: setup ## everything that must hold: lint, format, types, layers, tests
 	@$(BIN)/mypy --strict --num-workers $(JOBS) $(CHECKED)
 	@echo '· lint-imports: packages import only those below them'
 	@$(BIN)/lint-imports --no-logo
-	@$(TRY_REDIS)
+	@$(TRY_SERVERS)
 	@echo '· pytest: $(JOBS) processes'
 	@$(PYTEST)
 
 test-long: setup clients ## all tests, with every seed, fault and crash that make test leaves out (hours)
-	@$(TRY_REDIS)
+	@$(TRY_SERVERS)
 	ECOS_LONG=1 $(PYTEST)
 
-# Without a redis-server, pytest skips the tests that need one and says so. With REDIS_SERVER=PROGRAM it never skips.
-TRY_REDIS = $(MAKE) --silent redis || true
-CONDA_REDIS = "$(CONDA)" create --quiet --yes --override-channels --channel conda-forge 'redis-server>=7' --prefix
+# Without redis-server or etcd, pytest skips the tests that need it and says so. With REDIS_SERVER=PROGRAM and
+# ETCD=PROGRAM it never skips.
+TRY_SERVERS = $(MAKE) --silent --keep-going redis etcd || true
+CONDA_CREATE = "$(CONDA)" create --quiet --yes --override-channels --channel conda-forge
+CONDA_REDIS = $(CONDA_CREATE) 'redis-server>=7' --prefix
 
 redis: ## if there is no redis-server, put one into .redis, without root (needs micromamba, conda or apt)
 	@command -v "$${REDIS_SERVER:-redis-server}" >/dev/null || $(MAKE) --silent $(REDIS)/bin/redis-server
 
-$(REDIS)/bin/redis-server:
-	@echo 'Installing redis-server into $(REDIS)'
-	@rm -rf $(REDIS)
+etcd: ## if there is no etcd, put one into .etcd in the same way
+	@command -v "$${ETCD:-etcd}" >/dev/null || $(MAKE) --silent .etcd/bin/etcd
+
+# For each server: the oldest version that will do, what --version then prints, and Debian's packages.
+OLDEST.redis-server := 7.0
+PRINTS.redis-server := v=([7-9]|[1-9][0-9])
+DEBIAN.redis-server := redis-server redis-tools
+OLDEST.etcd := 3.4
+PRINTS.etcd := etcd Version: 3\.([4-9]|[1-9][0-9])
+DEBIAN.etcd := etcd-server
+NO_SERVER = { echo 'Install $(@F) $(OLDEST.$(@F)) or later, or micromamba' >&2; exit 1; }
+
+$(REDIS)/bin/redis-server .etcd/bin/etcd:
+	@echo 'Installing $(@F) into $(@D:/bin=)'
+	@rm -rf $(@D:/bin=)
 ifneq ($(CONDA),)
-	@$(CONDA_REDIS) "$(CURDIR)/$(REDIS)" >/dev/null
+	@$(CONDA_CREATE) '$(@F)>=$(OLDEST.$(@F))' --prefix "$(CURDIR)/$(@D:/bin=)" >/dev/null
 else
-	@command -v apt-get >/dev/null || { echo 'Install Redis 7.0 or later, or micromamba' >&2; exit 1; }
-	@set -e; mkdir -p $(@D); cd $(REDIS); \
-	apt-get -qq download redis-server redis-tools \
-	  $$(apt-get --simulate --no-install-recommends install redis-tools | awk '/^Inst lib/ { print $$2 }'); \
+	@command -v apt-get >/dev/null || $(NO_SERVER)
+	@set -e; mkdir -p $(@D); cd $(@D:/bin=); \
+	apt-get -qq download $(DEBIAN.$(@F)) \
+	  $$(apt-get --simulate --no-install-recommends install $(DEBIAN.$(@F)) | awk '/^Inst lib/ { print $$2 }'); \
 	for package in *.deb; do dpkg --extract "$$package" .; rm "$$package"; done; \
 	printf '#!/bin/sh\nLD_LIBRARY_PATH="%s" exec "%s" "$$@"\n' \
-	  "$$PWD/usr/lib/$$(uname -m)-linux-gnu" "$$PWD/usr/bin/redis-server" > bin/redis-server
+	  "$$PWD/usr/lib/$$(uname -m)-linux-gnu" "$$PWD/usr/bin/$(@F)" > bin/$(@F)
 	@chmod +x $@
 endif
-	@$@ --version | grep -E ' v=([7-9]|[1-9][0-9])' || { echo 'Install Redis 7.0 or later, or micromamba' >&2; exit 1; }
+	@$@ --version | grep -E '$(PRINTS.$(@F))' || $(NO_SERVER)
 
 test-redis: setup ## all tests of the bus with the newest Redis of conda-forge (needs micromamba or conda)
 	@[ -n "$(CONDA)" ] || { echo 'make test-redis needs micromamba, mamba or conda' >&2; exit 1; }
@@ -151,7 +165,7 @@ $(CLIENTS)/.installed: Makefile | $(BIN)/python
 bench-peers: setup redis ## install what the benchmarks compare ecos with (needs npm)
 	npm install --silent --no-save --no-audit --no-fund --prefix $(PEERS) probot@14.3.2
 	@$(BIN)/python -m venv $(PEERS)/venv
-	@$(PEERS)/venv/bin/python -m pip install --quiet eventsourcing==9.5.6
+	@$(PEERS)/venv/bin/python -m pip install --quiet eventsourcing==9.5.6 pysyncobj==0.3.17
 	@$(BIN)/python -m venv $(PEERS)/taskiq
 	@$(PEERS)/taskiq/bin/python -m pip install --quiet taskiq-redis==1.2.4 $$(grep -Eo '^(redis|uvloop)==[^ ]+' requirements/base.txt)
 	@$(BIN)/python -m venv $(PEERS)/ecos # ecos as it is deployed, without the tools for its development
@@ -185,5 +199,5 @@ lock: | $(BIN)/python ## choose the newest allowed versions again and write requ
 	wc -l requirements/*.txt
 
 clean: ## remove .venv, .venv-crew and every cache
-	rm -rf $(VENV) $(CREW) $(REDIS) .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis .coverage .coverage.*
+	rm -rf $(VENV) $(CREW) $(REDIS) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis .coverage .coverage.*
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +

@@ -20,6 +20,7 @@ from benchmarks import (
     crews,
     fold,
     footprint,
+    group,
     growth,
     ingest,
     machine,
@@ -41,8 +42,12 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "checks": checks.run,
     "messaging": messaging.run,
     "agents": agents.run,
+    "group": group.run,
 }
-SIZES = {"agents": replace(FULL, repetitions=3)}
+SIZES = {
+    "agents": replace(FULL, repetitions=3),
+    "group": replace(FULL, repetitions=3, seconds=2.0, commands=30, tempo=0.2),
+}
 
 
 def main() -> int:

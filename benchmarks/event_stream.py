@@ -3,7 +3,7 @@
 import asyncio
 import json
 from bisect import bisect
-from contextlib import ExitStack
+from contextlib import ExitStack, aclosing
 from pathlib import Path
 from time import monotonic
 
@@ -12,10 +12,12 @@ from benchmarks.process import Process, free_port, python
 from benchmarks.reply import beside
 from benchmarks.servers.fanout import PATIENCE, WARM_UP, idle
 from bot.config.clock import wall_clock
-from bot.config.folder import tokens_in
+from bot.config.folder import token_in
 from bot.lab.sandbox import acts, shell
 from bot.messaging.events.stream import MOST_BY_TOKEN
-from bot.messaging.tokens import Grant, Tokens
+from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.wire import LONGEST
+from bot.messaging.terminal import ADD_TOKEN, TokenRow
 
 _REQUEST = "GET /events?type=linked HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer {}\r\n\r\n"
 
@@ -23,13 +25,12 @@ _REQUEST = "GET /events?type=linked HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization
 async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], list[float]]:
     """Milliseconds until each delivery: from the stored event, and from the comment on GitHub."""
     there, port = town.found(town.private_key()), free_port()
-    tokens, repo = Tokens(tokens_in(data)), there.places()["repository"]
-    issued = [tokens.add(Grant(str(n), repository=repo)) for n in range(0, readers, MOST_BY_TOKEN)]
     rounds: list[tuple[float, list[float]]] = []
     async with shell.running(there.world, None, None, wall_clock) as box:
         box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
         bot = Process(python("events", data / "times"), there.environment(box.api_url, data, port))
         async with beside(bot):
+            issued = await _tokens(data, port, readers)
             with ExitStack() as stack:
                 streams = [
                     await _open(stack, port, issued[n // MOST_BY_TOKEN]) for n in range(readers)
@@ -50,6 +51,13 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
         [(at - stored[bisect(stored, said)]) * 1000 for said, at in pairs],
         [(at - said) * 1000 for said, at in pairs],
     )
+
+
+async def _tokens(data: Path, port: int, readers: int) -> list[str]:
+    address = Address(f"http://127.0.0.1:{port}", token_in(data).read_text())
+    rows = (TokenRow(str(n), repository=str(town.REPO)) for n in range(0, readers, MOST_BY_TOKEN))
+    async with aclosing(Client(address, LONGEST)) as client:
+        return [await client.call(ADD_TOKEN, row) for row in rows]
 
 
 async def _open(stack: ExitStack, port: int, token: str) -> asyncio.StreamReader:

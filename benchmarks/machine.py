@@ -44,9 +44,9 @@ def _filesystem(folder: Path) -> str:
     return told.stdout.decode().strip()
 
 
-def pin(core: int) -> None:
-    """Keep this process on ``core``, and all processes that it starts from here on."""
-    os.sched_setaffinity(0, {core})
+def pin(core: int | None) -> None:
+    """Keep this process on ``core``, and all processes that it starts from here on. None: on all cores."""
+    os.sched_setaffinity(0, CORES if core is None else {core})
 
 
 def cpu_seconds(pid: int) -> float:

@@ -32,6 +32,11 @@ def eventsourcing() -> Path | None:
     return python if python.exists() else None
 
 
+def pysyncobj() -> Path | None:
+    """A Python that has PySyncObj."""
+    return eventsourcing() if any(PEERS.glob("venv/lib/*/site-packages/pysyncobj")) else None
+
+
 def taskiq() -> Path | None:
     """A Python that has ``taskiq-redis``."""
     python = PEERS / "taskiq/bin/python"

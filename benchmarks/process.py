@@ -21,7 +21,7 @@ class Process:
         self,
         command: list[str],
         environment: Mapping[str, str] | None = None,
-        core: int = SERVER_CORE,
+        core: int | None = SERVER_CORE,
         *,
         says_ready: bool = True,
     ) -> None:
@@ -31,13 +31,14 @@ class Process:
         self._environment = {**os.environ, **(environment or {})}
 
     def __enter__(self) -> Self:
+        before = None if self._core is None else LOAD_CORE
         pin(self._core)
         try:
             self.running = subprocess.Popen(
                 self._command, stdout=subprocess.PIPE, env=self._environment
             )
         finally:
-            pin(LOAD_CORE)
+            pin(before)
         if self._says_ready:
             self._wait()
         return self

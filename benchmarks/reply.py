@@ -68,14 +68,14 @@ async def _run(size: Size) -> Rows:
     there = town.found(town.private_key(), watch)
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
         data, port, floor = Path(name), free_port(), free_port()
-        async with shell.running(there.world, None, None, _now) as box:
+        async with shell.running(there.world, None, None, now) as box:
             box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
             environment = there.environment(box.api_url, data, port)
             async with (
                 beside(Process(python("river"), environment)) as server,
                 beside(Process(python("synced", floor, data / "floor"))),
             ):
-                play = _Play(there, box, watch, floor)
+                play = Play(there, box, watch, floor)
                 await play.round(1, WARM_UP, min(size.tempo, 0.2))
                 for repetition in range(size.repetitions):
                     others = machine.Others.watch(server.pid)
@@ -97,7 +97,7 @@ async def beside(process: Process) -> AsyncIterator[Process]:
 
 
 @dataclass(slots=True)
-class _Play:
+class Play:
     """``floor``: the port of the floor's server."""
 
     there: town.Town
@@ -120,7 +120,7 @@ class _Play:
 
     def _say(self, number: int) -> None:
         act = acts.Comment(town.SPEAKER, town.REPO, number, "/ecos help")
-        self.there.world.act(act, _now())
+        self.there.world.act(act, now())
         self.box.touched()
 
     def _taken(self, number: int) -> float:
@@ -151,5 +151,5 @@ async def _wait(done: Callable[[], bool]) -> None:
             await asyncio.sleep(0.01)
 
 
-def _now() -> Instant:
+def now() -> Instant:
     return Instant(time.time_ns() // 1_000_000)

@@ -23,6 +23,7 @@ class Size:
     """Numbers of readers, each with a number of messages."""
     items: int = 10_000
     agents: tuple[int, ...] = (10, 100, 1_000)
+    kills: int = 20
     folder: Path | None = None
 
 
@@ -42,4 +43,5 @@ TINY = Size(
     fanouts=((3, 2),),
     items=100,
     agents=(3,),
+    kills=1,
 )

@@ -10,6 +10,7 @@ import pytest
 
 from benchmarks.claimants import Held, doubles
 from benchmarks.reading import TEXTS
+from tests.cluster import etcd_servers
 from tests.messaging import redis_servers
 
 ROOT = Path(__file__).parent.parent
@@ -17,6 +18,17 @@ ROWS = {
     "ingest": {"door", "river"},
     "agents": {"3 agents, one a second", "3 agents, no pause"},
     "reply": {"reply"},
+    "group": {
+        *(
+            f"{system}, {case}"
+            for system in ("Raft", *(("ecos on etcd",) if etcd_servers.program() else ()))
+            for case in ("1 in flight", "64 in flight", "256 in flight", "fail-over")
+        ),
+        "Raft with 5 members, 64 in flight",
+        "reply, one replica",
+        "reply, three replicas, to the leader",
+        "reply, three replicas, to a follower",
+    },
     "fold": {
         "facts in memory",
         "facts in memory, old states stay whole",

@@ -4,12 +4,14 @@ import asyncio
 import os
 import sys
 from dataclasses import replace
+from pathlib import Path
 
 import structlog
 import uvloop
 
 from benchmarks.servers.run import until_told
 from bot.app import Tempo
+from bot.config.group import read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import Limits
 from bot.running import running
@@ -27,8 +29,10 @@ UNPACED = Tempo(
 
 
 async def river() -> None:
-    async with running(read_settings(os.environ), UNPACED) as replica:
-        while not replica.bot.shell.leading:  # noqa: ASYNC110 what is waited for has no event
+    """An argument is the file of a member, as for ``ecos serve --group``."""
+    group = read_group_file(Path(sys.argv[1])) if sys.argv[1:] else None
+    async with running(replace(read_settings(os.environ), group=group), UNPACED) as replica:
+        while not (group or replica.bot.shell.leading):  # noqa: ASYNC110 what is waited for has no event
             await asyncio.sleep(0.01)
         await until_told()
 

@@ -1,0 +1,68 @@
+"""``reply`` with one replica and with three, for ``group``. All processes share all cores."""
+
+import asyncio
+import time
+from contextlib import AsyncExitStack
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from benchmarks import machine, town
+from benchmarks.process import Process, python
+from benchmarks.reply import PATIENCE, WARM_UP, Play, Watch, beside, latencies, now
+from benchmarks.report import Rows
+from benchmarks.size import Size
+from bot.cli.group import ask
+from bot.cli.group_init import init
+from bot.group.founding import GroupFolder
+from bot.lab.sandbox import shell
+from bot.record.group import Seat
+from tests.programs import free_ports
+
+ONE = "reply, one replica"
+THREE = ("reply, three replicas, to the leader", "reply, three replicas, to a follower")
+
+
+async def measure(rows: Rows, size: Size) -> None:
+    for names in ("a", "abc"):
+        async with AsyncExitStack() as stack:
+            folder = Path(stack.enter_context(TemporaryDirectory(prefix="bench-", dir=size.folder)))
+            play, doors = await _start(stack, folder, names)
+            for nth, (row, port) in enumerate(doors.items()):
+                play.box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
+                first = 1 + nth * (WARM_UP + size.commands)
+                disk = machine.sync_latency(folder, size.syncs)
+                taken, _ = await play.round(first, WARM_UP + size.commands, size.tempo)
+                rows.add(row, latencies(taken[WARM_UP:]) | {"fdatasync_p50_ms": disk["p50_ms"]})
+
+
+async def _start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, dict[str, int]]:
+    """Also returns the port for the webhooks of each row."""
+    watch, files, (floor, *ports) = Watch(), GroupFolder(folder / "group"), free_ports(7)
+    there = town.found(town.private_key(), watch)
+    box = await stack.enter_async_context(shell.running(there.world, None, None, now))
+    doors, alone = {name: ports.pop() for name in names}, len(names) == 1
+    if not alone:
+        seats = [Seat(name, f"127.0.0.1:{ports.pop()}", "") for name in names]
+        await asyncio.to_thread(init, folder / names[0], files, seats)
+    processes = [Process(python("synced", floor, folder / "floor"), core=None)]
+    for name, port in doors.items():
+        command = python("river") if alone else python("river", files.file(name))
+        environment = there.environment(box.api_url, folder / name, port)
+        processes.append(Process(command, environment, core=None))
+    for process in processes:
+        await stack.enter_async_context(beside(process))
+    play = Play(there, box, watch, floor)
+    if alone:
+        return play, {ONE: doors[names]}
+    leader = doors.pop(await asyncio.to_thread(_leader, environment))
+    return play, dict(zip(THREE, (leader, doors.popitem()[1]), strict=True))
+
+
+def _leader(environment: dict[str, str]) -> str:
+    """Waits until all three vote."""
+    end = time.monotonic() + PATIENCE
+    while not ((status := ask(environment, "status")).healthy and status.leader):
+        if time.monotonic() > end:
+            raise RuntimeError(f"the group is not healthy: {status}")
+        time.sleep(0.1)
+    return status.leader

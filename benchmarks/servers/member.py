@@ -1,0 +1,140 @@
+"""An engine of ecos on its ledger, or a plain client of etcd. Arguments: mode, folder, position, all ports."""
+
+import asyncio
+import json
+import re
+import socket
+import sys
+import time
+from base64 import b64encode
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+import structlog
+import uvloop
+
+from benchmarks.servers.proposer import PAYLOAD, Proposer
+from bot.cluster.collector import calm_collector
+from bot.cluster.etcd.address import EtcdAddress
+from bot.cluster.etcd.engine import Etcd
+from bot.cluster.etcd.founding import upload
+from bot.cluster.journal import node_of, replica_of
+from bot.cluster.ledger import Ledger
+from bot.cluster.memory import Memory
+from bot.cluster.mesh.certificates import Credentials
+from bot.cluster.mesh.mesh import Mesh
+from bot.cluster.port import Engine
+from bot.cluster.raft import Membership, Pace, Raft
+from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.raft.membership import Configuration
+from bot.errors import Outage
+from bot.record.codec import erased_by
+from bot.record.entry import Proposal
+from bot.vocabulary import Instant
+
+KIND = "received"
+KEYS = map(str, count(time.time_ns()))
+
+
+class Member(Proposer):
+    def __init__(self, engine: Engine) -> None:
+        self._engine = engine
+
+    async def leader(self) -> int | None:
+        leader = self._engine.status().leader
+        return None if leader is None else node_of(leader) - 1
+
+    async def commit(self) -> bool:
+        try:
+            await self._engine.append([Proposal(KIND, next(KEYS), PAYLOAD)])
+        except Outage:
+            return False
+        return True
+
+
+class Client(Proposer):
+    """One put for each proposal, through the JSON gateway of one node, on connections that stay open."""
+
+    def __init__(self, position: int, ports: list[int]) -> None:
+        self._position, self._port = position, ports[position]
+        self._idle: list[tuple[asyncio.StreamReader, asyncio.StreamWriter]] = []
+
+    async def leader(self) -> int | None:
+        match await self._post("maintenance/status", {}):
+            case {"header": {"member_id": me}, "leader": leader} if me == leader:
+                return self._position
+        return None
+
+    async def commit(self) -> bool:
+        key, value = b64encode(next(KEYS).encode()), b64encode(PAYLOAD)
+        return "header" in await self._post(
+            "kv/put", {"key": key.decode(), "value": value.decode()}
+        )
+
+    async def _post(self, path: str, body: dict[str, str]) -> Any:
+        data, writer = json.dumps(body), None
+        head = f"POST /v3/{path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(data)}"
+        try:
+            if not self._idle:
+                self._idle.append(await asyncio.open_connection("127.0.0.1", self._port))
+            reader, writer = self._idle.pop()
+            writer.write(f"{head}\r\n\r\n{data}".encode())
+            length = re.search(rb"Content-Length: (\d+)", await reader.readuntil(b"\r\n\r\n"))
+            if length is None:
+                return {}
+            answer = json.loads(await reader.readexactly(int(length[1])))
+            self._idle.append((reader, writer))
+            writer = None
+        except (OSError, EOFError, RuntimeError):  # the last is uvloop's for a closed connection
+            return {}
+        finally:
+            if writer is not None:
+                writer.close()
+        return answer
+
+
+class OnEtcd(Member):
+    """The leader that counts is etcd's: every replica appends by itself."""
+
+    def __init__(self, engine: Engine, node: Client) -> None:
+        super().__init__(engine)
+        self._node = node
+
+    async def leader(self) -> int | None:
+        return await self._node.leader()
+
+
+async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None:
+    calm_collector()
+    if mode == "client":
+        return await Client(position, ports).serve()
+    me, addresses = NodeId(position + 1), [f"127.0.0.1:{port}" for port in ports]
+    ledger = Ledger(folder / f"{position}.ledger", [KIND], erases=erased_by)
+    if mode == "etcd":
+        own_first = addresses[position:] + addresses[:position]
+        address = EtcdAddress(tuple(f"http://{one}" for one in own_first), "bench")
+        await upload(Memory(), address)
+        engine = Etcd(ledger, replica_of(me), address, _now)
+        return await OnEtcd(engine, Client(position, ports)).serve()
+    mesh = Mesh("bench", replica_of(me), Credentials.read(folder / f"m{position}.pem"))
+    mesh.expect({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
+    voters = Majority(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
+    membership = Membership(me, Configuration(Joint(voters)), fresh=ledger.vote().member is None)
+    raft = Raft(ledger, membership, mesh, _now, Pace(seed=time.time_ns()))
+    meshing = asyncio.create_task(mesh.run(socket.create_server(("127.0.0.1", ports[position]))))
+    await Member(raft).serve()
+    meshing.cancel()
+    return None
+
+
+def _now() -> Instant:
+    return Instant(time.time_ns() // 1_000_000)
+
+
+if __name__ == "__main__":
+    structlog.configure(
+        wrapper_class=structlog.make_filtering_bound_logger("error"),
+        logger_factory=structlog.PrintLoggerFactory(sys.stderr),
+    )
+    uvloop.run(main(sys.argv[1], Path(sys.argv[2]), int(sys.argv[3]), [*map(int, sys.argv[4:])]))
