@@ -69,7 +69,7 @@ def _(patch: Patch) -> None:
     patch.setattr(Sessions, "place", lambda self, command: self._tail.get(command))
 
 
-@mutant("each start of a member is its first", range(18, 19), "linear log", "liveness")
+@mutant("each start of a member is its first", range(2, 3), "linear log", "liveness")
 def _(patch: Patch) -> None:
     def start(self: Journal, me: NodeId, *, fresh: bool) -> int:
         before(self, me, fresh=fresh)

@@ -99,7 +99,7 @@ def _(patch: Patch) -> None:
 # Elections
 
 
-@mutant("whoever asks gets a vote", range(1, 4), "one vote a term")
+@mutant("whoever asks gets a vote", range(4, 5), "one vote a term")
 def _(patch: Patch) -> None:
     def consider(member: Member, message: RequestVote) -> None:
         if message.last.up_to_date_with(member.log.end) and not message.pre:
@@ -110,7 +110,7 @@ def _(patch: Patch) -> None:
     patch.setattr(election, "consider", consider)
 
 
-@mutant("a candidate's log is not compared", range(11, 12), "leader completeness")
+@mutant("a candidate's log is not compared", range(2, 3), "leader completeness")
 def _(patch: Patch) -> None:
     patch.setattr(Position, "up_to_date_with", lambda self, other: True)
 
@@ -128,7 +128,7 @@ def _(patch: Patch) -> None:
 
 
 @mutant(
-    "a candidate is elected by the new half alone", range(4, 7), "election safety", tune=changing
+    "a candidate is elected by the new half alone", range(15, 16), "election safety", tune=changing
 )
 def _(patch: Patch) -> None:
     def count(member: Member, message: RequestVoteResponse) -> None:

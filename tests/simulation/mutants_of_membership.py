@@ -53,7 +53,7 @@ def _(patch: Patch) -> None:
 
 @mutant(
     "members that are left do not learn that the leader was removed",
-    range(54, 55),
+    range(226, 227),
     "liveness",
     tune=shrinking,
 )

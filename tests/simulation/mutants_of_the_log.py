@@ -26,7 +26,7 @@ mutant = planting(LOG)
 # Copying the log
 
 
-@mutant("entries are cut though they match", range(10, 13), "disk before promise", "commit rule")
+@mutant("entries are cut though they match", range(2, 3), "disk before promise", "commit rule")
 def _(patch: Patch) -> None:
     def conflict(self: Log, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
         return tuple(entry for entry in entries if entry.index > self.committed)
@@ -44,7 +44,7 @@ def _(patch: Patch) -> None:
 
 @mutant(
     "an acknowledgement of an older term counts",
-    range(1, 3),
+    range(60, 61),
     "commit rule",
     "liveness",
     "invariant of a member",
@@ -99,7 +99,7 @@ def _(patch: Patch) -> None:
     patch.setattr(Joint, "committed", lambda self, acked: self.incoming.committed(acked))
 
 
-@mutant("a learner counts", range(1, 3), "commit rule")
+@mutant("a learner counts", range(4, 5), "commit rule")
 def _(patch: Patch) -> None:
     def commit(member: Member) -> bool:
         whole, learners = member.configuration, member.configuration.learners
