@@ -31,7 +31,6 @@ from bot.consensus.raft.membership import (
     Transition,
 )
 from bot.consensus.raft.ready import Persist
-from bot.consensus.raft.storage import bounded
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.frozen import replace
 from bot.record import codec
@@ -188,8 +187,8 @@ class Journal:
         self._cache += entries
         self._cached += size
         self._uncovered += size
-        if self._cached > CACHED:
-            self._cache = list(bounded(self._cache[::-1], CACHED // 2))[::-1]
+        while self._cached > CACHED and len(self._cache) > 1:
+            del self._cache[: len(self._cache) * 2 // 3]
             self._cached = sum(entry.size for entry in self._cache)
 
     def _vote(self, hard: HardState) -> Vote:
@@ -231,8 +230,8 @@ def slot_of(entry: Entry) -> Slot:
     at = (entry.index, entry.term)
     stamp = Instant(entry.stamp)
     match entry.content:
-        case Command(id=command_id, settled=settled, data=data):
-            said = from_bytes(data)
+        case Command() as command:
+            said, command_id, settled = from_bytes(command.data), command.id, command.settled
             mark = _MARK.pack(command_id.origin, command_id.incarnation, command_id.number, settled)
             mark = b"" if command_id.origin == NOBODY else mark
             return Slot(*at, said.kind, said.key, said.payload, stamp, said.texts, mark)

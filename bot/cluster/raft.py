@@ -66,7 +66,8 @@ class Raft:
         self._runner.watchers.append(changed)
 
     def hand_over(self, to: ReplicaId) -> None:
-        if self._driver.leads:
+        """Not to a member that is down: a leader accepts no proposals while it tries."""
+        if self._driver.leads and node_of(to) in {self._member.me, *wire.connected(self._peers)}:
             self._runner.step(self._driver.node.transfer, node_of(to))
 
     def steer(self, wanted: frozenset[ReplicaId]) -> None:

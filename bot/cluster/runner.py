@@ -5,22 +5,22 @@ Proposals that arrive during a write are written together in the next one. Any e
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import TypeVarTuple
 
 from bot.cluster import wire
 from bot.cluster.driver import Answer, Driver, Ticket, Turn
-from bot.cluster.history import Change, History
+from bot.cluster.history import History
 from bot.cluster.journal import Journal, node_of, replica_of
 from bot.cluster.outcome import OutcomeUnknown
 from bot.cluster.pace import Membership, Pace
 from bot.cluster.peers import Identity, Peers
 from bot.cluster.port import Fence
+from bot.cluster.scribe import Scribe
 from bot.cluster.tail import Tail
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
-from bot.consensus.raft.messages import Peer
+from bot.consensus.raft.messages import Forward, Peer
 from bot.consensus.raft.node import Node
 from bot.record.entry import Committed
 from bot.vocabulary import Instant, ReplicaId
@@ -41,7 +41,6 @@ class Runner:
         now: Callable[[], Instant],
         pace: Pace,
     ) -> None:
-        self._history = history
         self._peers = peers
         self._now = now
         self._pace = pace
@@ -57,7 +56,9 @@ class Runner:
         self.watchers: list[Callable[[], None]] = []
         self.asked: dict[Ticket, asyncio.Future[Answer]] = {}
         self._member = node.member
-        self._writer = ThreadPoolExecutor(1, thread_name_prefix="log-writer")
+        self._scribe = Scribe(history)
+        self._write = pace.write or self._scribe.write
+        self._outbox = wire.Outbox(peers, pace.tick / 5)
         self._stirred = asyncio.Event()
         self._moved = asyncio.Event()
         self._tasks: list[asyncio.Task[None]] = []
@@ -93,9 +94,10 @@ class Runner:
 
     async def stop(self) -> None:
         """When this returns, nothing writes the history any more."""
+        self._outbox.flush()
         self._end(None)
         await asyncio.gather(*self._tasks, return_exceptions=True)
-        self._writer.shutdown(wait=True)
+        self._scribe.close()
 
     def _spawn(self, work: Callable[[*Arguments], Awaitable[None]], *arguments: *Arguments) -> None:
         async def guarded() -> None:
@@ -111,11 +113,15 @@ class Runner:
     def _hear(self, sender: Identity, body: bytes) -> None:
         for message in wire.received(self._member.me, sender, body):
             self.step(self.driver.hear, message, self._now())
+            if isinstance(message, Forward):
+                self._outbox.awaited[message.source] = self._member.log.last
 
     def _lost(self, replica: ReplicaId) -> None:
         peer = node_of(replica)
         if peer == self._member.leader and not self.tail.ended.is_set():
             self._spawn(self._succeed, peer)
+        if peer == self._member.successor:
+            self.step(self.driver.node.transfer, self._member.me)
         self.step(self.driver.lost, peer)
 
     async def _succeed(self, leader: NodeId) -> None:
@@ -161,7 +167,7 @@ class Runner:
         if turn.write:
             if self._journal.needs_checkpoint(self.driver.applied, self._pace.checkpoint):
                 self._journal.checkpoint(self.driver.node.snapshot(b""))
-            committed = await (self._pace.write or self._write)(self._journal.change(turn.write))
+            committed = await self._write(self._journal.change(turn.write))
             self._journal.wrote(turn.write)
         settled = self.driver.written(committed)
         self._send(settled.late)
@@ -172,14 +178,9 @@ class Runner:
             self._give(answer)
         self._moved.set()
 
-    async def _write(self, change: Change) -> tuple[Committed, ...]:
-        if not self._history.durable:
-            return self._history.write(change)
-        return await self._loop.run_in_executor(self._writer, self._history.write, change)
-
     def _send(self, messages: tuple[Peer, ...]) -> None:
         if messages:
-            for peer in wire.send(self._peers, messages):
+            for peer in self._outbox.send(messages):
                 self.driver.node.unreachable(peer)
 
     def _give(self, answer: Answer) -> None:

@@ -85,7 +85,7 @@ def erase(db: apsw.Connection, texts: Sequence[TextId]) -> None:
 
 
 def _run(db: apsw.Connection, sql: str, rows: list[Row]) -> None:
-    for statement in _statements(sql, rows):
+    for statement in _statements(sql, rows) if rows else ():
         db.execute(*statement)
 
 

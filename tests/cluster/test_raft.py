@@ -3,12 +3,14 @@
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from msgspec import msgpack
 
 from bot.cluster import wire
 from bot.cluster.driver import Patience
+from bot.cluster.ledger import Ledger
 from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.cluster.pace import MIB, OPTIONS, Membership
 from bot.cluster.port import Fence
@@ -192,6 +194,45 @@ async def test_an_error_in_the_core_stops_the_member(group: Group, fence: Fence)
     assert list(map(type, await calls)) == [OutcomeUnknown, Stopped]
     with pytest.raises(Stopped):
         await anext(raft.tail(Index(1)))
+
+
+def test_a_commit_index_waits_for_the_next_entries_unless_it_is_awaited() -> None:
+    class Still(Calm):
+        pace = replace(Calm.pace, tick=LONG)
+
+    async def story() -> None:
+        group = Still(3)
+        leader, follower, other = group.members
+        await leader.claim()
+        (receipt,) = await follower.append(SOME)
+        await asyncio.sleep(0.01)
+        assert other.status().committed < receipt.index
+        assert await other.barrier() == receipt.index
+        await group.close()
+
+    asyncio.run(story())
+
+
+def test_a_failed_write_stops_the_member(tmp_path: Path) -> None:
+    async def story() -> None:
+        with Ledger(tmp_path / "ledger") as ledger:
+            (raft,) = Calm(1, disk=lambda _: ledger).members
+            await raft.claim()
+        with pytest.raises(OutcomeUnknown, match="ledger: closed"):
+            await raft.append(SOME)
+        assert raft.fence is None
+        await raft.close()
+
+    asyncio.run(story())
+
+
+@played
+async def test_a_successor_that_is_gone_holds_up_nothing(group: Group, fence: Fence) -> None:
+    for _ in range(2):
+        group.members[0].hand_over(ReplicaId("replica-3"))
+        if THREE not in group.wire.cut:
+            group.wire.lose(THREE)
+        await group.members[0].append(SOME)
 
 
 def test_the_encoding_stays_readable_for_other_releases() -> None:

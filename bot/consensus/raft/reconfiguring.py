@@ -30,7 +30,7 @@ def change_membership(member: Member, change: MembershipChange) -> None:
 def applied(member: Member, entries: tuple[Entry, ...]) -> None:
     for entry in entries:
         member.sessions.apply(entry)
-        if isinstance(entry.content, Command):
+        if member.uncommitted and isinstance(entry.content, Command):
             member.uncommitted = max(0, member.uncommitted - len(entry.content.data))
     if entries:
         member.log.apply(entries[-1].index)

@@ -38,7 +38,7 @@ class _Open:
             self.incarnation, self.settled, self.placed = command.id.incarnation, 0, {}
         if command.settled - self.settled > len(self.placed):
             self.placed = {n: at for n, at in self.placed.items() if n >= command.settled}
-        else:
+        elif command.settled > self.settled:
             for number in range(self.settled, command.settled):
                 self.placed.pop(number, None)
         self.settled = max(self.settled, command.settled)  # an older value may arrive later
@@ -94,5 +94,7 @@ class Sessions:
             return
         if place is not None:
             raise BrokenInvariant(f"{command.id} stands at {place} and again at {entry.index}")
-        session = self._applied.setdefault(command.id.origin, _Open())
+        session = self._applied.get(command.id.origin)
+        if session is None:
+            session = self._applied[command.id.origin] = _Open()
         session.add(command, entry.index)
