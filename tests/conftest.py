@@ -17,6 +17,7 @@ from hypothesis import HealthCheck, settings
 
 from bot.cluster.collector import calm_collector, resting_collector
 from tests.choice import left_out
+from tests.cluster import etcd_servers
 from tests.messaging import redis_servers
 from tests.simulation.tally import PROPERTY, told
 
@@ -66,8 +67,9 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
             "(make conformance-data)",
             yellow=True,
         )
-    if redis_servers.program() is None:
-        terminalreporter.write_line(f"NOT tested with Redis: {redis_servers.MISSING}", yellow=True)
+    for name, servers in (("Redis", redis_servers), ("etcd", etcd_servers)):
+        if servers.program() is None:
+            terminalreporter.write_line(f"NOT tested with {name}: {servers.MISSING}", yellow=True)
 
     for outcome in ("passed", "failed"):
         for report in terminalreporter.getreports(outcome):

@@ -46,6 +46,7 @@ GENERATED_OR_FOREIGN = {
     ".peers",
     ".clients",
     ".redis",
+    ".etcd",
     ".hypothesis",
     "node_modules",
     "__pycache__",
@@ -248,9 +249,10 @@ def test_what_make_test_leaves_out_runs_each_night() -> None:
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
 
 
-def test_ci_does_not_skip_the_tests_that_need_redis() -> None:
+def test_ci_does_not_skip_the_tests_that_need_redis_or_etcd() -> None:
     for name in (".ci/run", ".github/workflows/ci.yml", ".github/workflows/long.yml"):
         assert "REDIS_SERVER" in (ROOT / name).read_text("utf-8")
+        assert "ETCD" in (ROOT / name).read_text("utf-8")
 
 
 def test_the_app_asks_for_what_it_needs_and_no_more() -> None:

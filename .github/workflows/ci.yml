@@ -32,11 +32,12 @@ jobs:
           cache-dependency-path: requirements/dev.txt
       - run: make setup PYTHON=python
       - run: make conformance-data
-      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
       - run: make test
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance
           REDIS_SERVER: redis-server
+          ETCD: etcd
 
   # Built and started as docs/operations.md says; GitHub is not there, and ecos serves all the same.
   container:

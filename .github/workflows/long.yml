@@ -27,9 +27,10 @@ jobs:
           cache-dependency-path: requirements/dev.txt
       - run: make setup PYTHON=python
       - run: make conformance-data
-      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
       - run: make test-long JOBS=4
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance
           REDIS_SERVER: redis-server
+          ETCD: etcd
       - run: make test-redis CONDA="$CONDA/bin/conda"

@@ -3,9 +3,6 @@
 The program is ``REDIS_SERVER``, else ``redis-server`` on the path, else the one of ``make redis``.
 """
 
-import os
-import shutil
-import socket
 import subprocess
 import time
 from collections.abc import Callable, Iterator
@@ -18,19 +15,18 @@ from urllib.parse import quote
 import pytest
 import redis
 
+from tests.programs import find, free_ports
+
 MISSING = "there is no redis-server (make redis)"
 SLOTS = 16_384
 
 
 def program() -> str | None:
-    own = Path(__file__).parents[2] / ".redis/bin/redis-server"
-    return os.environ.get("REDIS_SERVER") or shutil.which("redis-server") or shutil.which(str(own))
+    return find("REDIS_SERVER", ".redis/bin/redis-server")
 
 
 def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
+    return free_ports(1)[0]
 
 
 class RedisServer:

@@ -1,4 +1,4 @@
-"""What an agreement promises, asked of each: one replica alone, a group of one, a group of three, from both ends."""
+"""What an agreement promises, asked of each: one replica alone, and groups on Raft and etcd, from both ends."""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from bot.cluster.admission import KEY_LIMIT, WAITING_LIMIT
+from bot.cluster.etcd.engine import Etcd
 from bot.cluster.ledger import Ledger
 from bot.cluster.memory import Memory
 from bot.cluster.outcome import NotCommitted, Overloaded, Refused, Stopped
@@ -21,6 +22,9 @@ from bot.errors import Misconfigured
 from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Committed, Proposal
 from bot.record.text import salted
 from bot.vocabulary import Index, Instant, ReplicaId
+from tests.cluster.etcd_group import founded
+from tests.cluster.etcd_servers import EtcdCluster
+from tests.cluster.etcd_servers import etcd as etcd
 from tests.cluster.group import ONCE, Group
 
 Story = Callable[[Agreement], Awaitable[Any]]
@@ -60,13 +64,30 @@ async def following() -> AsyncIterator[Agreement]:
     await group.close()
 
 
-@pytest.fixture(params=[solo, alone, leading, following], ids=lambda way: way.__name__)
+@asynccontextmanager
+async def etcd_leading(cluster: EtcdCluster) -> AsyncIterator[Agreement]:
+    async with founded(cluster.address()) as group:
+        yield await group.leader()
+
+
+@asynccontextmanager
+async def etcd_following(cluster: EtcdCluster) -> AsyncIterator[Agreement]:
+    async with founded(cluster.address()) as group:
+        await group.leader()
+        yield group.start()
+
+
+ON_ETCD = (etcd_leading, etcd_following)
+
+
+@pytest.fixture(params=[solo, alone, leading, following, *ON_ETCD], ids=lambda way: way.__name__)
 def play(request: pytest.FixtureRequest) -> Callable[[Story], Any]:
     """Run a story on an agreement that has a leader; ``following`` is not it."""
+    needs = [request.getfixturevalue("etcd")] if request.param in ON_ETCD else []
 
     def run(story: Story) -> Any:
         async def whole() -> Any:
-            async with request.param() as agreement:
+            async with request.param(*needs) as agreement:
                 return await story(agreement)
 
         return asyncio.run(whole())
@@ -234,7 +255,7 @@ def test_close_commits_what_waits_lets_followers_go_and_takes_nothing_more(
 def test_guarantees_are_what_the_histories_keep(play: Callable[[Story], Any]) -> None:
     async def story(agreement: Agreement) -> None:
         guarantees = agreement.guarantees
-        assert not guarantees.durable, "these histories are in memory"
+        assert guarantees.durable == isinstance(agreement, Etcd), "these histories are in memory"
         assert guarantees.replicas > guarantees.tolerated_crashes
 
     play(story)

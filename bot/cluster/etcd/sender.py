@@ -1,0 +1,99 @@
+"""Group commit: the calls that wait become one batch, with one batch in flight.
+
+A batch is sent until it is in the log, even if its callers have given up: a leader that got ``OutcomeUnknown`` waits
+for its entry.
+"""
+
+import asyncio
+from collections import OrderedDict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from secrets import token_hex
+
+from bot.cluster.admission import WAITING_LIMIT
+from bot.cluster.etcd.batch import Batch
+from bot.cluster.etcd.gateway import Gateway
+from bot.cluster.etcd.layout import WINDOW
+from bot.cluster.etcd.mirror import Mirror
+from bot.cluster.history import Slot
+from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
+from bot.cluster.port import Receipt
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class _Call:
+    batch: Batch
+    answer: "asyncio.Future[tuple[Receipt, ...]]"
+
+
+class Sender:
+    """``waiting``: proposals whose callers have no answer yet."""
+
+    def __init__(self, gateway: Gateway, mirror: Mirror, patience: float) -> None:
+        self.waiting = 0
+        self._gateway = gateway
+        self._mirror = mirror
+        self._patience = patience
+        self._queued: OrderedDict[_Call, None] = OrderedDict()
+        self._sent: list[_Call] = []
+        self._due = asyncio.Event()
+
+    async def append(self, batch: Batch) -> tuple[Receipt, ...]:
+        if self.waiting + len(batch.rows) > WAITING_LIMIT:
+            raise Overloaded(f"{self.waiting} proposals wait for etcd; ask again")
+        loop = asyncio.get_running_loop()
+        call = _Call(batch, loop.create_future())
+        timer = loop.call_later(
+            self._patience, lambda: self._give_up(call, NoLeader(self._gateway.trouble))
+        )
+        self._queued[call] = None
+        self.waiting += len(batch.rows)
+        self._due.set()
+        try:
+            return await call.answer
+        finally:
+            timer.cancel()
+            self._queued.pop(call, None)
+            self.waiting -= len(batch.rows)
+
+    async def run(self) -> None:
+        await self._mirror.ready.wait()
+        while True:
+            await self._due.wait()
+            batch, self._sent = Batch(token_hex(8)), []
+            while self._queued and batch.add(next(iter(self._queued)).batch):
+                self._sent.append(self._queued.popitem(last=False)[0])
+            if self._sent:
+                await self._send(batch)
+            else:
+                self._due.clear()
+
+    async def drain(self) -> None:
+        if answers := [call.answer for call in (*self._sent, *self._queued)]:
+            await asyncio.wait(answers)
+
+    def stop(self, why: NotCommitted) -> None:
+        for call in (*self._sent, *self._queued):
+            self._give_up(call, why)
+
+    async def _send(self, batch: Batch) -> None:
+        await batch.stage(self._gateway)
+        while True:
+            seen = self._mirror.position.batches
+            if await self._mirror.commit(batch, self._landed):
+                return
+            if self._mirror.position.batches < seen + WINDOW:
+                # It was not too far behind, so the leader has deleted its texts as abandoned.
+                await batch.stage(self._gateway)
+
+    def _landed(self, slots: Sequence[Slot]) -> None:
+        receipts = (Receipt(slot.index, slot.term) for slot in slots)
+        for call in self._sent:
+            own = tuple(next(receipts) for _ in call.batch.rows)
+            if not call.answer.done():
+                call.answer.set_result(own)
+
+    def _give_up(self, call: _Call, why: NotCommitted) -> None:
+        if not call.answer.done():
+            call.answer.set_exception(why if call in self._queued else OutcomeUnknown(str(why)))
+        self._queued.pop(call, None)

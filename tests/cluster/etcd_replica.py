@@ -1,0 +1,66 @@
+"""A replica on etcd as a process: appends and reads until SIGTERM, and prints each call and its result as JSON.
+
+Arguments: ledger, number of the replica, number of this start, group, endpoints.
+"""
+
+import asyncio
+import json
+import os
+import signal
+import sys
+from contextlib import suppress
+from itertools import count
+from pathlib import Path
+from time import monotonic_ns, time_ns
+
+import structlog
+
+from bot.cluster.etcd.address import EtcdAddress
+from bot.cluster.etcd.engine import Etcd
+from bot.cluster.ledger import Ledger
+from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown
+from bot.record.entry import Proposal
+from bot.record.text import salted
+from bot.vocabulary import Instant, ReplicaId
+
+
+def tell(*what: object) -> None:
+    os.write(1, json.dumps([monotonic_ns(), *what]).encode() + b"\n")
+
+
+async def main(path: str, number: str, life: str, group: str, *endpoints: str) -> None:
+    numbers, stop = count(), asyncio.Event()
+    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
+
+    async def write() -> None:
+        while not stop.is_set():
+            key = f"{number} {life} {next(numbers)}"
+            tell("asked", key)
+            with suppress(OutcomeUnknown):
+                try:
+                    proposal = Proposal("received", key, b"", (salted(key, bytes(16)),))
+                    tell("appended", key, (await engine.append([proposal]))[0].index)
+                except NoLeader:
+                    tell("refused", key)
+            await asyncio.sleep(0.01)
+
+    async def read() -> None:
+        while not stop.is_set():
+            with suppress(NotCommitted):
+                if fence := engine.fence:
+                    began = monotonic_ns()
+                    await engine.confirm(fence)
+                    tell("confirmed", began, fence.term, fence.replica)
+                tell("read", monotonic_ns(), await engine.barrier())
+            await asyncio.sleep(0.02)
+
+    with Ledger(Path(path)) as ledger:
+        address = EtcdAddress(endpoints, group)
+        engine = Etcd(ledger, ReplicaId(number), address, lambda: Instant(time_ns() // 10**6))
+        await asyncio.gather(read(), *(write() for _ in range(4)))
+        await engine.close()
+
+
+if __name__ == "__main__":
+    structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
+    asyncio.run(main(*sys.argv[1:]))

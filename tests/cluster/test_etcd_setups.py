@@ -1,0 +1,171 @@
+"""etcd as operators run it: with TLS, at a wrong address, with a full quota, restored from an old copy."""
+
+import asyncio
+import shutil
+from dataclasses import replace
+from ipaddress import ip_address
+from pathlib import Path
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from bot.cluster.etcd import founding
+from bot.cluster.etcd.address import EtcdAddress
+from bot.cluster.etcd.founding import check
+from bot.cluster.mesh import certificates
+from bot.cluster.outcome import OutcomeUnknown, Stopped
+from bot.errors import Misconfigured, Outage
+from bot.record.text import salted
+from tests.cluster.etcd_group import PATIENT, founded, keys_in, memory, said, until
+from tests.cluster.etcd_servers import EtcdCluster
+
+
+@pytest.fixture(autouse=True)
+def _patient(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(founding, "CHECK_PATIENCE", PATIENT.patience)
+
+
+def pem_files(folder: Path) -> tuple[Path, Path, Path]:
+    """Of an authority, a server on loopback, and a client."""
+    authority, key = certificates.Authority.new("etcd"), ec.generate_private_key(ec.SECP256R1())
+    signed = (
+        certificates._unsigned("etcd", key, authority=False)
+        .issuer_name(authority.certificate.subject)
+        .add_extension(
+            x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), False
+        )
+        .sign(authority.key, hashes.SHA256())
+    )
+    ca, server, client = (folder / f"{name}.pem" for name in ("ca", "server", "client"))
+    ca.write_bytes(authority.certificate.public_bytes(certificates._PEM))
+    server.write_text(certificates._pem(key, signed))
+    client.write_text(authority.issue("ecos"))
+    return ca, server, client
+
+
+def test_tls_works_and_each_mistake_is_explained(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def story(good: EtcdAddress) -> None:
+        (url,) = good.endpoints
+        monkeypatch.setenv("ALL_PROXY", url)  # it is no proxy, so using it would fail
+        monkeypatch.setenv("no_proxy", "")
+        async with founded(good) as group:
+            await check(good)
+            await (await group.leader()).append(said("secret"))
+            assert await group.start().barrier() == 2
+        plain = (url.replace("https", "http"),)
+        for address, advice in (
+            (replace(good, ca=None), "name etcd's CA"),
+            (replace(good, certificate=None, key=None), "client certificate that it accepts"),
+            (replace(good, certificate=None), "certificate of this key"),
+            (replace(good, key=server), "its unencrypted key"),
+            (replace(good, ca=tmp_path / "missing"), "missing: name a PEM file"),
+            (replace(good, endpoints=plain), "would not use the certificates"),
+            (EtcdAddress(plain, ""), "write https://"),
+            (replace(good, endpoints=(url.removeprefix("https://"),)), "is no URL of etcd"),
+            (replace(good, endpoints=(url.replace("//", "//me:word@"),)), "cannot log in"),
+            (replace(good, endpoints=(f"{url}/other",)), "does not answer as etcd does"),
+        ):
+            with pytest.raises(Misconfigured, match=advice):
+                await check(address)
+        etcd.nodes[0].kill()
+        with pytest.raises(Outage, match="start etcd, or correct the URL"):
+            await check(good)
+
+    ca, server, client = pem_files(tmp_path)
+    tls = (f"--cert-file={server}", f"--key-file={server}", f"--trusted-ca-file={ca}")
+    with EtcdCluster(1, *tls, "--client-cert-auth", scheme="https") as etcd:
+        asyncio.run(story(replace(etcd.address(), ca=ca, certificate=client, key=client)))
+
+
+@pytest.mark.long
+def test_other_clusters_users_and_lower_limits_are_explained() -> None:
+    async def story() -> None:
+        with pytest.raises(Misconfigured, match="different etcd clusters"):
+            await check(EtcdAddress(one.endpoints + other.endpoints, ""))
+        with pytest.raises(Misconfigured, match="write http://"):
+            await check(EtcdAddress((one.endpoints[0].replace("http", "https"),), ""))
+        async with founded(one.address()) as group:
+            with pytest.raises(OutcomeUnknown, match="--max-request-bytes"):
+                await group.start().append(said("large", salted("x" * 20_000, bytes(16))))
+            await group.gateway.call("auth/user/add", {"name": "root", "password": "test"})
+            await group.gateway.call("auth/user/grant", {"user": "root", "role": "root"})
+            await group.gateway.call("auth/enable", {})
+            with pytest.raises(Misconfigured, match="cannot log in"):
+                await check(group.address)
+
+    with (
+        EtcdCluster(1, "--max-request-bytes=10000", "--bcrypt-cost=4") as one,
+        EtcdCluster(1) as other,
+    ):
+        asyncio.run(story())
+
+
+@pytest.mark.long
+def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
+    async def story() -> None:
+        history, keys, (node,) = memory(), [str(n) for n in range(60)], etcd.nodes
+
+        async def fill() -> None:
+            for key in keys:
+                await leader.append(said(key, salted(key * 100_000, bytes(16))))
+
+        async with founded(etcd.address()) as group:
+            leader = await group.leader(history)
+            filling = asyncio.create_task(fill())
+            await until(lambda: "raise --quota-backend-bytes" in leader._gateway.trouble)
+            await leader.barrier()
+            node.kill()
+            node.options.pop()
+            node.start()
+            for alarm in (await group.gateway.call("maintenance/alarm", {}))["alarms"]:
+                await group.gateway.call("maintenance/alarm", alarm | {"action": "DEACTIVATE"})
+            await filling
+        assert keys_in(history) == keys
+
+    with EtcdCluster(1, "--backend-batch-limit=1", "--quota-backend-bytes=2000000") as etcd:
+        asyncio.run(story())
+
+
+@pytest.mark.long
+def test_a_replica_stops_if_etcd_was_rolled_back_and_has_grown_again(tmp_path: Path) -> None:
+    async def story() -> None:
+        history, (node,) = memory(), etcd.nodes
+        async with founded(etcd.address()) as group:
+            first = await group.leader(history)
+            node.freeze()
+            shutil.copytree(node.folder, tmp_path / "old")
+            node.thaw()
+            await first.append(said("rolled back"))
+            await first.close()
+            node.kill()
+            shutil.rmtree(node.folder)
+            shutil.move(tmp_path / "old", node.folder)
+            node.start()
+            other = group.start()
+            for key in "abc":
+                await other.append(said(key))
+            with pytest.raises(Stopped, match="lost or rolled back the log"):
+                await group.start(history).barrier()
+        assert keys_in(history) == ["rolled back"]
+
+    with EtcdCluster(1) as etcd:
+        asyncio.run(story())
+
+
+@pytest.mark.long
+def test_a_leader_that_is_cut_off_steps_down_and_another_leads() -> None:
+    async def story() -> None:
+        async with founded(etcd.address()) as group:
+            relay = await group.relay()
+            old = await group.leader(pace=replace(PATIENT, lease=2, patience=2), relay=relay)
+            other = group.start()
+            relay.blocked = b"POST"
+            await until(lambda: other.fence and not old.fence)
+            assert old.status().leader != old.status().replica
+
+    with EtcdCluster(1) as etcd:
+        asyncio.run(story())
