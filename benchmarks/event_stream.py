@@ -11,6 +11,7 @@ from benchmarks import town
 from benchmarks.process import Process, free_port, python
 from benchmarks.reply import beside
 from benchmarks.servers.fanout import PATIENCE, WARM_UP, idle
+from bot.agents.tools import TOOLS, Ready
 from bot.config.clock import wall_clock
 from bot.config.folder import token_in
 from bot.lab.sandbox import acts, shell
@@ -57,6 +58,9 @@ async def _tokens(data: Path, port: int, readers: int) -> list[str]:
     address = Address(f"http://127.0.0.1:{port}", token_in(data).read_text())
     rows = (TokenRow(str(n), repository=str(town.REPO)) for n in range(0, readers, MOST_BY_TOKEN))
     async with aclosing(Client(address, LONGEST)) as client:
+        async with asyncio.timeout(PATIENCE):
+            while not (await client.call(TOOLS["ready"], Ready()))["ready"]:  # noqa: ASYNC110 until it knows the repository
+                await asyncio.sleep(0.05)
         return [await client.call(ADD_TOKEN, row) for row in rows]
 
 

@@ -7,8 +7,11 @@ from dataclasses import dataclass
 from operator import is_
 
 from bot.agents.caller import Caller
+from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.ranking import Ranked, Ranking, awaited, is_work, ranking
-from bot.state.claims import CLAIMS, MARKS, taken
+from bot.record.payload import Decided, Payload
+from bot.state.claims import CLAIMS, MARKS, TERMINAL, taken
+from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 LARGE, REUSED = 2_000, Duration(10_000)
@@ -72,9 +75,14 @@ class Backlog:
                     return one
         return None
 
-    def released(self, caller: Caller, item: IssueId) -> None:
-        if caller.grant.agent:
-            self._released.setdefault(caller.holder.agent, deque(maxlen=RELEASED)).append(item)
+    def folded(self, before: State, after: State, payload: Payload | None) -> None:
+        """Note what agents give back, at whichever member."""
+        for fact in payload.facts if isinstance(payload, Decided) else ():
+            if isinstance(fact, ClaimEnded) and fact.end is End.RELEASED:
+                claim, ended = CLAIMS.of(before).get(fact.item), fact.item not in CLAIMS.of(after)
+                if claim and ended and claim.holder.agent and claim.holder != TERMINAL:
+                    items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))
+                    items.append(fact.item)
 
     @contextmanager
     def asking(self, item: IssueId) -> Iterator[None]:

@@ -3,16 +3,25 @@
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
+from hashlib import sha256
 
 from bot.features.claims.filing import IssueFiled
+from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import WorkRefused
+from bot.messaging.group import commit
 from bot.orchestrator.ports import Ports
+from bot.orchestrator.recovery import received
 from bot.record import codec
+from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound
 from bot.record.payload import Decided, Done, Failed, Received
 from bot.record.text import Place, Text, salted
 from bot.replica import Replica
+from bot.state.claims import CLAIMS
 from bot.vocabulary import Index, IssueId
+
+LOOK = 0.02
+"""Seconds between two looks for a decision that several calls may wait for."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,15 +39,56 @@ class Calls:
         cause = f"call:{self.salt().hex()}"
         answer = asyncio.create_task(self.replica.shell.answer(cause))
         try:
-            await self.ports.log.append([codec.encode(Received(inbound), cause, texts)])
+            await self._send(cause, inbound, texts)
             return next((one for one in await answer if isinstance(one, WorkRefused)), cause)
         finally:
             answer.cancel()
 
-    def index(self, cause: str) -> Index:
-        """That of the decision which took effect. The state may be further on already."""
+    def token(self, cause: str, item: IssueId) -> Index:
+        """The index of the decision that took effect. After a change of leader, one without effect may follow it."""
         entries = (one.entry for one in self.ports.history.by_key(cause))
-        return max(one.index for one in entries if one.kind == codec.kind_of(Decided))
+        decisions = [one.index for one in entries if one.kind == codec.kind_of(Decided)]
+        claim = CLAIMS.of(self.replica.state).get(item)
+        return claim.token if claim and claim.token in decisions else decisions[-1]
+
+    async def file(
+        self, call: WorkCalled, texts: tuple[Text, ...], refused: WorkRefused | None
+    ) -> str | WorkRefused:
+        """As :meth:`decide`, but a repeated call gets the cause of the first. ``refused``: the answer to a new one.
+
+        The filings of an agent at an item are numbered, so that all members give the next one the same cause.
+        """
+        history, nth = self.ports.history, 0
+        while True:
+            name = sha256(codec.dump((call.by.agent, call.item, nth))).hexdigest()
+            cause, nth = f"call:{name[:32]}", nth + 1
+            if new := not history.by_key(cause):
+                if refused:
+                    return refused
+                await self._send(cause, call, texts)
+            refusal, first = await self._refusal(cause), received(history, cause)
+            assert isinstance(first, WorkCalled)
+            words = [history.text(one) for one in (first.text, first.title) if one]
+            failed = refusal or isinstance(self.filed(cause), str)
+            if words == [one.content for one in texts] and (new or not failed):
+                return refusal or cause
+
+    async def _refusal(self, cause: str) -> WorkRefused | None:
+        """Waits until ``cause`` is decided."""
+        while True:
+            state, life = self.replica.state, self.ports.history.by_key(cause)
+            if life and life[0].entry.index <= state.applied and cause not in state.waiting:
+                break
+            await asyncio.sleep(LOOK)
+        payloads = (codec.decode(one.entry) for one in reversed(life))
+        match next((one.facts for one in payloads if isinstance(one, Decided)), ()):
+            case (OperatorAnswered((WorkRefused() as refused,)), *_):
+                return refused
+            case _:
+                return None
+
+    async def _send(self, cause: str, inbound: FeatureInbound, texts: tuple[Text, ...]) -> None:
+        await commit(self.ports.log, codec.encode(Received(inbound), cause, texts))
 
     def filed(self, cause: str) -> int | str | None:
         """The number of the issue that it filed, why that was given up, or ``None`` while it is under way."""

@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
-from hashlib import sha256
 from typing import Any
 
 from bot.agents import tools
@@ -24,7 +23,8 @@ from bot.messaging.access import Access
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.inbox import unread
 from bot.messaging.rpc.server import Handler, Who
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
 from bot.state.claims import TERMINAL, Claim, deciding_pull, taken
 from bot.vocabulary import Duration, Index, IssueId, RepoId
 
@@ -44,7 +44,7 @@ class Desk:
         self._access = access
         self._feed = feed
         self._backlog = Backlog()
-        self._filed: dict[tuple[str, IssueId, bytes], str] = {}
+        self.folded = self._backlog.folded
         self._tools: dict[type, Callable[[Caller, Any], Awaitable[Result]]] = {
             tools.Ready: self._ready,
             tools.Next: self._next,
@@ -137,7 +137,7 @@ class Desk:
         )
         if isinstance(cause, WorkRefused):
             return cause
-        token = self._calls.index(cause)
+        token = self._calls.token(cause, item)
         also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
         if notes := NOTES.of(caller.state).get(item):
             also += f" Notes from earlier work: {len(notes)}; `context` has them."
@@ -150,12 +150,9 @@ class Desk:
 
     async def _release(self, caller: Caller, asked: tools.Release) -> Result:
         call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
-        result = await self._answer(
+        return await self._answer(
             caller, call, "{} is released.", asked.note and checked("note", asked.note)
         )
-        if result["ok"]:
-            self._backlog.released(caller, call.item)
-        return result
 
     async def _done(self, caller: Caller, asked: tools.Done) -> Result:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
@@ -172,18 +169,13 @@ class Desk:
         item = held[0] if asked.item is None else caller.workable(asked.item)
         title = checked("title", " ".join(asked.title.split()))
         call, body = _call(caller, Verb.FILE, item, asked.token), asked.body.strip()
-        key = caller.holder.agent, item, sha256(f"{title}\n{body!a}".encode()).digest()
-        cause = self._filed.get(key) or await self._decide(
-            caller, call, body and checked("body", body), title
-        )
+        cause = await self._decide(caller, call, body and checked("body", body), title)
         if isinstance(cause, WorkRefused):
             return await self._refused(caller, cause)
-        self._filed[key] = cause  # a repeated call gets the same issue
         for _ in range(FILING_LOOKS):
             await asyncio.sleep(FILING_PAUSE)
             filed = self._calls.filed(cause)
             if isinstance(filed, str):
-                self._filed.pop(key, None)
                 return {
                     "ok": False,
                     "reason": "not-filed",
@@ -196,7 +188,9 @@ class Desk:
         return {"ok": True, "message": later, "item": None}
 
     async def _inbox(self, caller: Caller, asked: tools.Inbox) -> Result:
-        events, more = await unread(self._feed, self._access, caller.grant, asked.after)
+        events, more = await unread(
+            self._feed, self._access, caller.ports.log, caller.grant, asked.after
+        )
         claims = [
             caller.status(one) | {"token": claim.token} for one, claim in caller.claims().items()
         ]
@@ -230,9 +224,11 @@ class Desk:
         body, head = (self._calls.text(one, call.item) if one else None for one in (text, title))
         call = replace(call, text=body.id if body else None, title=head.id if head else None)
         tried = act(call, caller.state, caller.ports.now(), maintainer=call.by == TERMINAL)
-        if isinstance(tried, WorkRefused):
-            return tried
-        return await self._calls.decide(call, *filter(None, (body, head)))
+        refused = tried if isinstance(tried, WorkRefused) else None
+        texts = tuple(filter(None, (body, head)))
+        if call.verb is Verb.FILE:
+            return await self._calls.file(call, texts, refused)
+        return refused or await self._calls.decide(call, *texts)
 
     async def _refused(self, caller: Caller, said: WorkRefused) -> Result:
         lost = said.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED)

@@ -16,10 +16,11 @@ from bot.agents.tools import Result
 from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.messaging.http import ADVICE, Upload, while_connected
+from bot.messaging.http import ADVICE, Upload, catch_up, while_connected
 from bot.messaging.rpc import wire
 from bot.messaging.rpc.server import SMALL
-from bot.messaging.tokens import OPERATOR, Grant, Tokens
+from bot.messaging.tokens import OPERATOR, Tokens
+from bot.record.clients import Grant
 from bot.webhooks.operator import Operator
 from bot.webhooks.request_body import Hung, Refused, read_body
 
@@ -39,12 +40,13 @@ class McpEndpoint:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         request, upload = Request(scope), Upload(receive)
         try:
-            self._check(request)
+            await self._check(request)
             body = await read_body(scope, upload, SMALL, self.settings.deadline)
         except Refused as refused:
             await upload.discard()
             status = refused.status
-            error = {"code": wire.INVALID, "message": TOO_LARGE if status == 413 else str(refused)}
+            message = TOO_LARGE if status == 413 else str(refused)
+            error = {"code": wire.code_of(status), "message": message}
             answer = {"jsonrpc": "2.0", "id": None, "error": error}
             await JSONResponse(answer, status, _HEADERS.get(status))(scope, receive, send)
         except Hung:
@@ -58,13 +60,14 @@ class McpEndpoint:
         """Imported in a thread, so that webhooks are answered meanwhile."""
         return asyncio.create_task(asyncio.to_thread(import_module, "bot.agents.mcp_server"))
 
-    def _check(self, request: Request) -> None:
+    async def _check(self, request: Request) -> None:
         host, origin = request.headers.get("host", ""), request.headers.get("origin")
         if host_in(host) not in self.settings.hosts:
             raise Refused(421, f"the host {quoted(host)} is not allowed: add it to {MCP_HOSTS}")
         if origin is not None and origin_in(origin) not in self.settings.origins:
             why = f"the origin {quoted(origin)} is not allowed: add it to {MCP_ORIGINS}"
             raise Refused(403, why)
+        await catch_up(self.tokens.group, request, self.settings.deadline / 1000)
         self._grant(request)
         if request.method != "POST":
             raise Refused(405, "use POST: this is streamable HTTP without sessions")

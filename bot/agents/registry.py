@@ -1,4 +1,4 @@
-"""Adds, lists and revokes agents for the terminal. What an agent may do is in the log, its token's hash in a file."""
+"""Adds, lists and revokes agents for the terminal."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -11,7 +11,8 @@ from bot.messaging.access import Access
 from bot.messaging.rpc.server import Handler
 from bot.messaging.rpc.wire import Method, Nothing
 from bot.messaging.terminal import Named
-from bot.messaging.tokens import OPERATOR, Grant, Tokens
+from bot.messaging.tokens import OPERATOR, Tokens
+from bot.record.clients import Grant
 from bot.record.policy import AGENT_NAME, LOGIN, Agent
 from bot.state.agents import agent_named, agent_of_bot, all_agents, user_of
 
@@ -53,14 +54,16 @@ class Registry:
             raise UserMistake(
                 f"the agent {name} exists: leave out the options for a token, or revoke it"
             )
-        if any(one.name == name for one in self.tokens.grants()):
+        if self.tokens.named(name):
             raise UserMistake(
                 f"{name} has a token: for a new one, first `ecos token revoke {name}`"
             )
+        new = agent or await self._agent(row)
+        # The token comes first: of two who add this name at once, only the one who gets it sets the rights.
+        token = await self.tokens.add(Grant(name, agent=True))
         if agent is None:
-            agent = await self._agent(row)
-            await self.calls.decide(AgentChanged(name, agent))
-        return Added(self.tokens.add(Grant(name, agent=True)), self._row(agent, {name}))
+            await self.calls.decide(AgentChanged(name, new))
+        return Added(token, self._row(new, {name}))
 
     async def _agent(self, row: AgentRow) -> Agent:
         state = self.access.state()
@@ -90,7 +93,7 @@ class Registry:
     async def _revoke(self, _: Grant, named: Named) -> str:
         name = named.name
         if Grant(name, agent=True) in self.tokens.grants():
-            self.tokens.revoke(name)
+            await self.tokens.revoke(name)
         elif agent_named(name, self.access.state()) is None:
             raise UserMistake(f"there is no agent {quoted(name)}; `ecos agent list` shows them")
         await self.calls.decide(AgentChanged(name, None))

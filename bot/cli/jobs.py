@@ -8,8 +8,9 @@ from bot.cli.formatting import show, show_json
 from bot.cli.remote import as_operator
 from bot.cli.terminal import pass_settings
 from bot.messaging.bus.queue import JobState
+from bot.messaging.jobs.board import JobRow
 from bot.messaging.rpc.wire import Nothing
-from bot.messaging.terminal import DROP_JOB, LIST_JOBS, RETRY_JOB, JobRow, Named
+from bot.messaging.terminal import DROP_JOB, LIST_JOBS, RETRY_JOB, Named
 
 
 @click.group("jobs", invoke_without_command=True)

@@ -9,7 +9,7 @@ from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.github import reader
 from bot.github.port import GitHub
-from bot.messaging.tokens import Grant
+from bot.record.clients import Grant
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor
 from bot.state.agents import agent_named, repositories_of, user_of

@@ -5,9 +5,12 @@ from collections.abc import Coroutine
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
+from starlette.requests import Request
 from starlette.types import Message, Receive
 
-from bot.webhooks.request_body import Hung
+from bot.errors import Outage
+from bot.messaging.group import Group
+from bot.webhooks.request_body import Hung, Refused
 
 Result = TypeVar("Result")
 
@@ -38,6 +41,15 @@ class Upload:
         left = DISCARDED
         while self.more and left > 0:
             left -= len((await self()).get("body", b""))
+
+
+async def catch_up(group: Group, request: Request, seconds: float | None = None) -> None:
+    """Call it before the token is checked, which another member may have added or revoked. Raises Refused."""
+    try:
+        if "authorization" in request.headers:
+            await group.catch_up(seconds)
+    except Outage as outage:
+        raise Refused(503, f"nothing was done, since {outage}") from None
 
 
 async def while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -> Result:

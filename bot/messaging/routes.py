@@ -19,8 +19,9 @@ def messaging_routes(
 ) -> tuple[list[BaseRoute], Callable[[], None]]:
     """The routes, and a function that ends their waiting requests, so that the server can stop."""
     caller = partial(messaging.tokens.caller, operator=operator)
-    stream = Stream(messaging.feed, messaging.access, caller)
-    handlers = (*TerminalRequests(messaging).handlers(), *remote.handlers(messaging.dispatchers))
+    stream = Stream(messaging.feed, messaging.access, caller, messaging.group)
+    handlers = (*TerminalRequests(messaging).handlers(), *remote.handlers(messaging.board))
+    endpoint = Endpoint((*handlers, *further), caller, messaging.group)
 
     def close() -> None:
         stream.close()
@@ -29,5 +30,5 @@ def messaging_routes(
 
     return [
         Route("/events", stream, methods=["GET"]),
-        Route("/rpc", Endpoint((*handlers, *further), caller).answer, methods=["POST"]),
+        Route("/rpc", endpoint.answer, methods=["POST"]),
     ], close

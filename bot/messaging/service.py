@@ -2,6 +2,8 @@
 
 import asyncio
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -10,8 +12,10 @@ from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from bot.cluster.history import Reading
+from bot.cluster.peers import GroupView
+from bot.cluster.port import Log
 from bot.config.clock import wall_clock
-from bot.config.folder import events_in, tokens_in
+from bot.config.folder import events_in
 from bot.config.messaging import QUEUES
 from bot.errors import Outage
 from bot.messaging.access import Access
@@ -22,9 +26,15 @@ from bot.messaging.events.feed import Feed
 from bot.messaging.events.reader import Reader
 from bot.messaging.events.relay import Relay, topic_of
 from bot.messaging.events.store import Store
-from bot.messaging.jobs.dispatcher import LOCAL, Dispatcher
+from bot.messaging.group import LOOK, Group
+from bot.messaging.jobs.board import LOCAL, Board, OwnSource
+from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.worker import SLOTS, Perform, Worker
-from bot.messaging.tokens import OPERATOR, Grant, Tokens
+from bot.messaging.rpc.wire import Nothing
+from bot.messaging.tokens import OPERATOR, Tokens
+from bot.record.clients import Grant, TokenChanged
+from bot.record.payload import Payload
+from bot.state.model import State
 
 PAUSE = 1.0
 """Seconds before a part that failed is started again."""
@@ -37,38 +47,105 @@ class Part(Protocol):
     async def run(self) -> None: ...
 
 
+@dataclass(frozen=True, slots=True)
+class Basis:
+    """``history``: what ``log`` committed, on this replica's disk."""
+
+    history: Reading
+    log: Log
+
+
 class Messaging(Collector):
-    def __init__(
-        self, folder: Path, bus: Bus, history: Reading, access: Access, terms: Terms
-    ) -> None:
+    """``unpublish`` deletes the topic of a name that no token has. It raises Outage."""
+
+    def __init__(self, folder: Path, bus: Bus, basis: Basis, access: Access, terms: Terms) -> None:
         self.bus = bus
-        self.feed = Feed(history, Store(events_in(folder), history), access.state)
+        self.feed = Feed(basis.history, Store(events_in(folder), basis.history), access.state)
         self.access = access
-        self.tokens = Tokens(tokens_in(folder))
-        self.dispatchers = {one: Dispatcher(Queue(bus, one, wall_clock, terms)) for one in QUEUES}
+        self.group = group = Group(self.feed.news)
+        self.tokens = Tokens(basis.history, basis.log, group)
+        self.dispatchers = {
+            one: Dispatcher(Queue(bus, one, wall_clock, terms), group) for one in QUEUES
+        }
+        self.board = Board(self.dispatchers, group)
+        self.unpublish = group.at_leader("topics.delete", str, Nothing, self._unpublish)
+        self.fault: str | None = None
+        self._shared = not isinstance(bus, SqliteBus)
         self._parts: dict[str, tuple[Part, asyncio.Task[None]]] = {}
+        self._published: set[Grant] = set()
+        self._arranging = asyncio.Lock()
+
+    def join(self, view: GroupView | None) -> None:
+        """Call it before :meth:`start`."""
+        if view is not None:
+            self.group.join(view)
+            for dispatcher in self.dispatchers.values():
+                view.peers.on_lost(dispatcher.lost)
+
+    def folded(self, before: State, after: State, payload: Payload | None) -> None:
+        self.feed.folded(before, after, payload)
+        if isinstance(payload, TokenChanged):
+            self.tokens.fold(after.applied, payload)
+            self.feed.news.ring()  # open streams check their tokens
 
     def start(self, performers: Mapping[str, Perform], local: tuple[str, ...]) -> None:
-        """``local``: the queues on which this process works, too."""
+        """``local``: the queues on which this process works, too. Call ``tokens.read`` before any entry is folded."""
+        view = self.group.view
+        me = view.peers.me.name if view else LOCAL
         for name in performers.keys() & local:
             for nth in range(SLOTS):
-                worker = Worker(LOCAL, self.dispatchers[name], performers[name])
+                worker = Worker(me, OwnSource(self.board, name), performers[name])
                 self._start(f"worker {nth + 1} for {name}", worker)
         for name, dispatcher in self.dispatchers.items():
             self._start(f"queue {name}", dispatcher)
         self._start("events", self.feed)
-        for grant in (OPERATOR, *(one for one in self.tokens.grants() if one.stream)):
-            self.publish(grant)
+        self._start("topics", self)
+        if view is not None:
+            self._start("group", self.group)
 
-    def publish(self, grant: Grant) -> None:
-        self._start(topic_of(grant), Relay(Reader(self.feed, self.access, grant), self.bus))
+    async def run(self) -> None:
+        """Follows the tokens and the lead."""
+        group, bell = self.group, self.tokens.changed
+        while True:
+            seen, role = bell.rung, (group.leads, group.follows)
+            await self._arrange()
+            for name, dispatcher in self.dispatchers.items():
+                dispatcher.look()
+                if group.follows and not self._shared:  # the leader has queues of its own
+                    await self.bus.swap(name, await self.bus.load(name), b"")
+            self.fault = None
+            while (seen, role) == (bell.rung, (group.leads, group.follows)):
+                await bell.wait(seen, LOOK if group.view else None)
 
-    async def unpublish(self, grant: Grant) -> None:
-        """Raises Outage."""
-        await self._stop(topic_of(grant))
-        await self.bus.delete(topic_of(grant))
+    def _to_publish(self) -> set[Grant]:
+        if self._shared and not self.group.leads:
+            return set()
+        return {OPERATOR, *(one for one in self.tokens.grants() if one.stream)}
+
+    async def _arrange(self) -> None:
+        async with self._arranging:
+            wanted = self._to_publish()
+            old, self._published = self._published - wanted, self._published & wanted
+            await self._stop(*map(topic_of, old))
+            for grant in wanted - self._published:
+                reader = Reader(self.feed, self.access, grant)
+                self._start(topic_of(grant), Relay(reader, self.bus, partial(self._confirm, grant)))
+            self._published = wanted
+
+    async def _confirm(self, grant: Grant) -> None:
+        await self.group.catch_up()
+        if grant not in self._to_publish():
+            raise Outage("this member does not publish it any more")
+
+    async def _unpublish(self, name: str) -> Nothing:
+        await self.group.confirm()
+        await self._arrange()
+        if not self.tokens.named(name):
+            await self.bus.delete(topic_of(Grant(name)))
+        return Nothing()
 
     async def close(self) -> None:
+        await self._stop("topics")
         await self._stop(*self._parts)
         try:
             self.feed.save()
@@ -79,7 +156,7 @@ class Messaging(Collector):
     def report(self) -> dict[str, Any]:
         """For ``ecos doctor``, as JSON."""
         return {
-            "bus": "SQLite" if isinstance(self.bus, SqliteBus) else "Redis",
+            "bus": "Redis" if self._shared else "SQLite",
             "faults": {name: part.fault for name, (part, _) in self._parts.items() if part.fault},
             "jobs": {
                 name: {state: sum(job.state is state for job in one.listed) for state in JobState}

@@ -3,16 +3,15 @@
 from dataclasses import dataclass
 from typing import Any
 
-from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.messaging.bus.queue import JobState
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.relay import topic_of
-from bot.messaging.jobs.dispatcher import Dispatcher
+from bot.messaging.jobs.board import JobRow
 from bot.messaging.rpc.server import Handler
 from bot.messaging.rpc.wire import Method, Nothing
 from bot.messaging.service import Messaging
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.tokens import OPERATOR, check_name
+from bot.record.clients import Grant
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,17 +25,6 @@ class TokenRow:
     queues: tuple[str, ...] = ()
     stream: bool = False
     agent: bool = False
-
-
-@dataclass(frozen=True, slots=True)
-class JobRow:
-    id: str
-    queue: str
-    key: str
-    state: JobState
-    attempts: int
-    worker: str
-    reason: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,12 +61,10 @@ class TerminalRequests:
         user = await access.user(row.user) if row.user else None
         repo = await access.repository(OPERATOR, row.repository) if row.repository else None
         grant = Grant(row.name, row.everything, user, repo, row.queues, row.stream)
-        if grant.stream and all(one.name != row.name for one in messaging.tokens.grants()):
-            await messaging.bus.delete(topic_of(grant))  # an earlier token may have seen more
-        token = messaging.tokens.add(grant)
         if grant.stream:
-            messaging.publish(grant)
-        return token
+            check_name(grant.name)
+            await messaging.unpublish(grant.name)  # an earlier token may have seen more
+        return await messaging.tokens.add(grant)
 
     async def _tokens(self, _: Grant, __: Nothing) -> list[TokenRow]:
         return [self._row(grant) for grant in self.messaging.tokens.grants()]
@@ -93,36 +79,20 @@ class TerminalRequests:
         )
 
     async def _revoke(self, _: Grant, named: Named) -> Nothing:
-        grant = self.messaging.tokens.revoke(named.name)
+        grant = await self.messaging.tokens.revoke(named.name)
         try:
             if grant.stream:
-                await self.messaging.unpublish(grant)
+                await self.messaging.unpublish(grant.name)
         except Outage as outage:
             left = f"the token is revoked, but delete {topic_of(grant)} in Redis yourself"
             raise Outage(f"{left}: {outage}") from outage
         return Nothing()
 
-    async def _jobs(self, _: Grant, __: Nothing) -> list[JobRow]:
-        return [
-            JobRow(job.id, name, job.key, job.state, job.attempts, job.worker, job.reason)
-            for name, dispatcher in self.messaging.dispatchers.items()
-            for job in await dispatcher.jobs()
-        ]
+    async def _jobs(self, _: Grant, nothing: Nothing) -> list[JobRow]:
+        return await self.messaging.board.jobs(nothing)
 
     async def _retry(self, _: Grant, named: Named) -> Nothing:
-        dispatcher, state = await self._find(named.name)
-        if state is not JobState.DEAD:
-            raise UserMistake(f"job {named.name} is {state}: only dead jobs need a retry")
-        await dispatcher.retry(named.name)
-        return Nothing()
+        return await self.messaging.board.retry(named.name)
 
     async def _drop(self, _: Grant, named: Named) -> Nothing:
-        dispatcher, _state = await self._find(named.name)
-        await dispatcher.drop(named.name)
-        return Nothing()
-
-    async def _find(self, name: str) -> tuple[Dispatcher, JobState]:
-        for row in await self._jobs(OPERATOR, Nothing()):
-            if row.id == name:
-                return self.messaging.dispatchers[row.queue], row.state
-        raise UserMistake(f"there is no job {quoted(name)}; `ecos jobs` lists them")
+        return await self.messaging.board.drop(named.name)

@@ -1,75 +1,82 @@
-"""The tokens of readers and workers: what each allows, in a file that holds only their hashes."""
+"""The tokens of readers and workers: what each allows, from the log, which holds only their hashes."""
 
-import os
 import re
-from dataclasses import dataclass
 from hashlib import sha256
 from pathlib import Path
 from secrets import token_hex
 
 from starlette.requests import Request
 
-from bot.cluster.private import make_private
+from bot.cluster.history import START, Reading
+from bot.cluster.port import Log
+from bot.config.folder import tokens_in
 from bot.config.values import quoted
-from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
+from bot.errors import BrokenInvariant, Misconfigured, UserMistake
+from bot.messaging.bell import Bell
+from bot.messaging.group import Group, commit
 from bot.record import codec
-from bot.record.snapshots import Actor
-from bot.vocabulary import RepoId
+from bot.record.clients import Grant, TokenChanged
+from bot.record.entry import Proposal
+from bot.vocabulary import Index
 from bot.webhooks.operator import Operator
 from bot.webhooks.request_body import Refused
 
 _NAME = re.compile(r"[A-Za-z0-9][\w.-]{0,39}", re.ASCII)
-
-
-@dataclass(frozen=True, slots=True)
-class Grant:
-    """What a token allows: to read ``everything``, what a ``user`` sees or what a ``repository`` may name; or to take
-    the jobs of ``queues``. ``stream``: its events are also published as a topic of their own. ``agent``: it has the
-    rights of the agent with this name.
-    """
-
-    name: str
-    everything: bool = False
-    user: Actor | None = None
-    repository: RepoId | None = None
-    queues: tuple[str, ...] = ()
-    stream: bool = False
-    agent: bool = False
-
-
+KEY = "tokens"
+"""Of all entries about tokens."""
 OPERATOR = Grant("(terminal)", everything=True)
 """The terminal on the bot's machine. No token can have its name."""
 
 
 class Tokens:
-    """Raises Misconfigured if the file cannot be read."""
+    def __init__(self, history: Reading, log: Log, group: Group) -> None:
+        self.group = group
+        self.changed = Bell()
+        self._history = history
+        self._log = log
+        self._grants: dict[str, Grant] = {}
+        self._known: set[str] = set()
+        self._applied = START
 
-    def __init__(self, path: Path) -> None:
-        self._path = path
-        try:
-            self._grants = codec.load(dict[str, Grant], path.read_bytes()) if path.exists() else {}
-        except (BrokenInvariant, OSError) as error:
-            why = getattr(error, "strerror", "it is not as ecos wrote it")
-            raise Misconfigured(
-                f"{path} cannot be read ({why}): restore it, or delete it and add the tokens again"
-            ) from None
+    def read(self) -> None:
+        """Take in what the log has. It may be ahead of the state."""
+        for entry in (one.entry for one in self._history.by_key(KEY)):
+            if entry.index > self._applied and isinstance(
+                said := codec.decode(entry), TokenChanged
+            ):
+                self.fold(entry.index, said)
+
+    def fold(self, index: Index, change: TokenChanged) -> None:
+        if index <= self._applied:
+            return
+        if change.grant is None:
+            self._grants.pop(change.digest, None)
+        elif change.digest not in self._known and not self.named(change.grant.name):
+            self._grants[change.digest] = change.grant
+        self._known.add(change.digest)
+        self._applied = index
+        self.changed.ring()
 
     def grants(self) -> list[Grant]:
         return sorted(self._grants.values(), key=lambda grant: grant.name)
 
-    def add(self, grant: Grant) -> str:
+    def named(self, name: str) -> Grant | None:
+        return next((one for one in self._grants.values() if one.name == name), None)
+
+    async def add(self, grant: Grant) -> str:
         """Returns the token. Raises UserMistake or Outage, as does :meth:`revoke`."""
         check_name(grant.name)
-        if any(one.name == grant.name for one in self._grants.values()):
-            raise UserMistake(f"the token {grant.name} exists: choose another name, or revoke it")
         token = f"ecos_{token_hex(24)}"
-        self._save({**self._grants, _digest(token): grant})
+        if not self.named(grant.name):
+            await self._change(TokenChanged(_digest(token), grant))
+        if _digest(token) not in self._grants:
+            raise UserMistake(f"the token {grant.name} exists: choose another name, or revoke it")
         return token
 
-    def revoke(self, name: str) -> Grant:
+    async def revoke(self, name: str) -> Grant:
         for digest, grant in self._grants.items():
             if grant.name == name:
-                self._save({key: one for key, one in self._grants.items() if key != digest})
+                await self._change(TokenChanged(digest, None))
                 return grant
         raise UserMistake(f"there is no token {quoted(name)}; `ecos token list` shows them")
 
@@ -85,18 +92,29 @@ class Tokens:
             )
         return grant or OPERATOR
 
-    def _save(self, grants: dict[str, Grant]) -> None:
-        """A revoked token must not come back after a power loss."""
-        fresh = self._path.with_suffix(".new")
-        try:
-            make_private(fresh)
-            fresh.write_bytes(codec.dump(grants))
-            _sync(fresh)
-            fresh.replace(self._path)
-            _sync(self._path.parent)
-        except OSError as error:
-            raise Outage(f"{self._path} cannot be written: {error.strerror}") from error
-        self._grants = grants
+    async def _change(self, change: TokenChanged) -> None:
+        index = await commit(self._log, codec.encode(change, KEY))
+        self.read()
+        while self._applied < index:
+            await self.changed.wait(self.changed.rung)
+
+
+def tokens_to_import(folder: Path, history: Reading) -> list[Proposal]:
+    """Those of ``tokens.json``, as one batch; none once the log has had a token. Raises Misconfigured."""
+    grants = {} if history.by_key(KEY) else tokens_of_file(folder)
+    return [codec.encode(TokenChanged(*one), KEY) for one in grants.items()]
+
+
+def tokens_of_file(folder: Path) -> dict[str, Grant]:
+    """Earlier versions kept tokens in a file. Raises Misconfigured if it cannot be read."""
+    path = tokens_in(folder)
+    try:
+        return codec.load(dict[str, Grant], path.read_bytes()) if path.exists() else {}
+    except (BrokenInvariant, OSError) as error:
+        why = getattr(error, "strerror", "it is not as ecos wrote it")
+        raise Misconfigured(
+            f"{path} cannot be read ({why}): restore it, or delete it and add the tokens again"
+        ) from None
 
 
 def check_name(name: str) -> None:
@@ -108,11 +126,3 @@ def check_name(name: str) -> None:
 
 def _digest(token: str) -> str:
     return sha256(token.encode()).hexdigest()
-
-
-def _sync(path: Path) -> None:
-    file = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(file)
-    finally:
-        os.close(file)

@@ -11,7 +11,8 @@ from bot.lab.sandbox import acts
 from bot.messaging.access import Access
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.store import Store
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
 from bot.record.policy import Agent, Policy
 from bot.state.claims import taken
 from bot.vocabulary import RepoName
@@ -38,6 +39,7 @@ class Office(Village):
         access = Access(lambda: self.state, ports.github, ports.now)
         self.feed = Feed(self.history, Store(None, self.history), access.state)
         self.desk = Desk(Calls(self.replica, ports, self.salt), access, self.feed)
+        self.replica._context._ports = replace(ports, folded=self.desk.folded)
 
     def begin(self, who: str, arguments: tools.Arguments) -> "asyncio.Task[tools.Result]":
         while isinstance(arguments, tools.Inbox) and self.feed.behind:

@@ -1,14 +1,18 @@
 """What is ready and why, the context of an issue, notes, and discovered issues."""
 
 import json
+from typing import Any
 
 import pytest
 
 from bot.agents.tools import Claim, Context, Discovered, Note, Ready, Release
+from bot.cluster.outcome import OutcomeUnknown
 from bot.errors import UserMistake
 from bot.features.claims.acts import MOST_NOTES
 from bot.features.claims.filing import BUDGET
 from bot.lab.sandbox import acts
+from bot.record import codec
+from bot.record.payload import Decided
 from bot.text.priority import priority_of
 from tests.agents.office import MINUTE, Office
 from tests.replica.virtual import Course
@@ -144,3 +148,30 @@ def test_it_is_filed_once_whenever_ecos_dies(step: int) -> None:
     assert office.crashes == 1
     assert [one.title for one in office.world.store.issues.values()].count("Once") == 1
     assert office.links() == {("WAZAA#32", "relates", CHORE)}
+
+
+def test_the_late_decision_of_a_former_leader_is_not_the_token() -> None:
+    office = Office()
+    token = office.call("ada", Claim(CHORE))["token"]
+    decided = codec.decode(office.history.page(token - 1, 1)[0].entry)
+    assert isinstance(decided, Decided)
+    office.propose(decided, decided.cause)
+    office.flow()
+
+    assert office.desk._calls.token(decided.cause, office.id(CHORE)) == token
+
+
+def test_a_call_whose_outcome_is_unknown_is_sent_again_and_counts_once(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    async def unanswered(batch: Any) -> None:
+        monkeypatch.undo()
+        await log.append(batch)
+        raise OutcomeUnknown("the leader changed")
+
+    office = Office()
+    log = office.replica._ports.log
+    monkeypatch.setattr(log, "append", unanswered)
+
+    assert office.call("ada", Note(CHORE, "Once"))["ok"]
+    assert len(office.call("ada", Context(CHORE))["notes"]) == 1

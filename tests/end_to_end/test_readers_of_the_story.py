@@ -11,7 +11,7 @@ from bot.lab.demo.theatre import theatre
 from bot.lab.sandbox.story import load_story
 from bot.messaging.events.event import PREFIX, all_types
 from bot.messaging.events.formats import CLOUD_EVENTS
-from bot.messaging.tokens import Grant
+from bot.record.clients import Grant
 from tests.end_to_end.process import ROOT, ecos, until
 from tests.messaging.redis_servers import RedisServer
 
@@ -52,7 +52,7 @@ async def test_nothing_is_lost_and_all_is_in_order(
 ) -> None:
     story, folder = load_story(ROOT / f"bot/lab/sandbox/stories/{name}.yml"), tmp_path
     async with theatre(story, folder, 0) as play:
-        token = play.run.bot.messaging.tokens.add(Grant("reader", everything=True))
+        token = await play.run.bot.messaging.tokens.add(Grant("reader", everything=True))
         play.bot.settings = replace(play.bot.settings, redis_url=redis_server.url)
         play.bot.kill()
         await play.rest()

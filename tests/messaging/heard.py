@@ -14,7 +14,9 @@ from bot.messaging.events.feed import Feed
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.messaging.events.store import Store
 from bot.messaging.events.stream import Stream
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.group import Group
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
 from bot.record.snapshots import Actor
 from tests.replica.village import Village
 
@@ -39,7 +41,7 @@ def sent(
     async def ask() -> httpx.Response:
         access = Access(lambda: village.state, GitHubOf(village), lambda: village.now)
         feed = Feed(village.history, Store(store, village.history), access.state)
-        transport = httpx.ASGITransport(Stream(feed, access, lambda _: grant))
+        transport = httpx.ASGITransport(Stream(feed, access, lambda _: grant, Group()))
         async with asyncio.TaskGroup() as tasks, httpx.AsyncClient(transport=transport) as client:
             running = tasks.create_task(feed.run())
             answer = await client.get(f"http://localhost/events?follow=false&{query}")

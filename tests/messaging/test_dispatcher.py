@@ -9,7 +9,10 @@ import pytest
 from bot.errors import Misconfigured
 from bot.messaging.bus.queue import Job, JobState, Queue, Terms
 from bot.messaging.bus.sqlite import SqliteBus
+from bot.messaging.group import Group
+from bot.messaging.jobs.board import Board, OwnSource
 from bot.messaging.jobs.dispatcher import Dispatcher
+from bot.messaging.jobs.spread import Taker
 from bot.messaging.jobs.worker import Assignment, Perform, Report, Stage, Worker
 from bot.vocabulary import Duration, Instant
 
@@ -28,7 +31,9 @@ class Desk:
         self.start()
 
     def start(self) -> None:
-        self.dispatcher = Dispatcher(Queue(self.bus, "q", lambda: Instant(self.now), TERMS))
+        self.dispatcher = Dispatcher(
+            Queue(self.bus, "q", lambda: Instant(self.now), TERMS), Group()
+        )
         self.done = asyncio.create_task(self.dispatcher.do(Job("a", "key"), self))
         self.tasks.append(self.done)
 
@@ -44,11 +49,12 @@ class Desk:
         self.taken.append(output)
 
     def work(self, perform: Perform) -> "asyncio.Task[None]":
-        self.tasks.append(asyncio.create_task(Worker("w", self.dispatcher, perform).run()))
+        source = OwnSource(Board({"q": self.dispatcher}, Group()), "q")
+        self.tasks.append(asyncio.create_task(Worker("w", source, perform).run()))
         return self.tasks[-1]
 
     async def claim(self) -> Assignment:
-        assignment = await self.dispatcher.claim("w", 3_600)
+        assignment = await self.dispatcher.claim(Taker("w"), 3_600)
         assert assignment is not None
         return assignment
 
@@ -107,7 +113,7 @@ async def test_a_dead_letter_outlives_the_bot_until_it_is_retried(desk: Desk) ->
     assert (dead.attempts, dead.reason) == (2, "the worker's result is not valid: nonsense")
     worker.cancel()
     desk.start()
-    assert await desk.dispatcher.claim("w", 0.01) is None
+    assert await desk.dispatcher.claim(Taker("w"), 0.01) is None
     await desk.dispatcher.retry("a")
 
     assert (await desk.claim()).job == "a"

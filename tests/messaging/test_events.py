@@ -10,7 +10,7 @@ from bot.errors import Outage
 from bot.github.port import NoAnswer
 from bot.lab.sandbox import acts
 from bot.messaging.access import TRUSTED, Access
-from bot.messaging.tokens import Grant
+from bot.record.clients import Grant
 from bot.vocabulary import Visibility
 from tests.messaging.heard import GitHubOf, as_user, events_in, heard, sent
 from tests.replica.village import Village, place, policy

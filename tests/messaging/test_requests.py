@@ -16,10 +16,12 @@ from starlette.requests import Request
 from starlette.routing import Route
 
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.messaging.group import Group
 from bot.messaging.rpc.client import Address, Client
 from bot.messaging.rpc.server import SMALL, Endpoint, Handler
 from bot.messaging.rpc.wire import LONGEST, Method
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
 from bot.vocabulary import Duration
 from bot.webhooks.server import listen, url_of
 from tests.webhooks.serving import serving
@@ -53,7 +55,7 @@ class Echo:
 @pytest.fixture(scope="module")
 def served() -> Iterator[Echo]:
     echo = Echo()
-    endpoint = Endpoint([Handler(ECHO, echo.run)], echo.caller)
+    endpoint = Endpoint([Handler(ECHO, echo.run)], echo.caller, Group())
     with serving(Starlette(routes=[Route("/rpc", endpoint.answer, methods=["POST"])])) as echo.url:
         yield echo
 

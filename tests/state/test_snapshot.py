@@ -12,6 +12,8 @@ from immutables import Map
 
 from bot.errors import BrokenInvariant
 from bot.record import codec
+from bot.record.clients import InboxRead, TokenChanged
+from bot.record.group import GroupChanged
 from bot.record.payload import Payload
 from bot.state import evolve, facts, graph, snapshot
 from bot.state.model import State
@@ -46,8 +48,9 @@ def test_the_golden_log_holds_every_kind_that_folds() -> None:
     written = [codec.decode(one.entry) for one in golden_log()]
     found = {type(fact) for payload in written for fact in getattr(payload, "facts", ())}
     core = {row.fact for row in facts.FOLDS}
+    outside = {GroupChanged, TokenChanged, InboxRead}
 
-    assert {type(payload) for payload in written} == {*Payload.__args__}
+    assert {type(payload) for payload in written} == {*Payload.__args__} - outside
     assert core <= found
 
 

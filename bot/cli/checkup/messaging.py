@@ -6,12 +6,11 @@ from contextlib import suppress
 from typing import Any
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
-from bot.config.folder import tokens_in
 from bot.config.messaging import redis_url
 from bot.config.settings import data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.messaging.bus.choice import open_bus
-from bot.messaging.tokens import Tokens
+from bot.messaging.tokens import tokens_of_file
 
 
 def messaging(told: Mapping[str, Any]) -> Iterator[Finding]:
@@ -42,7 +41,7 @@ def before_start(environment: Mapping[str, str]) -> Iterator[Finding]:
     with suppress(Misconfigured):
         url = redis_url(texts_of(environment)["ECOS_REDIS_URL"])
     try:
-        Tokens(tokens_in(folder))
+        tokens_of_file(folder)
         if url is not None:
             asyncio.run(connect(url))
     except Misconfigured as error:

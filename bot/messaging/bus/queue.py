@@ -90,11 +90,12 @@ class Queue:
         if not await self._change(add):
             raise Outage(f"the queue {self._name} is full with {MOST_JOBS} jobs: see `ecos jobs`")
 
-    async def claim(self, worker: str) -> Job | None:
+    async def claim(self, worker: str, suits: Callable[[Job], bool] = lambda _: True) -> Job | None:
         """Lease the most urgent job that may run now. The attempt counts from here, since a job may kill its worker."""
 
         def take(jobs: Jobs) -> Job | None:
-            job = min(_ready(jobs, self._now()), key=lambda one: one.priority, default=None)
+            ready = sorted(_ready(jobs, self._now()), key=lambda one: one.priority)
+            job = next(filter(suits, ready), None)
             if job is not None:
                 job = jobs[job.id] = replace(
                     self._renewed(job),
@@ -112,6 +113,12 @@ class Queue:
 
     async def fail(self, lease: str, reason: str) -> Job | None:
         return await self._leased(lease, lambda job: self._failed(job, reason, self._now()))
+
+    async def orphan(self, lease: str, reason: str) -> Job | None:
+        """Its worker is gone. The attempt counts, but the next one needs no pause."""
+        return await self._leased(
+            lease, lambda job: replace(self._failed(job, reason, self._now()), until=Instant(0))
+        )
 
     async def release(self, lease: str) -> Job | None:
         """Give the job back; the attempt does not count."""

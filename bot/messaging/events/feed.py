@@ -13,6 +13,7 @@ from bot.messaging.events.record import records
 from bot.messaging.events.store import Store
 from bot.orchestrator.recovery import recover
 from bot.record import codec
+from bot.record.clients import InboxRead
 from bot.record.payload import Payload
 from bot.state import evolve
 from bot.state.events import Transition, transition
@@ -49,7 +50,8 @@ class Feed:
 
     @property
     def behind(self) -> int:
-        return self.state().applied - self._at.applied
+        """A member that starts again may have stored more events than it has folded entries."""
+        return max(0, self.state().applied - self._at.applied)
 
     async def current(self) -> None:
         """Return when all that has happened until now is stored. Raises Outage while the feed does not work."""
@@ -95,6 +97,8 @@ class Feed:
 
     def _advance(self) -> None:
         before, after, payload = self._next()
+        if isinstance(payload, InboxRead):
+            self.store.see(payload.holder, (payload.index, payload.nth))
         step = transition(before, after, payload)
         changes = [one for source in sources() for one in source.changes(step)] if step else []
         if step and changes:

@@ -1,14 +1,19 @@
 """The events about the claims of one holder, since it last looked."""
 
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
-from bot.errors import UserMistake
+from bot.cluster.port import Log
+from bot.errors import Outage, UserMistake
 from bot.messaging.access import Access
 from bot.messaging.events.event import Event
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.formats import timestamp
 from bot.messaging.events.reader import BEGINNING, Reader
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.tokens import OPERATOR
+from bot.record import codec
+from bot.record.clients import Grant, InboxRead
 from bot.state.claims import TERMINAL, Holder
 
 MOST = 50
@@ -31,21 +36,30 @@ def holder_of(grant: Grant) -> str:
 
 
 async def unread(
-    feed: Feed, access: Access, grant: Grant, after: str | None
+    feed: Feed, access: Access, log: Log, grant: Grant, after: str | None
 ) -> tuple[list[dict[str, Any]], bool]:
     """The events, and whether there are more. Raises UserMistake or Outage."""
     holder, events = holder_of(grant), list[Event]()
     reader = Reader(feed, access, grant, holder=holder)
     await reader.seek(after or BEGINNING)
+    before = replace(reader, position=feed.store.seen(holder))
     if not after:
-        reader.position = feed.store.seen(holder)
+        reader.position = before.position
     while len(events) <= MOST and (page := await reader.read()):
         events += page
     more = len(events) > MOST
     if more:
         await reader.seek(events[MOST - 1].id)
+    # Other members learn of it from the log, if it changes what is unread.
+    if (await _first(before) != await _first(reader)) if after else events:
+        with suppress(Outage):  # they may then show these events again
+            await log.append([codec.encode(InboxRead(holder, *reader.position), f"inbox:{holder}")])
     feed.store.see(holder, reader.position)
     return [*map(brief, events[:MOST])], more
+
+
+async def _first(reader: Reader) -> list[Event]:
+    return (await replace(reader).read())[:1]
 
 
 def brief(event: Event) -> dict[str, Any]:

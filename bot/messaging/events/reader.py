@@ -11,7 +11,7 @@ from bot.messaging.access import Access
 from bot.messaging.events.event import Event
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.record import ID_LENGTH, Position, Record
-from bot.messaging.tokens import Grant
+from bot.record.clients import Grant
 from bot.vocabulary import Index, RepoId
 
 BEGINNING, NOW = "0", "now"

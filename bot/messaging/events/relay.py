@@ -1,6 +1,7 @@
 """Copies events to a topic of the bus. It goes on after the last one that the bus has, so a loss there is repaired."""
 
 import asyncio
+from collections.abc import Awaitable, Callable
 from time import monotonic
 
 import structlog
@@ -10,7 +11,8 @@ from bot.messaging.bus.port import Bus, Message
 from bot.messaging.events.event import TOPIC
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
 
 LOOK = 1.0
 """Seconds without events after which the bus is asked whether it has lost any."""
@@ -23,7 +25,10 @@ def topic_of(grant: Grant) -> str:
 
 
 class Relay:
-    def __init__(self, reader: Reader, bus: Bus) -> None:
+    """``confirm`` returns when this replica knows all events so far. It raises Outage if it is not to publish."""
+
+    def __init__(self, reader: Reader, bus: Bus, confirm: Callable[[], Awaitable[None]]) -> None:
+        self._confirm = confirm
         self._reader = reader
         self._bus = bus
         self._topic = topic_of(reader.grant)
@@ -51,6 +56,7 @@ class Relay:
 
     async def _resume(self) -> str | None:
         last = await self._bus.last(self._topic)
+        await self._confirm()  # another member may have published it a moment ago
         try:
             await self._reader.seek(last or BEGINNING)
         except UnknownCursor:

@@ -21,8 +21,9 @@ from bot.messaging.events.feed import Feed
 from bot.messaging.events.formats import Format, format_named
 from bot.messaging.events.inbox import holder_of
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
-from bot.messaging.http import ADVICE, while_connected
-from bot.messaging.tokens import Grant
+from bot.messaging.group import Group
+from bot.messaging.http import ADVICE, catch_up, while_connected
+from bot.record.clients import Grant
 from bot.webhooks.connection import STREAMS
 from bot.webhooks.request_body import Hung, Refused
 
@@ -50,7 +51,10 @@ class _Asked:
 class Stream:
     """An ASGI application. ``caller`` raises Refused. ``readers``: how many are connected, by token."""
 
-    def __init__(self, feed: Feed, access: Access, caller: Callable[[Request], Grant]) -> None:
+    def __init__(
+        self, feed: Feed, access: Access, caller: Callable[[Request], Grant], group: Group
+    ) -> None:
+        self._group = group
         self._feed = feed
         self._access = access
         self._caller = caller
@@ -67,6 +71,7 @@ class Stream:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         request = Request(scope)
         try:
+            await catch_up(self._group, request)
             grant = self._admitted(request)
             scope[STREAMS] = True
             self.readers[grant.name] += 1
@@ -130,8 +135,10 @@ class Stream:
         news, beat = self._feed.news, monotonic() + HEARTBEAT
         while not self._closed:
             seen, events = news.rung, await asked.reader.read()
+            self._caller(asked.request)  # the token may have been revoked
+            if self._group.fault is not None:
+                raise Outage(self._group.fault)
             if events or monotonic() >= beat:
-                self._caller(asked.request)  # the token may have been revoked
                 lines = (self._block(one, asked.format) for one in events)
                 yield b"".join(lines) or b":\n\n"
                 beat = monotonic() + HEARTBEAT

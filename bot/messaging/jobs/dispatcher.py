@@ -1,6 +1,7 @@
 """Hands out the jobs of one queue, and gives each result to the coroutine that waits for it.
 
-Those coroutines come from the log, so they say which jobs there are. The queue is corrected to match them.
+Those coroutines come from the log, so they say which jobs there are. The queue is corrected to match them. In a group,
+only the leader has such coroutines, and only it touches the queue.
 """
 
 import asyncio
@@ -14,8 +15,10 @@ import structlog
 from bot.errors import Outage
 from bot.messaging.bell import Bell
 from bot.messaging.bus.queue import MOST_JOBS, Job, JobState, Queue
+from bot.messaging.group import NEW_LEADER, Group
+from bot.messaging.jobs.spread import Taker, is_for
 from bot.messaging.jobs.worker import Assignment, Report, Stage
-from bot.vocabulary import Duration
+from bot.vocabulary import Duration, ReplicaId
 
 LOOK = 0.5
 """Seconds between two looks for a pause or a lease that has ended."""
@@ -23,15 +26,15 @@ REFRESH = 5.0
 """Seconds between two corrections of the queue while no worker asks."""
 REPORTS = Duration(3_000)
 """How often a worker shows a sign of life, and so hears whether its job is still wanted."""
-LOCAL = "(ecos serve)"
-"""The name of the worker in the bot's own process. No token can have it."""
+RETURN = 0.25
+"""Seconds for which a member that got no job still counts as free, since it asks again at once."""
 
 
 class Work(Protocol):
     """The bot's side of a job."""
 
     async def input(self, *, remote: bool) -> Any:
-        """What a worker needs for the rest of it; as JSON for a ``remote`` one. ``None`` ends the job."""
+        """What a worker needs for the rest of it; a ``remote`` one lacks the App's key. ``None`` ends the job."""
 
     def waits(self) -> None:
         """No worker has it at present."""
@@ -42,18 +45,26 @@ class Work(Protocol):
 
 @dataclass(slots=True)
 class _Wanted:
-    """``lease``: the newest one. Only its holder is heard, also while the bus does not work."""
+    """``lease``: the newest one. Only its holder is heard, also while the bus does not work.
+
+    ``member``: the holder, if it is in the group. ``lost``: a lease whose member is gone.
+    """
 
     job: Job
     work: Work
     ended: asyncio.Event
     lease: str | None = None
+    member: ReplicaId | None = None
+    lost: str | None = None
 
 
 class Dispatcher:
     """``listed``: the jobs when the queue was last read. Methods other than :meth:`do` raise Outage."""
 
-    def __init__(self, queue: Queue) -> None:
+    def __init__(self, queue: Queue, group: Group) -> None:
+        self._group = group
+        self._asking: list[Taker] = []
+        self._expected: dict[Taker, float] = {}
         self._queue = queue
         self._wanted: dict[str, _Wanted] = {}
         self._changed = Bell()
@@ -75,7 +86,7 @@ class Dispatcher:
     async def run(self) -> None:
         while True:
             seen = self._changed.rung
-            await self.jobs()
+            self.listed = await self.jobs() if self._group.leads else []
             self.fault = None
             await self._changed.wait(seen, REFRESH)
 
@@ -84,12 +95,36 @@ class Dispatcher:
         self._closed = True
         self._changed.ring()
 
-    async def claim(self, worker: str, wait: float) -> Assignment | None:
-        """The next job, if there is one within ``wait`` seconds."""
-        end = monotonic() + wait
+    def look(self) -> None:
+        """The lead may have changed."""
+        self._changed.ring()
+
+    def lost(self, member: ReplicaId) -> None:
+        """Give its jobs to others."""
+        self._expected = {one: end for one, end in self._expected.items() if one.member != member}
+        for wanted in self._wanted.values():
+            if wanted.member == member and wanted.lease is not None:
+                wanted.lost, wanted.lease = wanted.lease, None
+        self._changed.ring()
+
+    async def claim(self, taker: Taker, wait: float) -> Assignment | None:
+        """The next job for ``taker``, if there is one within ``wait`` seconds."""
+        self._expected.pop(taker, None)
+        self._asking.append(taker)
+        try:
+            assignment = await self._wait(taker, monotonic() + wait)
+        finally:
+            self._asking.remove(taker)
+        if assignment is None and taker.member is not None:
+            self._expected[taker] = monotonic() + RETURN
+        return assignment
+
+    async def _wait(self, taker: Taker, end: float) -> Assignment | None:
         while not self._closed:
+            if not self._group.leads:
+                raise Outage(NEW_LEADER)
             seen = self._changed.rung
-            if self._wanted and (assignment := await self._assign(worker)):
+            if self._wanted and (assignment := await self._assign(taker)):
                 return assignment
             left = end - monotonic()
             if left <= 0:
@@ -139,15 +174,20 @@ class Dispatcher:
             if job in self._wanted:
                 self._end(self._wanted[job])
 
-    async def _assign(self, worker: str) -> Assignment | None:
+    def _free(self) -> set[Taker]:
+        return {*self._asking, *(one for one, end in self._expected.items() if end > monotonic())}
+
+    async def _assign(self, taker: Taker) -> Assignment | None:
         async with self._turn:
             await self._correct()
-            job = await self._queue.claim(worker)
+            job = await self._queue.claim(
+                taker.name, lambda one: is_for(one, taker, self._free(), self.listed)
+            )
             if job is None or (wanted := self._wanted.get(job.id)) is None:
                 return None
-            wanted.lease = job.lease
+            wanted.lease, wanted.member = job.lease, taker.member
         self._changed.ring()
-        given = await wanted.work.input(remote=worker != LOCAL)
+        given = await wanted.work.input(remote=taker.remote)
         if given is None:
             self._end(wanted)
             return None
@@ -156,8 +196,12 @@ class Dispatcher:
 
     async def _correct(self) -> None:
         """Remove jobs that nobody waits for, free those of an earlier process, add the missing. Dead ones stay."""
-        kept = set()
-        for job in await self._queue.jobs():
+        if not self._group.leads:
+            raise Outage(NEW_LEADER)
+        kept, jobs = set(), await self._queue.jobs()
+        if {(one.id, one.lease) for one in jobs} != {(one.id, one.lease) for one in self.listed}:
+            await self._group.confirm()  # a new leader may have changed it
+        for job in jobs:
             wanted = self._wanted.get(job.id)
             if wanted is None and job.state is not JobState.DEAD:
                 await self._queue.remove(job.id)
@@ -168,6 +212,8 @@ class Dispatcher:
             if job.state is JobState.DEAD and job not in self.listed:
                 dead = f"job {job.id} for {job.key} failed {job.attempts} times: see `ecos jobs`"
                 structlog.get_logger().warning(dead)
+            elif wanted and wanted.lost == job.lease:
+                await self._queue.orphan(job.lease, f"the connection to {job.worker} was lost")
             elif job.state is JobState.RUNNING and wanted and wanted.lease != job.lease:
                 await self._queue.release(job.lease)
         missing = [one.job for one in self._wanted.values() if one.job.id not in kept]

@@ -85,9 +85,12 @@ class QueuedPages:
             )
         return page.outcome or await self._github.send(call)
 
-    async def perform(self, call: Call, progress: Callable[[Any], None]) -> Outcome:
-        """For the worker in this process."""
-        return await self._github.send(call)
+    async def perform(self, call: Any, progress: Callable[[Any], None]) -> Outcome | None:
+        """For the worker in this process. A call from another member is JSON, and only a page goes back."""
+        if isinstance(call, Call):
+            return await self._github.send(call)
+        outcome = await self._github.send(from_plain(Call, call))
+        return outcome if isinstance(outcome, Answer) and outcome.status == 200 else None
 
     async def token(self, installation: InstallationId | None, repository: RepoName) -> str | None:
         """The last one is used again: an installation imports one repository at a time."""

@@ -1,17 +1,18 @@
 """The requests of workers on other machines: the side that sends them, and the side that answers."""
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from bot import __version__
 from bot.errors import UserMistake
-from bot.messaging.jobs.dispatcher import Dispatcher
+from bot.messaging.jobs.board import Board, Claimed, Reported, Take
+from bot.messaging.jobs.spread import Taker
 from bot.messaging.jobs.worker import WAIT, Assignment, Report
 from bot.messaging.rpc.client import Client
 from bot.messaging.rpc.server import Handler, Who
 from bot.messaging.rpc.wire import Method, Nothing
-from bot.messaging.tokens import Grant, check_name
+from bot.messaging.tokens import check_name
+from bot.record.clients import Grant
 
 WORKERS = Who(lambda grant: bool(grant.queues), "a token from `ecos token add NAME --work crews`")
 
@@ -22,17 +23,6 @@ class Claim:
     host: str
     wait: float
     version: str
-
-
-@dataclass(frozen=True, slots=True)
-class Claimed:
-    assignment: Assignment | None
-
-
-@dataclass(frozen=True, slots=True)
-class Reported:
-    queue: str
-    report: Report
 
 
 QUEUES = Method("worker.queues", Nothing, list[str], repeatable=True)
@@ -53,24 +43,23 @@ class RemoteSource:
         return await self.client.call(REPORT, Reported(self.queue, report))
 
 
-def handlers(dispatchers: Mapping[str, Dispatcher]) -> tuple[Handler[Any, Any], ...]:
-    def dispatcher(grant: Grant, queue: str) -> Dispatcher:
+def handlers(board: Board) -> tuple[Handler[Any, Any], ...]:
+    def check(grant: Grant, queue: str) -> None:
         if queue not in grant.queues:
             raise UserMistake(f"this token is for {' and '.join(grant.queues)} only")
-        return dispatchers[queue]
 
     async def queues(grant: Grant, _: Nothing) -> list[str]:
         return [*grant.queues]
 
     async def claim(grant: Grant, asked: Claim) -> Claimed:
-        if asked.version != __version__:
-            raise UserMistake(f"the bot is ecos {__version__}: install that on the worker, too")
+        check(grant, asked.queue)
         check_name(asked.host)
-        worker, wait = f"{grant.name}@{asked.host}", min(WAIT, asked.wait)
-        return Claimed(await dispatcher(grant, asked.queue).claim(worker, wait))
+        taker, wait = Taker(f"{grant.name}@{asked.host}"), min(WAIT, asked.wait)
+        return await board.pass_on(Take(asked.queue, taker, wait, asked.version))
 
     async def report(grant: Grant, sent: Reported) -> bool:
-        return await dispatcher(grant, sent.queue).report(sent.report)
+        check(grant, sent.queue)
+        return await board.report(sent)
 
     return (
         Handler(QUEUES, queues, WORKERS),

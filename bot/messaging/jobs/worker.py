@@ -47,7 +47,7 @@ class Report:
 
 
 class Source(Protocol):
-    """A ``Dispatcher``, here or on another machine."""
+    """Leads to a ``Dispatcher``, here or on another machine."""
 
     def claim(self, worker: str, wait: float) -> Awaitable[Assignment | None]: ...
 

@@ -12,16 +12,19 @@ from starlette.responses import Response
 
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.messaging.http import ADVICE, Upload, while_connected
+from bot.messaging.group import Group
+from bot.messaging.http import ADVICE, Upload, catch_up, while_connected
 from bot.messaging.rpc import wire
 from bot.messaging.rpc.wire import Method, Params, Result
-from bot.messaging.tokens import OPERATOR, Grant
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 from bot.webhooks.request_body import Hung, Refused, read_body
 
 SMALL = 256_000
 """Bytes of a request by others than workers."""
+LATE = "the deadline passed before ecos had an answer; it may still do what was asked"
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,16 +51,22 @@ class Endpoint:
     """``caller`` raises Refused."""
 
     def __init__(
-        self, handlers: Iterable[Handler[Any, Any]], caller: Callable[[Request], Grant]
+        self,
+        handlers: Iterable[Handler[Any, Any]],
+        caller: Callable[[Request], Grant],
+        group: Group,
     ) -> None:
+        self._group = group
         self._handlers = {one.method.name: one for one in handlers}
         self._caller = caller
 
     async def answer(self, request: Request) -> Response:
         status, sent, upload = 200, None, Upload(request.receive)
         try:
-            grant, deadline = self._caller(request), _deadline(request)
-            async with asyncio.timeout(deadline / 1000):
+            seconds = _deadline(request) / 1000
+            async with asyncio.timeout(seconds):
+                await catch_up(self._group, request, seconds / 2)  # so that the caller hears why
+                grant = self._caller(request)
                 sent = await _document(request, upload, wire.BODY_LIMIT if grant.queues else SMALL)
                 outcome = await while_connected(request.receive, self._outcome(grant, sent))
             self._caller(request)  # the token may have been revoked meanwhile
@@ -65,9 +74,9 @@ class Endpoint:
             outcome = _error(wire.NOT_JSON, "the body is not JSON")
         except Refused as refused:
             await upload.discard()
-            status, outcome = refused.status, _error(wire.INVALID, str(refused))
+            status, outcome = refused.status, _error(wire.code_of(refused.status), str(refused))
         except TimeoutError:
-            outcome = _error(wire.UNAVAILABLE, "the deadline passed before ecos had an answer")
+            outcome = _error(wire.UNAVAILABLE, LATE)
         except Hung:
             return Response(status_code=400)
         if _is_request(sent) and "id" not in (sent or ()):

@@ -39,6 +39,11 @@ class Method(Generic[Params, Result]):
     repeatable: bool = False
 
 
+def code_of(status: int) -> int:
+    """For a request that is refused with this status of HTTP."""
+    return UNAVAILABLE if status == 503 else INVALID
+
+
 def packed(document: Any, *, zipped: bool = True) -> tuple[bytes, dict[str, str]]:
     """A body and its headers. It is ASCII, since texts from GitHub may contain lone surrogates."""
     body = json.dumps(to_plain(document), separators=(",", ":")).encode()

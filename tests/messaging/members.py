@@ -1,0 +1,68 @@
+"""Requests to the bots of a group, whose followers fold each entry late."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import aclosing
+from typing import Any
+
+import pytest
+
+from bot.config.folder import token_in
+from bot.errors import Outage
+from bot.messaging.group import CUT_OFF, NEW_LEADER
+from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.wire import LONGEST, Method, Params, Result
+from bot.orchestrator.context import Context
+from bot.vocabulary import Index
+from tests.cluster.meshes import until
+from tests.group.bots import Bots
+
+
+@pytest.fixture
+def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
+    """The members whose ledgers are in it fold nothing."""
+    ledgers, tail = set[object](), Context.tail
+
+    async def late(self: Context, after: Index) -> AsyncIterator[Any]:
+        async for run in tail(self, after):
+            if self.fence is None:
+                await asyncio.sleep(0.02)
+            await until(lambda: self.history not in ledgers)
+            yield run
+
+    monkeypatch.setattr(Context, "tail", late)
+    monkeypatch.setattr("bot.group.member.PATIENCE", LONGEST)
+    monkeypatch.setattr("bot.group.member.ROUND", 0.04)
+    return ledgers
+
+
+def address(group: Bots, name: str, token: str = "") -> Address:
+    return Address(group.up[name].url, token or token_in(group.folder / name).read_text())
+
+
+async def call(to: Address, method: Method[Params, Result], params: Params) -> Result:
+    """Again if an election came between."""
+    async with aclosing(Client(to, LONGEST)) as client:
+        while True:
+            try:
+                return await client.call(method, params)
+            except Outage as outage:
+                if not str(outage).endswith((CUT_OFF, NEW_LEADER)):
+                    raise
+
+
+async def events(to: Address, after: str = "0") -> list[str]:
+    async with to.client() as web:
+        while CUT_OFF in (answer := await web.get(f"events?follow=false&after={after}")).text:
+            pass
+    assert answer.status_code == 200, answer.text
+    return [line[6:] for line in answer.text.splitlines() if line.startswith("data: {")]
+
+
+async def make_leader(group: Bots, name: str) -> None:
+    def leads() -> bool:
+        for one in group.up:
+            group.group(one).engine.hand_over(group.group(name).mesh.me.replica)
+        return group.group(name).engine.fence is not None
+
+    await group.until(leads)

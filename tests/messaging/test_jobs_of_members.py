@@ -1,0 +1,186 @@
+"""Jobs in a group: over real connections with a leader that the test sets, and with whole bots."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from bot import __version__
+from bot.cluster.mesh.mesh import Mesh
+from bot.config.clock import wall_clock
+from bot.errors import Outage, UserMistake
+from bot.features.drafts.table import OPEN
+from bot.lab.sandbox import acts
+from bot.messaging.bus.queue import Job, Queue, Terms
+from bot.messaging.bus.sqlite import SqliteBus
+from bot.messaging.group import Group
+from bot.messaging.jobs.board import Board, OwnSource, Take
+from bot.messaging.jobs.dispatcher import Dispatcher
+from bot.messaging.jobs.pages import _Page
+from bot.messaging.jobs.spread import Taker
+from bot.messaging.jobs.worker import SLOTS, Worker
+from bot.messaging.rpc.wire import Nothing
+from bot.record.draft import Engine
+from bot.vocabulary import DAY, ReplicaId
+from tests.cli.living import STORY, WAZAA, Life, sandbox
+from tests.cluster.meshes import Meshes, meshes, until
+from tests.end_to_end.process import ecos
+from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
+from tests.end_to_end.test_worker import worker
+from tests.group.bots import bots
+
+pytestmark = pytest.mark.anyio
+
+
+class Seat:
+    """One member. It is named for the repository with its name, and hears of a new leader when it catches up."""
+
+    def __init__(self, team: "Team", peers: Mesh) -> None:
+        self.team, self.peers, self.leader, group = team, peers, team.leader, Group()
+        self.dispatcher = Dispatcher(Queue(team.bus, "q", wall_clock, Terms(DAY, 5, DAY)), group)
+        self.board = Board({"q": self.dispatcher}, group)
+        group.join(self)
+        peers.on_lost(self.dispatcher.lost)
+
+    def repositories(self, name: str) -> tuple[str, ...]:
+        return (name,)
+
+    async def catch_up(self) -> None:
+        self.leader = self.team.leader
+
+    def work(self) -> None:
+        for _ in range(SLOTS):
+            slot = Worker(self.peers.me.name, OwnSource(self.board, "q"), self._perform)
+            self.team.tasks.append(asyncio.create_task(slot.run()))
+
+    async def _perform(self, *_: object) -> None:
+        self.team.started.append(self.peers.me.name)
+        await asyncio.Event().wait()
+
+
+@dataclass
+class Team:
+    """``started``: who began each job."""
+
+    meshes: Meshes
+    leader: ReplicaId = ReplicaId("replica-1")
+    bus: SqliteBus = field(default_factory=SqliteBus)
+    started: list[str] = field(default_factory=list)
+    tasks: list[asyncio.Task[None]] = field(default_factory=list)
+
+    def seats(self) -> list[Seat]:
+        return [Seat(self, one) for one in self.meshes.all]
+
+    def want(self, seat: Seat, *keys: str) -> None:
+        self.tasks += (asyncio.create_task(seat.dispatcher.do(Job(key, key), self)) for key in keys)
+
+    async def takers(self, count: int) -> str:
+        await until(lambda: len(self.started) >= count)
+        started, self.started = self.started, []
+        return "".join(sorted(started))
+
+    async def input(self, *, remote: bool) -> str:
+        return "input"
+
+    def waits(self) -> None:
+        pass
+
+    def take(self, output: Any) -> None:
+        pass
+
+
+@pytest.fixture
+async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Team]:
+    monkeypatch.setattr("bot.messaging.jobs.worker.WAIT", DAY)
+    monkeypatch.setattr("bot.messaging.jobs.board.PAUSE", 0.1)
+    async with meshes(tmp_path, *"abc") as connected:
+        team = Team(connected)
+        yield team
+        for task in team.tasks:
+            task.cancel()
+        await asyncio.wait(team.tasks)
+    await team.bus.close()
+
+
+async def test_jobs_go_by_name_then_by_load_and_leave_a_dead_member(team: Team) -> None:
+    a, b, c = team.seats()
+    for seat in (a, b, c):
+        seat.work()
+    await until(lambda: len(a.dispatcher._asking) == 3 * SLOTS)
+    team.want(a, "o/C#1", "o/C")
+    assert await team.takers(2) == "cc"
+    team.want(a, "o/C#2", "o/x")
+    assert await team.takers(2) == "ab"
+    await team.meshes.stop(c.peers)
+    assert await team.takers(2) == "ab"
+    team.want(a, "o/y")
+    Seat(team, team.meshes.start("d")).work()
+    assert await team.takers(1) == "d"
+
+    await b.board.drop("o/x")
+    with pytest.raises(UserMistake, match="no job"):
+        await b.board.retry("o/x")
+    rows = await b.board.jobs(Nothing())
+    assert ([one.attempts for one in rows], rows[-1].worker) == ([2, 2, 1, 1], "d")
+
+
+async def test_a_former_leader_leaves_a_shared_queue_alone(team: Team) -> None:
+    a, b, c = team.seats()
+    c.work()
+    await until(lambda: len(a.dispatcher._asking) == SLOTS)
+    team.leader = b.leader = c.leader = b.peers.me.replica
+    team.want(b, "o/x")
+    assert await team.takers(1) == "c"
+    with pytest.raises(Outage):
+        await a.dispatcher.jobs()
+    assert [one.worker for one in await a.board.jobs(Nothing())] == ["c"]
+
+
+async def test_the_job_of_a_worker_that_hung_up_at_a_follower_comes_back(team: Team) -> None:
+    a, b, c = team.seats()
+    asking = asyncio.create_task(b.board.pass_on(Take("q", Taker("w"), DAY, __version__)))
+    await until(lambda: a.dispatcher._asking)
+    asking.cancel()
+    team.want(a, "o/x")
+    await until(lambda: not a.dispatcher._asking)
+    c.work()
+    assert await team.takers(1) == "c"
+
+
+@pytest.mark.long
+async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def taken(page: _Page, output: Any) -> None:
+        take(page, output)
+        pages.append(type(output))
+
+    pages, take = list[type](), _Page.take
+    monkeypatch.setattr(_Page, "take", taken)
+    monkeypatch.setattr("bot.messaging.jobs.pages.PATIENCE", None)
+    monkeypatch.setattr("bot.messaging.jobs.dispatcher.is_for", lambda _, to, *__: to.name != "a")
+    many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
+    async with sandbox(tmp_path, story=STORY.replace("acts:", f"{many}acts:")) as life:
+        life.environment["ECOS_LOCAL_QUEUES"] = "imports"
+        async with bots(life, tmp_path, *"abc") as group:
+            assert (len(group.up["a"].bot.state.items), dict in pages) == (213, True)
+            life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
+            life.box.touched()
+            await group.settled()
+            at_b = Life(life.box, group.environment("b"))
+            await ecos(at_b.environment, *DOCS)
+            async with worker(at_b, group.up["c"], "w", "crews"):
+                pass
+            await group.stop("c")
+            await group.start("c", ECOS_LOCAL_QUEUES="crews")
+            while "by c" not in (await ecos(at_b.environment, "jobs"))[1]:
+                pass
+            await group.stop("a", kill=True)
+            group.deliver_to("b")
+            await group.settled()
+            assert [one.engine for one in OPEN.of(group.up["b"].bot.state).values()] == [
+                Engine.CREW
+            ]

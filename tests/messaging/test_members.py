@@ -1,0 +1,183 @@
+"""Tokens, agents, events and Redis at whole bots of a group."""
+
+import asyncio
+import json
+import shutil
+from collections.abc import Awaitable
+from hashlib import sha256
+from itertools import cycle
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from bot.agents import tools
+from bot.agents.registry import ADD, LIST, AgentRow
+from bot.cluster.pace import Pace
+from bot.errors import Misconfigured, UserMistake
+from bot.messaging.events.event import TOPIC
+from bot.messaging.group import CUT_OFF
+from bot.messaging.rpc.client import Address
+from bot.messaging.rpc.wire import UNAVAILABLE, Nothing
+from bot.messaging.terminal import ADD_TOKEN, REVOKE_TOKEN, Named, TokenRow
+from bot.record.clients import Grant
+from bot.state.claims import CLAIMS
+from tests.cli.living import STORY, lived_in, sandbox
+from tests.group.bots import bots
+from tests.messaging.members import address, call, events, make_leader
+from tests.messaging.redis_servers import RedisServer
+
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("held")]
+
+
+def old_file(folder: Path) -> None:
+    folder.mkdir(mode=0o700)
+    grants = {sha256(b"ecos_old").hexdigest(): {"name": "old", "everything": True}}
+    (folder / "tokens.json").write_text(json.dumps(grants))
+
+
+def work(to: Address, asked: tools.Arguments) -> Awaitable[dict[str, Any]]:
+    return call(to, tools.TOOLS[type(asked).__name__.lower()], asked)
+
+
+async def test_a_file_of_tokens_is_imported_once(tmp_path: Path) -> None:
+    old_file(tmp_path / "data")
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as run:
+            assert await events(Address(run.url, "ecos_old")) == []
+            await run.bot.messaging.tokens.revoke("old")
+            await run.bot.messaging.tokens.add(Grant("new"))
+        async with lived_in(life) as run:
+            assert run.bot.messaging.tokens.grants() == [Grant("new")]
+            assert len(run.bot.ledger.by_key("tokens")) == 3
+
+
+async def test_a_token_counts_at_all_members_that_reach_a_majority(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.messaging.group.CHECK", 0.05)
+    old_file(tmp_path / "a")
+    async with sandbox(tmp_path) as life, bots(life, tmp_path, *"abc") as group:
+        a, b, c = (address(group, name) for name in "abc")
+        rivals = (
+            call(b, ADD, AgentRow("x", ("WAZAA",))),
+            call(c, ADD, AgentRow("x", ("FLUENCE",))),
+        )
+        answers = await asyncio.gather(*rivals, return_exceptions=True)
+        (won,) = (one for one in answers if not isinstance(one, BaseException))
+        assert UserMistake in map(type, answers)
+        assert await call(a, LIST, Nothing()) == [won.agent]
+
+        agent = address(group, "c", won.token)
+        async with agent.client() as web, web.stream("GET", "events") as stream:
+            await call(a, REVOKE_TOKEN, Named("x"))
+            with pytest.raises(Misconfigured, match="revoked"):
+                await work(agent, tools.Ready())
+            assert b"event: interrupted" in await stream.aread() or stream.status_code == 503
+
+        reader = address(group, "c", "ecos_old")
+        async with reader.client() as web, web.stream("GET", "events") as stream:
+            monkeypatch.setattr("bot.group.member.PATIENCE", 0.1)
+            for name in "abc":  # so that they close without waiting for a majority
+                monkeypatch.setattr(group.group(name).engine, "_pace", Pace(tick=0.001))
+            await asyncio.sleep(0.05)  # a check with the old patience ends meanwhile
+            await asyncio.gather(group.stop("a", kill=True), group.stop("b", kill=True))
+            assert CUT_OFF.encode() in await stream.aread()
+            for answer in (await web.get("events"), await web.post("mcp"), await web.post("rpc")):
+                assert (answer.status_code, answer.headers["retry-after"]) == (503, "1")
+            assert answer.json()["error"]["code"] == UNAVAILABLE
+
+
+async def test_an_agent_sends_each_call_to_another_member(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, bots(life, tmp_path, *"abc") as group:
+        terminal = address(group, "a")
+        added = await call(terminal, ADD, AgentRow("ada", ("FLUENCE",)))
+        a, b, c = (address(group, name, added.token) for name in "abc")
+        first = await work(a, tools.Next())
+        assert (await work(b, tools.Release(first["item"], first["token"])))["ok"]
+        second = await work(c, tools.Next())
+        assert second["item"] != first["item"]
+
+        finds = (work(to, tools.Discovered(title)) for to, title in ((a, "X"), (b, "Y"), (c, "Y")))
+        assert all(one["ok"] for one in await asyncio.gather(*finds))
+        await work(terminal, tools.Release(second["item"]))
+        assert [len((await work(to, tools.Inbox()))["events"]) for to in (b, c, a)] == [1, 0, 0]
+        await group.settled()
+        assert len(life.world.store.issues) == 3 + 2
+
+        await work(a, tools.Claim(first["item"]))
+        heard = await events(a)
+        assert await events(b, json.loads(heard[-1])["id"]) == []
+        assert await events(c) == heard
+
+
+@pytest.mark.long
+async def test_a_new_leader_that_is_behind_goes_on_in_redis(
+    tmp_path: Path, redis_server: RedisServer, held: set[object]
+) -> None:
+    def published(topic: str) -> list[str]:
+        return [fields[1].decode() for _, fields in redis_server.call("XRANGE", topic, "-", "+")]
+
+    async def claim(name: str, item: str) -> None:
+        await work(address(group, name), tools.Claim(item))
+        heard = await events(address(group, name))
+        await group.until(lambda: all(heard[-1] in published(one) for one in topics))
+        assert [*map(published, topics)] == [heard, heard]
+
+    def publishers() -> list[str]:
+        return [name for name, run in group.up.items() if TOPIC in run.bot.messaging._parts]
+
+    topics = (TOPIC, f"{TOPIC}:r")
+    async with sandbox(tmp_path) as life:
+        life.environment["ECOS_REDIS_URL"] = redis_server.url
+        async with bots(life, tmp_path, *"abc") as group:
+            await call(address(group, "c"), ADD_TOKEN, TokenRow("r", True, stream=True))
+            await claim("b", "FLUENCE#20")
+            held.add(group.up["b"].bot.ledger)
+            claiming = asyncio.create_task(claim("a", "FLUENCE#21"))
+            await group.until(lambda: claiming.done() or "b" in publishers())
+            while publishers() != ["b"]:
+                await make_leader(group, "b")
+                await asyncio.sleep(0.15)
+            held.clear()
+            await claiming
+            await claim("c", "WAZAA#29")
+            await call(address(group, "a"), REVOKE_TOKEN, Named("r"))
+            assert redis_server.call("KEYS", f"*{TOPIC}:r*") == []
+
+
+@pytest.mark.long
+async def test_agents_race_at_all_members_while_the_leader_changes(
+    tmp_path: Path, held: set[object], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Then a member with a new disk gives no events until it has the same ones."""
+
+    async def agent(name: str, members: str) -> None:
+        added = await call(address(group, "a"), ADD, AgentRow(name, ("FLUENCE",)))
+        for member in members * 5:
+            result = await work(address(group, member, added.token), tools.Next())
+            got.append((name, result["token"]))
+
+    monkeypatch.setattr("bot.messaging.events.feed.RECENT", 5)
+    many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 199))
+    story, got = STORY.replace("acts:", f"{many}acts:"), list[tuple[str, int]]()
+    async with sandbox(tmp_path, story=story) as life, bots(life, tmp_path, *"abc") as group:
+        racing = asyncio.gather(*(agent(f"n{n}", ("abc" * 3)[n : n + 3]) for n in range(6)))
+        names = cycle("bca")
+        while not racing.done():
+            await make_leader(group, next(names))
+            await asyncio.sleep(0.4)
+        await racing
+        await group.settled()
+        claims = CLAIMS.of(group.up["a"].bot.state).values()
+        assert sorted(got) == sorted((one.holder.agent, one.token) for one in claims)
+
+        heard = await events(address(group, "a"))
+        await group.stop("c", kill=True)
+        shutil.rmtree(tmp_path / "c")
+        held.add((await group.start("c")).bot.ledger)
+        monkeypatch.setattr("bot.group.member.PATIENCE", 0.5)
+        async with address(group, "c").client() as web:
+            assert (await web.get("events?follow=false")).status_code == 503
+        held.clear()
+        assert await events(address(group, "c"), json.loads(heard[9])["id"]) == heard[10:]
