@@ -137,6 +137,7 @@ class Bot:
         access = Access(lambda: self.state, self.github, wall_clock)
         basis = Basis(ledger, log)
         self.messaging = Messaging(settings.data_dir, bus, basis, access, tempo.jobs)
+        self.messaging.join(self.member)
         queues = self.messaging.dispatchers
         pages = QueuedPages(self.github, settings.github_api_url, queues[IMPORTS], ground.now)
         self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
