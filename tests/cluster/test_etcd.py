@@ -37,9 +37,11 @@ EVERYTHING = b"POST"
 
 
 @pytest.fixture(autouse=True)
-def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+def _short_pauses_and_long_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sweeper, "EVERY", 0.05)
     monkeypatch.setattr("bot.cluster.etcd.gateway.PAUSE", 0.03)
+    monkeypatch.setattr("bot.cluster.etcd.gateway.FIRST_WAIT", PATIENT.patience)
+    monkeypatch.setattr("bot.cluster.etcd.election.RESIGN", PATIENT.patience)
 
 
 def texts(count: int, size: int = 1) -> list[Text]:
@@ -231,7 +233,8 @@ async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
         await anext(leader.tail(Index(2)))
     with pytest.raises(Stopped, match="lost a part of the log"):
         await group.start().barrier()
-    assert (leader.status().role, leader.fence) == (Role.STOPPED, None)
+    assert leader.status().role is Role.STOPPED
+    await until(lambda: leader.fence is None)
     assert len(await group.stored(LOG)) == 1
 
 
@@ -308,6 +311,39 @@ def test_a_solo_ledger_founds_a_group_whose_ledgers_run_alone(
         asyncio.run(story(founder, joiner))
 
 
+def test_a_leader_whose_ledger_fails_gives_up_the_lead(etcd: EtcdCluster, tmp_path: Path) -> None:
+    async def story(group: EtcdGroup) -> None:
+        leader, history = await group.leader(ledger), memory()
+        other = group.start(history)
+        ledger._fail(OSError("disk full"))
+        with pytest.raises(OutcomeUnknown, match="disk full"):
+            await leader.append(said("in etcd only"))
+        await until(lambda: other.fence)
+        assert keys_in(history) == ["in etcd only"]
+
+    with Ledger(tmp_path / "ledger") as ledger:
+        play(etcd, story)
+
+
+@pytest.mark.long
+def test_a_replica_whose_disk_hangs_neither_keeps_nor_takes_the_lead(
+    etcd: EtcdCluster, tmp_path: Path
+) -> None:
+    async def story(group: EtcdGroup) -> None:
+        leader = await group.leader(ledger, replace(PATIENT, patience=2))
+        with ledger._writing:
+            other = group.start()
+            await other.append(said("not copied"))
+            await until(lambda: other.fence)
+            await other.close()
+            await asyncio.sleep(1)
+            assert (leader.fence, await group.stored(LEADER)) == (None, [])
+        await until(lambda: leader.fence)
+
+    with Ledger(tmp_path / "ledger") as ledger:
+        play(etcd, story)
+
+
 def without_condition(nth: int) -> Any:
     real = Batch.conditions
     return lambda *given: [one for n, one in enumerate(real(*given)) if n != nth]
@@ -355,5 +391,6 @@ def test_a_planted_bug_is_found(
     planted, story = BUGS[bug]
     monkeypatch.setattr(*planted)
     monkeypatch.setattr("bot.cluster.etcd.mirror.POLL", 3600)
+    monkeypatch.setattr("bot.cluster.etcd.mirror.Mirror.heard", lambda *_: None)
     with pytest.raises((AssertionError, pytest.fail.Exception, OutcomeUnknown, Stopped)):
         play(etcd, story)

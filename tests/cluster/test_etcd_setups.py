@@ -6,6 +6,7 @@ from dataclasses import replace
 from ipaddress import ip_address
 from pathlib import Path
 
+import httpx
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
@@ -121,8 +122,10 @@ def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
             node.kill()
             node.options.pop()
             node.start()
-            for alarm in (await group.gateway.call("maintenance/alarm", {}))["alarms"]:
-                await group.gateway.call("maintenance/alarm", alarm | {"action": "DEACTIVATE"})
+            await leader.barrier()
+            async with httpx.AsyncClient(base_url=f"{node.url}/v3", trust_env=False) as http:
+                for alarm in (await http.post("maintenance/alarm", json={})).json()["alarms"]:
+                    await http.post("maintenance/alarm", json=alarm | {"action": "DEACTIVATE"})
             await filling
         assert keys_in(history) == keys
 

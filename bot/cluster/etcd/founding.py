@@ -62,6 +62,9 @@ async def upload(history: History, address: EtcdAddress) -> None:
         (stored,) = map(only, keys.found(await gateway.call(TXN, body, UPLOAD_PATIENCE)))
         if layout.decode(stored.value, Founded) != founded:
             raise taken
+    except Outage as error:
+        undo = f"`etcdctl del --prefix {address.prefix}` deletes what was copied"
+        raise Outage(f"{error}; {undo}") from error
     finally:
         await gateway.close()
 

@@ -212,8 +212,8 @@ class Mirror:
     def _lost(self, what: str) -> BrokenInvariant:
         return BrokenInvariant(
             f"etcd {what} under {self._gateway.prefix} (this ledger has {self.tail.head} entries). "
-            "If the endpoints are right, stop all members and found a new group from the longest "
-            "ledger with `ecos group init`"
+            "If the endpoints are right, stop all members, run `ecos backup FILE` on the longest "
+            "ledger, and found a new group with `ecos group init --from FILE`"
         )
 
 
