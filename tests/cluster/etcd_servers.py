@@ -22,7 +22,7 @@ from bot.cluster.etcd.address import EtcdAddress
 from tests.programs import find, free_ports
 
 MISSING = "there is no etcd (make etcd)"
-QUICK = ("--heartbeat-interval=20", "--election-timeout=200")
+QUICK = ("--heartbeat-interval", "20", "--election-timeout", "200")
 
 
 def program() -> str | None:
