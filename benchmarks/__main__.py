@@ -46,7 +46,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
 }
 SIZES = {
     "agents": replace(FULL, repetitions=3),
-    "group": replace(FULL, repetitions=3, seconds=2.0, commands=30, tempo=0.2),
+    "group": replace(FULL, repetitions=3, seconds=1.5, commands=20, tempo=0.2),
 }
 
 

@@ -27,6 +27,7 @@ async def measure(rows: Rows, size: Size) -> None:
         async with AsyncExitStack() as stack:
             folder = Path(stack.enter_context(TemporaryDirectory(prefix="bench-", dir=size.folder)))
             play, doors = await _start(stack, folder, names)
+            await _imported(play)
             for nth, (row, port) in enumerate(doors.items()):
                 play.box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
                 first = 1 + nth * (WARM_UP + size.commands)
@@ -56,6 +57,14 @@ async def _start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play,
         return play, {ONE: doors[names]}
     leader = doors.pop(await asyncio.to_thread(_leader, environment))
     return play, dict(zip(THREE, (leader, doors.popitem()[1]), strict=True))
+
+
+async def _imported(play: Play) -> None:
+    """A new replica first imports the repository, which would delay the replies. Wait for a second without requests."""
+    journal, seen = play.there.world.journal, -1
+    while len(journal) > seen:
+        seen = len(journal)
+        await asyncio.sleep(1)
 
 
 def _leader(environment: dict[str, str]) -> str:
