@@ -13,6 +13,7 @@ from bot.cluster.private import write_private
 from bot.cluster.snapshots import keep_snapshots
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
 from bot.config.settings import Settings
+from bot.group.local import Shared
 from bot.messaging.bus.choice import open_bus
 from bot.webhooks.server import Server, listen, url_of
 
@@ -45,7 +46,10 @@ class Running:
 
 @asynccontextmanager
 async def running(
-    settings: Settings, tempo: Tempo | None = None, ground: Ground | None = None
+    settings: Settings,
+    tempo: Tempo | None = None,
+    ground: Ground | None = None,
+    shared: Shared | None = None,
 ) -> AsyncIterator[Running]:
     """Run one replica. On exit, writes that are under way finish first, then the log closes.
 
@@ -78,10 +82,16 @@ async def running(
         stack.push_async_callback(_ended, bot, following, ending, keeping)
         if group is not None:
             of_group.append(_started(stack, group.member.run(bot.replica, bot.prepare)))
-        front, end_requests = bot.web(operator_token(settings.data_dir))
+        front, end_requests = bot.web(
+            operator_token(settings.data_dir, shared.token if shared else None)
+        )
         server = Server(front, bot.meters.connection)
         serving = asyncio.create_task(server.serve(sockets=[listening]))
         stack.push_async_callback(_stopped, server, serving)
+        if shared is not None and group is not None:
+            second = Server(front, bot.meters.connection)
+            sharing = asyncio.create_task(shared.serve(second, group.member))
+            stack.push_async_callback(_stopped, second, sharing)
         stack.callback(end_requests)
         url = url_of(listening)
         address = address_in(settings.data_dir)

@@ -11,7 +11,7 @@ from bot.cli import remote
 from bot.cli.formatting import show
 from bot.cli.service import told_by_the_bot
 from bot.cli.terminal import pass_settings
-from bot.config.folder import bus_in
+from bot.config.folder import bus_in, local_group_in
 from bot.config.messaging import redis_url
 from bot.config.settings import data_dir, texts_of
 from bot.errors import Misconfigured
@@ -65,6 +65,10 @@ async def _as_group(environment: Mapping[str, str], follower: Follower, group: s
     url = redis_url(text["ECOS_REDIS_URL"])
     if text["ECOS_TOKEN"]:
         raise Misconfigured("--group reads the whole bus and takes no ECOS_TOKEN: use --after")
+    if url is None and (members := local_group_in(folder)).exists():
+        raise Misconfigured(
+            f"each member has its own bus: set ECOS_DATA_DIR to {members}/members/NAME, or use Redis"
+        )
     if url is None and not bus_in(folder).exists():
         raise Misconfigured(
             f"--group finds no bus in {folder}: set ECOS_REDIS_URL or ECOS_DATA_DIR as for `ecos serve`"

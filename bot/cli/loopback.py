@@ -8,7 +8,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 import httpx
 
-from bot.config.folder import address_in, token_in
+from bot.config.folder import address_in, local_group_in, token_in
 from bot.config.settings import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 
@@ -95,8 +95,9 @@ def _read(path: Path, folder: Path) -> str:
     try:
         return path.read_text("ascii")
     except FileNotFoundError:
+        command = "orchestrate" if local_group_in(folder).exists() else "serve"
         raise Outage(
-            f"no bot runs in {folder} (ECOS_DATA_DIR): start it with `ecos serve`"
+            f"no bot runs in {folder} (ECOS_DATA_DIR): start it with `ecos {command}`"
         ) from None
     except PermissionError as error:
         raise Outage(f"{path}: {error.strerror}: only the bot's own user may speak to it") from None

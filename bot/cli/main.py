@@ -56,6 +56,7 @@ LATE = {
 """Commands that are imported only when they are used: ``serve`` does not need the sandbox or the simulation, and
 commands that read the ledger do not need the code that calls GitHub.
 """
+LATE["orchestrate"] = "bot.cli.orchestrate.command:orchestrate_command"
 
 
 class Commands(click.Group):

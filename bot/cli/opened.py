@@ -13,7 +13,7 @@ from bot.cluster.history import Reading
 from bot.cluster.memory import Memory
 from bot.cluster.reader import LedgerReader
 from bot.cluster.schema import damage
-from bot.config.folder import ledger_in
+from bot.config.folder import ledger_to_read
 from bot.config.settings import data_dir
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator import name_lookup
@@ -58,7 +58,7 @@ class Opened:
 @contextmanager
 def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
     """The ledger in the data folder. Raises Misconfigured if there is none."""
-    path = ledger_in(data_dir(environment))
+    path = ledger_to_read(data_dir(environment))
     if not _exists(path):
         raise Misconfigured(
             f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder, or run `ecos serve` once"
@@ -91,7 +91,7 @@ def _beginning(history: Reading) -> str:
 @contextmanager
 def opened_or_empty(environment: Mapping[str, str]) -> Iterator[Opened]:
     """What ecos knows now; an empty state if it never ran."""
-    if _exists(ledger_in(data_dir(environment))):
+    if _exists(ledger_to_read(data_dir(environment))):
         with opened(environment) as found:
             yield found
     else:

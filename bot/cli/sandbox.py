@@ -19,7 +19,7 @@ from bot.cli import sandbox_folder as files
 from bot.cli.formatting import show
 from bot.cli.stories import SHOWN, read_story, story_path, wrong_story
 from bot.config.clock import wall_clock
-from bot.config.folder import key_in, ledger_in
+from bot.config.folder import key_in, ledger_in, local_group_in
 from bot.config.values import http_address, key_file
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import shell
@@ -140,6 +140,8 @@ def _told(box: shell.Sandbox, options: Options) -> Iterator[str]:
         yield f"          {files.token_in(options.data, user.login).name:<16} {role.name.lower()}"
     if ledger_in(options.data).exists():
         yield f"Delete {ledger_in(options.data)}* before `ecos serve`: it is about an earlier start."
+    if (group := local_group_in(options.data)).exists():
+        yield f"Delete {group} before `ecos orchestrate`: it is about an earlier start."
     if people:
         yield from _examples(box, repo, files.token_in(options.data, people[0][1].login).absolute())
     yield "\nCtrl-C ends it. What was written to it is lost then."

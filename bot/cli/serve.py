@@ -10,6 +10,7 @@ import click
 import structlog
 import uvloop
 
+from bot.cli.supervised import supervised
 from bot.cli.terminal import pass_settings
 from bot.cluster.collector import calm_collector
 from bot.config.folder import make_folder
@@ -18,6 +19,7 @@ from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
 from bot.errors import BrokenInvariant, Outage
 from bot.github.app_auth import load_key
+from bot.group.local import Shared
 from bot.running import Running, running
 
 log = structlog.get_logger()
@@ -29,8 +31,9 @@ log = structlog.get_logger()
     metavar="FILE",
     help="Run as a member of a group, with its file from `ecos group init`.",
 )
+@click.option("--shared", type=int, hidden=True)
 @pass_settings
-def serve_command(environment: Mapping[str, str], group: str | None) -> None:
+def serve_command(environment: Mapping[str, str], group: str | None, shared: int | None) -> None:
     """Run the bot until SIGTERM or Ctrl-C.
 
     The settings come from the environment (see docs/running.md). A write to GitHub that is under way is finished first,
@@ -44,16 +47,16 @@ def serve_command(environment: Mapping[str, str], group: str | None) -> None:
     for doubt in doubts(settings.policy) if settings.policy else ():
         log.warning("ECOS_ECOSYSTEM", doubt=doubt)
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
-        runner.run(_serve(settings))
+        runner.run(_serve(settings, None if shared is None else supervised(shared)))
 
 
-async def _serve(settings: Settings) -> None:
+async def _serve(settings: Settings, shared: Shared | None) -> None:
     stop = asyncio.Event()
     for sign in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(sign, stop.set)
     started = False
     try:
-        async with running(settings) as replica:
+        async with running(settings, shared=shared) as replica:
             started = True
             calm_collector()
             click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")

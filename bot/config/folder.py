@@ -9,6 +9,8 @@ from bot.errors import Misconfigured
 from bot.vocabulary import ReplicaId
 
 _ID = "replica.id"
+LEADER = "leader"
+"""In the folder of a local group: a link to the data folder of its last leader."""
 
 
 def ledger_in(folder: Path) -> Path:
@@ -53,11 +55,26 @@ def key_in(folder: Path) -> Path:
     return folder / "app.pem"
 
 
+def local_group_in(folder: Path) -> Path:
+    """The members that `ecos orchestrate` runs."""
+    return folder / "local-group"
+
+
+def ledger_to_read(folder: Path) -> Path:
+    """If ``folder`` has a local group, the ledger of its last leader."""
+    group = local_group_in(folder)
+    try:
+        return ledger_in(group / (group / LEADER).readlink())
+    except OSError:
+        return ledger_in(folder)
+
+
 def private_files(folder: Path) -> list[Path]:
     """The files in ``folder`` that ecos keeps there, as far as they exist."""
     databases = (f"{place(folder).name}*" for place in (ledger_in, events_in, bus_in))
     others = (place(folder) for place in (token_in, tokens_in, address_in, settings_in))
-    found = (path for pattern in databases for path in sorted(folder.glob(pattern)))
+    homes = (folder, *sorted(local_group_in(folder).glob("members/*")))
+    found = (path for name in databases for home in homes for path in sorted(home.glob(name)))
     return [*found, *(one for one in (folder / _ID, *others) if one.exists())]
 
 
@@ -72,7 +89,13 @@ def make_folder(folder: Path) -> None:
 
 
 def refuse_emptied(folder: Path) -> None:
-    """Raise Misconfigured if the ledger is an empty file though it had content: the id beside it is made later."""
+    """Raise Misconfigured if the ledger went to a local group, or is an empty file though it had content: the id
+    beside it is made later.
+    """
+    if local_group_in(folder).exists():
+        raise Misconfigured(
+            f"{folder} has a group: start it with `ecos orchestrate`; docs/orchestrate.md says how to leave it"
+        )
     ledger, identity = ledger_in(folder), folder / _ID
     if all(path.exists() for path in (ledger, identity)) and not ledger.stat().st_size:
         raise Misconfigured(
@@ -90,9 +113,9 @@ def replica_id(folder: Path) -> ReplicaId:
     return ReplicaId(path.read_text().strip())
 
 
-def operator_token(folder: Path) -> str:
+def operator_token(folder: Path, given: str | None = None) -> str:
     """Write a new token; done at every start."""
-    token = token_urlsafe(32)
+    token = given or token_urlsafe(32)
     path = token_in(folder)
     path.unlink(missing_ok=True)  # whoever has the old file open must not read the new token
     write_private(path, token)

@@ -1,0 +1,172 @@
+"""One member's process: starts it, asks for its status, and restarts it."""
+
+import asyncio
+import os
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from pathlib import Path
+
+import httpx
+
+from bot.cli import loopback
+from bot.cli.supervised import STOP_S
+from bot.cluster.private import make_private
+from bot.config.folder import address_in, local_group_in
+from bot.config.settings import data_dir
+from bot.errors import Outage
+from bot.group.local import LOOPBACK, LocalGroup, Shared
+from bot.group.status import UP, GroupStatus
+from bot.record.plain import from_plain
+
+LOOK_S = 0.25
+ANSWER_S = 3.0
+FROZEN = 20
+"""Questions in a row without an answer, after which a member is killed."""
+FIRST_PAUSE_S, LONGEST_PAUSE_S = 0.5, 30.0
+STABLE_S = 60.0
+"""After a run this long, the pause before a restart is the first one again."""
+LOG_BYTES = 20_000_000
+_MISCONFIGURED = 2
+_HERE = Path(__file__).parents[3]
+
+
+def logs_in(data: Path) -> Path:
+    return data / "logs"
+
+
+class Child:
+    """``status``: its last answer, while it answers. ``fault``: why it is not restarted."""
+
+    def __init__(
+        self, name: str, environment: Mapping[str, str], shared: Shared, say: Callable[[str], None]
+    ) -> None:
+        data = data_dir(environment)
+        local = LocalGroup(local_group_in(data))
+        self.name = name
+        self.status: GroupStatus | None = None
+        self.fault: str | None = None
+        self._folder, self._file = local.folder(name), local.files.file(name)
+        own = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
+        self.environment = {**environment, **own}
+        self._log = logs_in(data) / f"{name}.log"
+        self._shared, self._say = shared, say
+        self._process: subprocess.Popen[bytes] | None = None
+
+    @property
+    def runs(self) -> bool:
+        return self._process is not None and self._process.poll() is None
+
+    @property
+    def up(self) -> bool:
+        rows = self.status.members if self.status else ()
+        return any(row.name == self.name and row.role in UP for row in rows)
+
+    async def keep(self, client: httpx.AsyncClient) -> None:
+        """Until it has a ``fault``. Cancelling leaves the process running."""
+        pause = FIRST_PAUSE_S
+        while True:
+            began = time.monotonic()
+            try:
+                code = await self._watch(self._start(), client)
+            except OSError as error:
+                how = f"cannot start ({error})"
+            else:
+                if code == _MISCONFIGURED:
+                    self.fault = self._last_line()
+                    return
+                how = f"died of signal {-code}" if code < 0 else "stopped"
+                how += f" ({self._last_line()})" if code > 0 else ""
+            if time.monotonic() > began + STABLE_S:
+                pause = FIRST_PAUSE_S
+            self._say(f"{self.name} {how}; restart in {pause:g} s")
+            await asyncio.sleep(pause)
+            pause = min(2 * pause, LONGEST_PAUSE_S)
+
+    async def ask(self, client: httpx.AsyncClient, what: str) -> GroupStatus | None:
+        """At its own address. None if it does not answer."""
+        with suppress(httpx.HTTPError, Outage, ValueError):
+            url = f"{loopback.address(self.environment)}/operator"
+            signed = {"authorization": f"Bearer {self._shared.token}"}
+            answer = await client.post(url, json={"group": what}, headers=signed, timeout=ANSWER_S)
+            return from_plain(GroupStatus, answer.raise_for_status().json())
+        return None
+
+    async def stop(self) -> None:
+        if self._process is not None:
+            self._process.terminate()
+            with suppress(subprocess.TimeoutExpired):
+                await asyncio.to_thread(self._process.wait, STOP_S)
+            self.kill()
+            await asyncio.to_thread(self._process.wait)
+            self._ended()
+
+    def kill(self) -> None:
+        if self._process is not None:
+            self._process.kill()
+
+    def _start(self) -> "subprocess.Popen[bytes]":
+        """In its own process group: Ctrl-C does not reach it, and it gets SIGHUP if it is frozen and an orphan."""
+        for path in (self._folder, self._log.parent):
+            path.mkdir(mode=0o700, exist_ok=True)
+        address_in(self._folder).unlink(missing_ok=True)
+        make_private(self._log)
+        descriptor = self._shared.listening.fileno()
+        safe = () if Path.cwd() == _HERE else ("-P",)  # another `bot` may be in this folder
+        words = ("serve", f"--group={self._file}", f"--shared={descriptor}")
+        with self._log.open("ab") as log:
+            self._process = subprocess.Popen(  # noqa: S603 this same program
+                (sys.executable, *safe, "-m", "bot", *words),
+                bufsize=0,
+                stdin=subprocess.PIPE,
+                stdout=log,
+                stderr=log,
+                env=self.environment,
+                pass_fds=(descriptor,),
+                process_group=0,
+            )
+        assert self._process.stdin is not None
+        with suppress(BrokenPipeError):  # its exit code says why
+            self._process.stdin.write(self._shared.token.encode())
+        return self._process
+
+    async def _watch(self, process: "subprocess.Popen[bytes]", client: httpx.AsyncClient) -> int:
+        """Returns its exit code. A start may take any time: the ledger may be large."""
+        silent, told = 0, False
+        while (code := process.poll()) is None:
+            began = time.monotonic()
+            self.status = await self.ask(client, "status")
+            timed_out = self.status is None and time.monotonic() - began >= ANSWER_S
+            silent = silent + 1 if timed_out else 0
+            if self.up and not told:
+                told = True
+                self._say(f"{self.name} is up (pid {process.pid})")
+            elif silent == 1:
+                told = False
+                self._say(f"{self.name} does not answer")
+            elif silent == FROZEN:
+                self._say(f"{self.name} is frozen, and is killed")
+                process.kill()
+            self._rotate()
+            await asyncio.sleep(LOOK_S)
+        self._ended()
+        return code
+
+    def _ended(self) -> None:
+        self.status = None
+        if self._process is not None and self._process.stdin is not None:
+            self._process.stdin.close()
+
+    def _rotate(self) -> None:
+        with suppress(OSError):  # the next look tries again
+            if self._log.stat().st_size > LOG_BYTES:
+                shutil.copy(self._log, f"{self._log}.1")
+                os.truncate(self._log, 0)
+
+    def _last_line(self) -> str:
+        with suppress(OSError, IndexError):
+            return self._log.read_bytes()[-2_000:].decode(errors="replace").splitlines()[-1]
+        return f"see {self._log}"

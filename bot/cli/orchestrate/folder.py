@@ -1,0 +1,174 @@
+"""Makes the group in a data folder, or checks that the one in it can go on. Raises Misconfigured, Outage or OSError."""
+
+import asyncio
+import fcntl
+import os
+import shutil
+import socket
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, closing, contextmanager, suppress
+from dataclasses import replace
+from pathlib import Path
+
+from bot.app import open_ledger
+from bot.cli.group_init import init
+from bot.cluster.etcd.address import EtcdAddress
+from bot.cluster.etcd.founding import check
+from bot.config.folder import (
+    bus_in,
+    events_in,
+    ledger_in,
+    local_group_in,
+    make_folder,
+    refuse_emptied,
+    tokens_in,
+)
+from bot.config.group import read_group_file
+from bot.errors import Misconfigured, Outage
+from bot.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
+from bot.group.local import LocalGroup, local_seats
+from bot.group.ownership import refuse_alone
+
+
+@contextmanager
+def locked(data: Path, mode: int = fcntl.LOCK_EX) -> Iterator[None]:
+    with _opened(data) as descriptor:
+        try:
+            fcntl.flock(descriptor, mode | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise Misconfigured(
+                f"`ecos orchestrate` already runs in {data}: change its agents with --add or --remove, or stop it"
+            ) from None
+        yield
+
+
+def is_locked(data: Path) -> bool:
+    try:
+        with suppress(OSError), locked(data, fcntl.LOCK_SH):
+            pass
+    except Misconfigured:
+        return True
+    return False
+
+
+def most(*, etcd: bool) -> int:
+    return ETCD_MEMBERS if etcd else RAFT_MEMBERS
+
+
+def check_new(names: Sequence[str], sync: str | None, etcd: EtcdAddress | None) -> None:
+    if not names:
+        raise Misconfigured("a new group needs names, such as --agents wazaa,fluence,kiva")
+    if sync == "etcd" and etcd is None:
+        raise Misconfigured("--state-sync etcd needs a running etcd: name it with --etcd URL,...")
+    _check_count(names, etcd)
+    if etcd is not None:
+        asyncio.run(check(etcd))
+
+
+def check_old(
+    data: Path, names: Sequence[str], sync: str | None, asked: EtcdAddress | None
+) -> EtcdAddress | None:
+    """Returns the group's etcd."""
+    local = LocalGroup(local_group_in(data))
+    if ledger_in(data).exists():
+        raise Misconfigured(
+            f"{data} has a ledger and a group: move {ledger_in(data)} away to continue the group, "
+            f"or {local.path} to make a new one from that ledger"
+        )
+    paths = {name: local.files.file(name) for name in local.names()}
+    files = {name: read_group_file(path) for name, path in paths.items() if path.exists()}
+    if not files:
+        raise Misconfigured(f"{local.path} has no members: move it away, and restore a backup")
+    etcd = next(iter(files.values())).etcd
+    if sync not in (None, used := "etcd" if etcd else "distributed"):
+        raise Misconfigured(
+            f"the group in {data} has --state-sync {used}: keep that, or restore a backup (docs/orchestrate.md)"
+        )
+    if asked and etcd and _settings(asked) != _settings(etcd):
+        raise Misconfigured(
+            f"the group in {data} has other settings for etcd: leave out --etcd, or edit {local.files.path}/*.yml"
+        )
+    _check_count(names, etcd)
+    for name, file in files.items():
+        if name in (names or files):
+            _check_port(name, file.listen)
+    if etcd is not None:
+        _check_any(etcd)
+    return etcd
+
+
+def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None) -> int:
+    """The group appears whole or not at all; only then is a ledger in ``data`` deleted. Returns its length."""
+    ledger, entries = ledger_in(data), 0
+    new = LocalGroup(local_group_in(data).with_suffix(".new"))
+    refuse_emptied(data)
+    with ExitStack() as stack:
+        if ledger.exists():
+            history = stack.enter_context(closing(open_ledger(ledger)))  # keeps `ecos serve` out
+            refuse_alone(history, ledger)
+            entries = history.head().index
+        shutil.rmtree(new.path, ignore_errors=True)
+        stack.callback(shutil.rmtree, new.path, ignore_errors=True)
+        for path in (new.path, *map(new.folder, names)):
+            make_folder(path)
+        beside = _files(events_in(data), bus_in(data), tokens_in(data))
+        for path in beside:
+            shutil.copy(path, new.folder(names[0]))
+        init(new.folder(names[0]), new.files, local_seats(names), etcd, ledger if entries else None)
+        new.lead(names[0])
+        _sync(*new.path.rglob("*"), new.path)
+        new.path.rename(local_group_in(data))
+        _sync(data)
+    for path in (*beside, *_files(ledger)):  # else erased texts would stay in them
+        path.unlink()
+    return entries
+
+
+def _files(*databases: Path) -> list[Path]:
+    ends = ("", "-wal", "-shm", ".lock")
+    paths = (one.with_name(one.name + end) for one in databases for end in ends)
+    return [*filter(Path.exists, paths)]
+
+
+def _settings(etcd: EtcdAddress) -> tuple[object, ...]:
+    files = (etcd.ca, etcd.certificate, etcd.key)
+    return set(etcd.endpoints), *(one and one.resolve() for one in files)
+
+
+def _check_count(names: Sequence[str], etcd: EtcdAddress | None) -> None:
+    if len(names) > (limit := most(etcd=bool(etcd))):
+        raise Misconfigured(f"--agents has {len(names)} names: give {limit} at most")
+
+
+def _check_port(name: str, address: tuple[str, int]) -> None:
+    try:
+        socket.create_server(address).close()
+    except OSError:
+        raise Misconfigured(
+            f"port {address[1]}, where the others reach {name}, is taken: free it, or leave {name} out of --agents"
+        ) from None
+
+
+def _check_any(etcd: EtcdAddress) -> None:
+    """A group must be able to start while a node of etcd is down."""
+    *others, last = (replace(etcd, endpoints=(one,)) for one in etcd.endpoints)
+    for node in others:
+        with suppress(Outage, Misconfigured):
+            asyncio.run(check(node))
+            return
+    asyncio.run(check(last))
+
+
+def _sync(*paths: Path) -> None:
+    for path in paths:
+        with _opened(path) as descriptor:
+            os.fsync(descriptor)
+
+
+@contextmanager
+def _opened(path: Path) -> Iterator[int]:
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        yield descriptor
+    finally:
+        os.close(descriptor)

@@ -1,0 +1,199 @@
+"""Keeps one process for each member that the group's log names, and prints what changes."""
+
+import asyncio
+import shutil
+import signal
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+
+import httpx
+
+from bot.cli import group, loopback
+from bot.cli.formatting import show
+from bot.cli.orchestrate.child import Child
+from bot.cli.orchestrate.folder import most
+from bot.cluster.private import write_private
+from bot.config.folder import address_in, local_group_in
+from bot.config.settings import data_dir
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.group.local import LocalGroup, Shared, local_seats
+from bot.group.status import UP, GroupStatus
+from bot.webhooks.server import url_of
+
+ROUND_S = 0.1
+LEADERLESS_S = 5.0
+"""A shorter time without a leader is an election, and gets no line."""
+
+
+def add(environment: Mapping[str, str], local: LocalGroup, name: str) -> GroupStatus:
+    rows = group.ask(environment, "current").members
+    if local.folder(name).exists() and all(row.name != name for row in rows):
+        raise Outage(f"{name} was removed, and has not stopped yet: try again")
+    (seat,) = local_seats([name], (row.address for row in rows))
+    return group.add(environment, local.files, seat)
+
+
+class Supervisor:
+    """``wanted``: the members that the group is changed to, once, after its start; none to leave it as it is."""
+
+    def __init__(
+        self, environment: Mapping[str, str], shared: Shared, wanted: Sequence[str], *, etcd: bool
+    ) -> None:
+        self._environment, self._shared = environment, shared
+        self._wanted, self._etcd = wanted, etcd
+        self._data = data_dir(environment)
+        self._local = LocalGroup(local_group_in(self._data))
+        self._children: dict[str, Child] = {}
+        self._keeping: dict[str, asyncio.Task[None]] = {}
+        self._tasks = asyncio.TaskGroup()
+        self._client = httpx.AsyncClient(trust_env=False)
+        self._told: dict[object, str] = {}
+        self._address = ""
+        self._led_at = time.monotonic()
+
+    async def run(self) -> None:
+        """Until a signal; a second one kills. Raises Misconfigured if too few members can start."""
+        loop, work = asyncio.get_running_loop(), asyncio.create_task(self._work())
+
+        def signalled() -> None:
+            if not work.cancel():
+                for child in self._children.values():
+                    child.kill()
+
+        for sign in (signal.SIGINT, signal.SIGTERM):
+            loop.add_signal_handler(sign, signalled)
+        try:
+            with suppress(asyncio.CancelledError):
+                await work
+        except ExceptionGroup as failed:
+            raise failed.exceptions[0] from None
+        finally:
+            if led := self._leader():  # first, since it needs a majority to record its last writes
+                await led[0].stop()
+            await asyncio.gather(*(child.stop() for child in self._children.values()))
+            self._say("stopped")
+
+    async def _work(self) -> None:
+        async with self._client, self._tasks:
+            for name in self._local.names():
+                self._start(name)
+            self._tasks.create_task(self._become_wanted())
+            while True:
+                try:
+                    await self._round()
+                except OSError as error:
+                    self._say_once("disk", f"{self._data} cannot be written: {error.strerror}")
+                await asyncio.sleep(ROUND_S)
+
+    async def _round(self) -> None:
+        self._publish_address()
+        failed = [child for child in self._children.values() if child.fault]
+        if led := self._leader():
+            self._led_at = time.monotonic()
+            if await self._follow(*led):
+                self._tell_faults(failed)
+        elif all(child.status is None and not child.fault for child in self._children.values()):
+            self._led_at = time.monotonic()
+        elif time.monotonic() > self._led_at + LEADERLESS_S or len(failed) == len(self._children):
+            self._tell_faults(failed)
+            if len(failed) * (1 if self._etcd else 2) >= len(self._children):
+                raise Misconfigured("too few members can start: correct that, and run this again")
+            needed = "etcd answers" if self._etcd else "a majority is up"
+            self._say_once("lead", f"no leader: no webhook is accepted until {needed}")
+
+    async def _follow(self, leader: Child, status: GroupStatus) -> bool:
+        """Returns whether the children are now known to be members."""
+        if self._told.get("lead") != (line := f"{leader.name} leads"):
+            self._local.lead(leader.name)
+            self._say_once("lead", line)
+        for name in sorted(_names(status) - self._children.keys()):
+            if self._local.files.file(name).exists():
+                self._start(name)
+                self._say(f"{name} is added")
+        ended = {name for name, child in self._children.items() if not child.runs}
+        if ended - _names(status) or any(self._untold(self._children[name]) for name in ended):
+            # A ledger is deleted only once the group has answered without its member.
+            if (current := await leader.ask(self._client, "current")) is None:
+                return False
+            for name in ended - _names(current):
+                await self._delete(name)
+        return True
+
+    def _start(self, name: str) -> None:
+        child = self._children[name] = Child(name, self._environment, self._shared, self._say)
+        self._keeping[name] = self._tasks.create_task(child.keep(self._client))
+
+    async def _delete(self, name: str) -> None:
+        self._keeping[name].cancel()
+        await self._children[name].stop()
+        self._local.files.discard(name)
+        with suppress(FileNotFoundError):
+            shutil.rmtree(self._local.folder(name))
+        del self._children[name], self._keeping[name]
+        self._say(f"{name} is removed")
+
+    async def _become_wanted(self) -> None:
+        while self._wanted:
+            await asyncio.sleep(ROUND_S)
+            if led := self._leader():
+                try:
+                    await self._step(led[0])
+                except (Outage, UserMistake, Misconfigured) as error:
+                    self._say_once("agents", f"--agents is not in force yet: {error}")
+                    await asyncio.sleep(LEADERLESS_S)
+
+    async def _step(self, leader: Child) -> None:
+        """New members come first; an old one leaves when they have the log."""
+        if (status := await leader.ask(self._client, "current")) is None:
+            return
+        missing = [name for name in self._wanted if name not in _names(status)]
+        extra = [row for row in status.members if row.name not in self._wanted]
+        ready = all(row.role in UP for row in status.members if row not in extra)
+        if missing and len(status.members) < most(etcd=self._etcd):
+            await asyncio.to_thread(add, leader.environment, self._local, missing[0])
+        elif not extra:
+            self._wanted = ()
+        elif ready:
+            first = min(extra, key=lambda row: (row.role in UP, row.name == leader.name))
+            await asyncio.to_thread(group.ask, leader.environment, "remove", name=first.name)
+
+    def _leader(self) -> tuple[Child, GroupStatus] | None:
+        answers = ((one, one.status) for one in self._children.values() if one.status)
+        leading = ((one, said) for one, said in answers if said.acting and said.leader == one.name)
+        return max(leading, key=lambda pair: pair[1].term, default=None)
+
+    def _publish_address(self) -> None:
+        """For the terminal. While nobody accepts on the shared socket, a member's own address can still say why."""
+        address = url_of(self._shared.listening)
+        answering = [child for child in self._children.values() if child.status]
+        if answering and not any(child.up for child in answering):
+            with suppress(Outage):  # it has just stopped
+                address = loopback.address(answering[0].environment)
+        if address != self._address:
+            new = address_in(self._local.path)
+            write_private(new, f"{address}\n")
+            new.replace(address_in(self._data))
+            self._address = address
+
+    def _untold(self, child: Child) -> bool:
+        return child.fault is not None and child not in self._told
+
+    def _tell_faults(self, failed: Sequence[Child]) -> None:
+        for child in failed:
+            if child.name in self._children:
+                self._say_once(child, f"{child.name} is not restarted: {child.fault}")
+
+    def _say_once(self, topic: object, line: str) -> None:
+        if self._told.get(topic) != line:
+            self._told[topic] = line
+            self._say(line)
+
+    def _say(self, line: str) -> None:
+        up = sum(child.up for child in self._children.values())
+        with suppress(OSError):  # the group goes on if nobody reads
+            show(f"{time.strftime('%H:%M:%S')}  {up}/{len(self._children)} up  {line}")
+
+
+def _names(status: GroupStatus) -> set[str]:
+    return {row.name for row in status.members}

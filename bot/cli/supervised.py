@@ -1,0 +1,32 @@
+"""What ``ecos serve`` does as a child of ``ecos orchestrate``, which holds the other end of its standard input."""
+
+import os
+import signal
+import socket
+import time
+from threading import Thread
+
+from bot.errors import Misconfigured
+from bot.group.local import Shared
+
+STOP_S = 15.0
+"""Seconds that a member gets to stop."""
+
+
+def supervised(descriptor: int) -> Shared:
+    """Take the socket and the token. From now on this process stops when its parent ends, however that happens."""
+    try:
+        listening = socket.socket(fileno=descriptor)
+    except (OSError, ValueError):
+        raise Misconfigured("--shared is for `ecos orchestrate`: leave it out") from None
+    listening.set_inheritable(False)
+    shared = Shared(listening, os.read(0, 256).decode())
+    Thread(target=_end_with_parent, daemon=True).start()
+    return shared
+
+
+def _end_with_parent() -> None:
+    os.read(0, 1)
+    os.kill(os.getpid(), signal.SIGTERM)
+    time.sleep(STOP_S)
+    os.kill(os.getpid(), signal.SIGKILL)

@@ -1,0 +1,270 @@
+"""``ecos orchestrate`` with real processes, as its users type it."""
+
+import asyncio
+import os
+import re
+import shutil
+import socket
+from collections.abc import AsyncIterator, Mapping
+from contextlib import asynccontextmanager, closing
+from dataclasses import dataclass, field
+from pathlib import Path
+from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP, SIGTERM
+
+import httpx
+import pytest
+
+from bot.app import open_ledger
+from bot.cli.main import main
+from bot.cli.orchestrate import child, folder
+from bot.cluster.reader import LedgerReader
+from bot.config.folder import ledger_in, ledger_to_read, local_group_in
+from bot.config.group import read_group_file
+from bot.group.local import LocalGroup, Shared
+from tests.cli.living import Life, environment, lived_in, sandbox, settled
+from tests.cluster.etcd_servers import EtcdCluster
+from tests.end_to_end.process import FRESH, begin, ecos, until
+
+pytestmark = pytest.mark.anyio
+
+
+@dataclass
+class Run:
+    """``lines``: what was read of its output."""
+
+    life: Life
+    process: asyncio.subprocess.Process
+    lines: list[str] = field(default_factory=list)
+    url: str = ""
+
+    async def says(self, pattern: str, since: int = 0) -> re.Match[str]:
+        assert self.process.stdout is not None
+        while not (found := re.search(pattern, "".join(self.lines[since:]))):
+            self.lines.append((await self.process.stdout.readline()).decode())
+            print(self.lines[-1], end="")
+            assert self.lines[-1], await self.process.communicate()
+        return found
+
+    @property
+    def pids(self) -> dict[str, int]:
+        found = re.findall(r"(\w+) is up \(pid (\d+)", "".join(self.lines))
+        return {name: int(pid) for name, pid in found}
+
+    async def hit_leader(self, sign: int) -> tuple[str, int]:
+        """Returns once another one leads: who was hit, and how many lines came before."""
+        name, since = (await self.ecos("group", "status")).split()[0], len(self.lines)
+        os.kill(self.pids[name], sign)
+        await self.says(rf"  (?!{name})\w+ leads", since)
+        return name, since
+
+    async def ecos(self, *words: str) -> str:
+        _, out, err = await ecos(self.life.environment, *words)
+        assert not err
+        return out
+
+    async def answers(self) -> None:
+        before = len(self.life.comments())
+        self.life.say("anna", "/ecos help")
+        await until(lambda: len(self.life.comments()) > before, self.process)
+
+    async def stop(self, sign: int = SIGTERM) -> None:
+        self.process.send_signal(sign)
+        await self.says("0/. up  stopped")
+        assert await self.process.communicate() == (b"", b"")
+        assert self.process.returncode == 0
+        assert not any(map(alive, self.pids.values()))
+
+
+def alive(pid: int) -> bool:
+    try:
+        return ") Z " not in Path(f"/proc/{pid}/stat").read_text()
+    except OSError:
+        return False
+
+
+@asynccontextmanager
+async def orchestrated(life: Life, words: str, *, fresh: bool = False) -> AsyncIterator[Run]:
+    command = FRESH if fresh else None
+    run = Run(life, await begin(life.environment, "orchestrate", *words.split(), command=command))
+    try:
+        run.url = (await run.says(r"Webhooks +(\S+)/webhooks"))[1]
+        life.box.webhook_url = f"{run.url}/webhooks"
+        yield run
+    finally:
+        if run.process.returncode is None:
+            run.process.kill()
+        await run.process.communicate()
+
+
+async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as alone:
+            await settled(life, alone)
+        data = life.settings().data_dir
+        with LedgerReader(ledger_in(data)) as ledger:
+            before = [*ledger.read()]
+        words = "--consensus-algorithm raft --agents WAZAA,fluence,kiva --state-sync distributed"
+        async with orchestrated(life, words) as run:
+            await run.says("3/3 up")
+            name, since = await run.hit_leader(SIGKILL)
+            assert name not in ledger_to_read(data).parts
+            await run.answers()
+            await run.says(f"{name} died of signal 9; restart in 0.5 s", since)
+            await run.says(f"{name} is up", since)
+            assert "The plan" in await run.ecos("status", "WAZAA#29")
+            await run.stop(SIGINT)
+    assert not [*data.glob("*.sqlite*")]
+    for name in run.pids:
+        assert "caught up" in (data / "logs" / f"{name}.log").read_text()
+        with LedgerReader(ledger_in(LocalGroup(local_group_in(data)).folder(name))) as ledger:
+            assert [*ledger.read(limit=len(before))] == before
+
+
+@pytest.mark.long
+async def test_a_frozen_member_gets_no_requests_and_is_no_orphan(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, orchestrated(life, "--agents a,b,c,d", fresh=True) as run:
+        await run.says("4 members tolerate 1 failure, the same as 3")
+        await run.says("4/4 up")
+        name, since = await run.hit_leader(SIGSTOP)
+        async with httpx.AsyncClient(trust_env=False, timeout=None) as client:
+            for _ in range(30):
+                answer = await client.get(f"{run.url}/metrics")
+                assert (answer.status_code, answer.headers["connection"]) == (200, "close")
+        await run.answers()
+        assert "WAZAA#29" in await run.ecos("claim", "WAZAA#29")
+        assert "all intact" in await run.ecos("doctor")
+        await run.says(f"{name} does not answer", since)
+        os.kill(run.pids[name], SIGCONT)
+        await run.says(f"{name} is up", since)
+        await run.hit_leader(SIGSTOP)
+        run.process.kill()
+        await until(lambda: not any(map(alive, run.pids.values())))
+
+
+@pytest.mark.long
+async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> None:
+    local = LocalGroup(local_group_in(tmp_path / "data"))
+    async with sandbox(tmp_path) as life:
+        async with orchestrated(life, "--agents a,b") as run:
+            await run.says("2/2 up")
+            await run.answers()
+            assert "c is added" in await run.ecos("orchestrate", "--add", "c")
+            await run.says("c is up")
+            assert "a is removed" in await run.ecos("orchestrate", "--remove", "a")
+            assert local.names() == ["b", "c"]
+            assert not alive(run.pids["a"])
+            await run.ecos("orchestrate", "--add", "a")
+            await run.says("3/3 up  a is up", len(run.lines))
+            await run.stop()
+            assert "restart" not in "".join(run.lines)
+        shutil.rmtree(local.folder("b"))
+        async with orchestrated(life, "--agents b,d") as run:
+            for line in ("continued", "b is up", "d is up", "a is removed", "c is removed"):
+                await run.says(line)
+            await run.answers()
+            await run.stop()
+        assert (local.names(), len(life.comments())) == (["b", "d"], 2)
+        local.files.certificate("d").unlink()
+        code, out, err = await ecos(life.environment, "orchestrate")
+        assert re.search(r"d is not restarted: .*d\.pem", out)
+        assert (code, "too few members" in err) == (2, True)
+
+
+@pytest.mark.long
+async def test_with_etcd_one_member_is_enough(tmp_path: Path) -> None:
+    with EtcdCluster() as etcd:
+        words = f"--state-sync etcd --etcd {','.join(etcd.endpoints)} --agents a,"
+        async with sandbox(tmp_path) as life:
+            async with orchestrated(life, words + "b") as run:
+                await run.says("2/2 up")
+                await run.says("leads")
+                name, _ = await run.hit_leader(SIGSTOP)
+                await run.answers()
+                os.kill(run.pids[name], SIGCONT)
+                await run.stop()
+            etcd.nodes[0].kill()
+            async with orchestrated(life, words + "c") as run:
+                await run.says("b is removed")
+                await run.answers()
+                etcd.nodes[1].kill()
+                await run.says("no leader.*until etcd answers", len(run.lines))
+                await run.stop()
+
+
+@pytest.mark.long
+async def test_a_member_that_stays_frozen_is_killed_and_pauses_grow(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(child, "FROZEN", 2)
+    monkeypatch.setattr(child, "LOG_BYTES", 10)
+    monkeypatch.setattr(child, "STABLE_S", 3_600)
+    lines = asyncio.Queue[str]()
+    async with sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False) as client:
+        await asyncio.to_thread(folder.make, tmp_path / "data", ["a"], None)
+        with socket.create_server(("127.0.0.1", 0)) as listening:
+            member = child.Child("a", life.environment, Shared(listening, "t"), lines.put_nowait)
+            keeping = asyncio.create_task(member.keep(client))
+            try:
+                for sign, pause in ((SIGSTOP, "0.5"), (SIGKILL, "1")):
+                    while "restart" not in (line := await lines.get()):
+                        if pid := re.search(r"pid (\d+)", line):
+                            os.kill(int(pid[1]), sign)
+                    assert line == f"a died of signal 9; restart in {pause} s"
+            finally:
+                keeping.cancel()
+                await member.stop()
+    assert (tmp_path / "data/logs/a.log.1").exists()
+
+
+def refused(capsys: pytest.CaptureFixture[str], given: Mapping[str, str], words: str) -> str:
+    """The one line that it says; no file has come or gone."""
+    home = Path(given["ECOS_DATA_DIR"]).parent
+    before = sorted(home.rglob("*"))
+    assert main(words.split(), given) in (1, 2)
+    out, err = capsys.readouterr()
+    assert (out, err.count("\n"), sorted(home.rglob("*"))) == ("", 1, before)
+    return err
+
+
+def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        port = str(deaf.getsockname()[1])
+        url, data = f"http://127.0.0.1:{port}", tmp_path / "data"
+        given = environment(data, url)
+
+        def said(words: str, **more: str) -> str:
+            return refused(capsys, given | more, f"orchestrate {words}")
+
+        for words, sentence in {
+            "": "needs names",
+            "--agents a,,b": "an empty name",
+            "--agents a,A": "has a twice",
+            "--agents ../a": "is no name",
+            "--agents a,b,c,d,e,f,g,h": "7 at most",
+            "--agents a --consensus-algorithm pbft": "no pbft yet",
+            "--agents a --consensus-algorithm paxos": "no algorithm",
+            "--agents a --state-sync etcd": "name it with --etcd",
+            f"--agents a --state-sync distributed --etcd {url}": "goes with --state-sync etcd",
+            f"--agents a --state-sync etcd --etcd {url}": "start etcd",
+            "--add a": "does not run",
+            "--add a --add b": "one name",
+        }.items():
+            assert sentence in said(words)
+        assert "cannot listen" in said("--agents a", ECOS_PORT=port)
+        assert "ECOS_APP_ID is not set" in said("--agents a", ECOS_APP_ID="")
+        data.mkdir()
+        with closing(open_ledger(ledger_in(data))):
+            assert "another ecos is writing" in said("--agents a")
+        folder.make(data, ["a"], None)
+        assert "has --state-sync distributed" in said(f"--etcd {url}")
+        for words in ("serve", "group status"):
+            assert "start it with `ecos orchestrate`" in refused(capsys, given, words)
+        assert "members/NAME" in refused(capsys, given, "events --group g")
+        with folder.locked(data):
+            assert "already runs" in said("")
+        file = read_group_file(LocalGroup(local_group_in(data)).files.file("a"))
+        with socket.create_server(file.listen):
+            assert "where the others reach a, is taken" in said("")
+        ledger_in(data).touch()
+        assert "has a ledger and a group" in said("")
