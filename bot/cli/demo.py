@@ -27,7 +27,7 @@ from bot.lab.demo.demo_report import projection_of, reckon
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
-from bot.lab.demo.theatre import Theatre, journal_of, ledger_of, theatre
+from bot.lab.demo.theatre import Theatre, Variant, journal_of, ledger_of, theatre
 from bot.lab.sandbox.story import Story, StoryAct
 
 Result = TypeVar("Result")
@@ -48,6 +48,7 @@ class Programme:
     chaos: int | None
     port: int
     keep: str | None
+    replicas: int
 
     @property
     def has_team(self) -> bool:
@@ -60,6 +61,9 @@ class Programme:
 @click.option("--story", metavar="FILE", default=SHOWN, help="Play `agents`, `first` or a file.")
 @click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
+@click.option(
+    "--replicas", type=click.Choice((1, 3, 5)), default=1, help="Run a group, and kill its leader."
+)
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="First port to try.")
 @click.option("--keep", metavar="FOLDER", help="Keep ledger and journal there.")
 def demo_command(**chosen: Any) -> int:
@@ -67,13 +71,18 @@ def demo_command(**chosen: Any) -> int:
 
     Exits with 0 only if everything is as the story expects.
     """
-    level = logging.WARNING if chosen["chaos"] is None else logging.CRITICAL
+    calm = chosen["chaos"] is None and chosen["replicas"] == 1
+    level = logging.WARNING if calm else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
     programme = Programme(**(chosen | {"story": story_path(chosen["story"])}))
     if programme.has_team and programme.chaos is not None:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
+        )
+    if programme.replicas > 1 and (programme.sabotage or programme.chaos is not None):
+        raise click.UsageError(
+            "--chaos and --sabotage work with one replica; `ecos simulate` injects faults into a group."
         )
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
@@ -98,7 +107,8 @@ async def _give(programme: Programme) -> int:
         if programme.chaos is not None:
             scenes = tuple(in_haste(story))
             chaos = Chaos(programme.chaos, len(scenes))
-        async with theatre(story, folder, programme.port, sabotage, chaos) as audience:
+        variant = Variant(sabotage, chaos, programme.replicas)
+        async with theatre(story, folder, programme.port, variant) as audience:
             doubted = sabotage is not None or chaos is not None
             team = Team(audience, _tell, not programme.once) if programme.has_team else None
             failures = await _unless(stop, _play(audience, scenes, team, doubted=doubted))
@@ -139,16 +149,22 @@ async def _play(
         await audience.rest()
         if team is not None:
             await team.gather(act for scene in scenes for act in scene)
-            return await team.play()
+            _arm(audience)
+            failures = await team.play()
+            await _finish(audience)
+            return failures
         for number, scene in enumerate(scenes, start=1):
             began = time.monotonic()
             if audience.chaos is not None:
                 audience.chaos.enter(number)
+            if number == (len(scenes) + 1) // 2:
+                _arm(audience)
             for act in scene:
                 _perform(audience, act)
             await audience.rest()
             count = f"{number:>{len(str(len(scenes)))}}/{len(scenes)}"
             _tell(f"{count}  {_said(scene):<36} {time.monotonic() - began:5.2f} s")
+        await _finish(audience)
     except (Outage, BrokenInvariant, Misconfigured, apsw.Error) as stuck:
         return (str(stuck),)
     except UserMistake as refused:
@@ -156,6 +172,17 @@ async def _play(
             raise
         return (str(refused),)
     return ()
+
+
+def _arm(audience: Theatre) -> None:
+    if audience.group is not None:
+        audience.group.armed = True
+
+
+async def _finish(audience: Theatre) -> None:
+    if audience.group is not None:
+        await audience.group.finish()
+        await audience.rest()
 
 
 def _said(scene: Scene) -> str:

@@ -55,7 +55,7 @@ def play(folder: Path, story: Path = SMALL) -> Played:
 
 
 async def _play(folder: Path, story: Story) -> Played:
-    async with theatre(story, folder, 0, None) as audience:
+    async with theatre(story, folder, 0) as audience:
         await audience.rest()
         for act in story.acts:
             audience.perform(act)

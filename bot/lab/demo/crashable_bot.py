@@ -5,7 +5,7 @@ the disk.
 """
 
 import asyncio
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import AsyncExitStack
 from dataclasses import dataclass, field, replace
 from enum import Enum
@@ -16,6 +16,7 @@ from bot.cluster.port import Agreement, Receipt
 from bot.config.settings import Settings
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
+from bot.group.local import Shared
 from bot.lab.demo.between import Between
 from bot.lab.demo.machine import Machine
 from bot.record.entry import Proposal
@@ -39,15 +40,17 @@ def never() -> Death | None:
 class CrashableBot:
     """``moved``: called with the bot's URL after each start. ``kills``: how often it died, power losses included.
 
-    ``machine``: what it runs on, if that can lose power.
+    ``machine``: what it runs on, if that can lose power. ``down``: awaited between a death and the next start.
     """
 
     settings: Settings
     tempo: Tempo
     ground: Ground
-    moved: Callable[[str], None]
+    moved: Callable[[str], None] = lambda url: None
     moment: Moment = never
     machine: Machine | None = None
+    shared: Shared | None = None
+    down: Callable[[], Awaitable[None]] | None = None
     kills: int = 0
     run: Running = field(init=False)
     _life: "_Life" = field(init=False)
@@ -58,12 +61,16 @@ class CrashableBot:
     def up(self) -> bool:
         return self._rising is None
 
+    @property
+    def url(self) -> str:
+        return self.run.url
+
     async def begin(self) -> None:
         """Start the bot, and again if it is killed while it starts. Raises any other Outage."""
         while True:
             life = self._life = _Life(self.moment, self.machine)
             self._stack = AsyncExitStack()
-            bot = running(self.settings, self.tempo, self._ground(life))
+            bot = running(self.settings, self.tempo, self._ground(life), self.shared)
             try:
                 self.run = await self._stack.enter_async_context(bot)
             except Outage:
@@ -125,6 +132,8 @@ class CrashableBot:
 
     async def _rise(self) -> None:
         await self._stack.aclose()
+        if self.down is not None:
+            await self.down()
         await self.begin()
         self._rising = None
 

@@ -1,7 +1,7 @@
 """The report on a run: the audit, the hash of the folded ledger, and both as text and JSON."""
 
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import apsw
@@ -12,6 +12,7 @@ from bot.lab.audit.auditor import Audit, audit, gather
 from bot.lab.audit.checks import pulls_of
 from bot.lab.audit.evidence import Room, Scene
 from bot.lab.audit.projection import Projection, differences, project
+from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.theatre import APP_ID, Theatre, journal_of, ledger_of
 from bot.lab.sandbox.story import Story
 from bot.state import evolve
@@ -59,6 +60,7 @@ class DemoReport:
     expected: int
     negative: int
     aftermath: Aftermath | None = None
+    group: dict[str, object] = field(default_factory=dict)
 
     @property
     def holds(self) -> bool:
@@ -68,7 +70,7 @@ class DemoReport:
     def as_json(self, seconds: float) -> str:
         """One object on one line."""
         counts = {name: getattr(self.audit, name) for name in COUNTS}
-        wild = self.aftermath.as_json() if self.aftermath else {}
+        wild = self.aftermath.as_json() if self.aftermath else self.group
         engines = dict(self.audit.engines)
         rest = {
             "engines": engines,
@@ -82,11 +84,8 @@ class DemoReport:
         """For people: whether all is well comes first."""
         rows = [f"  {name.replace('_', ' '):<13}{getattr(self.audit, name)}" for name in COUNTS]
         rows += self._drafters()
-        if self.aftermath is not None:
-            rows += [
-                f"  {name.replace('_', ' '):<13}{value}"
-                for name, value in self.aftermath.as_json().items()
-            ]
+        wild = self.aftermath.as_json() if self.aftermath else self.group
+        rows += [f"  {name.replace('_', ' '):<13}{value}" for name, value in wild.items()]
         rows += [f"  state hash   {self.hash[:16]}", f"  seconds      {seconds:.1f}"]
         judged = f"{self.expected} expectations ({self.negative} of them negative)"
         head = f"All checks passed: {judged} and the log."
@@ -132,11 +131,16 @@ def reckon(
     aftermath = _aftermath(stage, different)
     failures = (*failures, *audited.failures, *(different if aftermath else ()))
     negative = sum(one.negative for one in expect)
-    return DemoReport(audited, folded, failures, len(expect), negative, aftermath)
+    group: dict[str, object] = {}
+    if stage.group is not None:
+        apart = stage.group.differences()
+        failures = (*failures, *apart)
+        group = {"replicas": len(stage.group.members), "kills": stage.bot.kills, "agree": not apart}
+    return DemoReport(audited, folded, failures, len(expect), negative, aftermath, group)
 
 
 def _aftermath(stage: Theatre, different: tuple[str, ...]) -> Aftermath | None:
-    if stage.chaos is None:
+    if stage.chaos is None or isinstance(stage.bot, CrashableGroup):
         return None
     losses = stage.bot.machine.losses if stage.bot.machine is not None else 0
     return Aftermath(stage.chaos.seed, stage.bot.kills, losses, different)

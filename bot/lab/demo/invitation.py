@@ -16,6 +16,7 @@ from bot.vocabulary import IssueId, ItemKind, RepoName
 
 _LAST = re.compile(r"(?:([\w-]+)/)?([\w.-]+)#([0-9]+)$")
 """The item at the end of a check's title, such as "Waits for FLUENCE#20"."""
+_KILL = 'Press    "Kill the leader", at the top of the page, and type again\n'
 
 
 def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
@@ -36,6 +37,7 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         f"Look at  {_page(store, store.issues[item], url)}\n"
         f"Be       {' or '.join(cast[:1] + cast[1:][-1:]) or 'anybody'}, below the comment box\n"
         "Type     /ecos help  (then /ecos status, /ecos why, /ecos link …) and watch the answer arrive\n"
+        f"{_KILL if world.replicas else ''}"
         f"{_turning_green(store, url)}"
         f"{_reader(folder, f'status {shlex.quote(typed)}')}\n"
         f"{_reader(folder, 'events --follow')}\n"

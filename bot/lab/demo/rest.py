@@ -3,6 +3,7 @@
 from bot import app
 from bot.features.drafts.table import OPEN
 from bot.lab.demo.crashable_bot import CrashableBot
+from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.records import Delivery, Reaction
 from bot.lab.sandbox.world import World
@@ -13,7 +14,7 @@ from bot.webhooks.translate.table import handles
 _THUMBS = ("+1", "-1")
 
 
-def at_rest(bot: CrashableBot, box: shell.Sandbox) -> bool:
+def at_rest(bot: CrashableBot | CrashableGroup, box: shell.Sandbox) -> bool:
     if not asleep(bot, box):
         return False
     run, state = bot.run, bot.run.bot.state
@@ -27,7 +28,7 @@ def at_rest(bot: CrashableBot, box: shell.Sandbox) -> bool:
     )
 
 
-def asleep(bot: CrashableBot, box: shell.Sandbox) -> bool:
+def asleep(bot: CrashableBot | CrashableGroup, box: shell.Sandbox) -> bool:
     """Whether nothing is running: the remaining work waits for its time."""
     if not bot.up or box.flying:
         return False

@@ -18,7 +18,7 @@ import click
 
 from bot import app
 from bot.config.crews import crew_python
-from bot.config.folder import ledger_in
+from bot.config.folder import ledger_to_read
 from bot.config.policy import policy_in
 from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
@@ -28,6 +28,7 @@ from bot.github.task import Patience
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS, Chaos
 from bot.lab.demo.chaos import TEMPO as CHAOS_TEMPO
 from bot.lab.demo.crashable_bot import CrashableBot, never
+from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.invitation import invitation
 from bot.lab.demo.machine import Machine
 from bot.lab.demo.rest import asleep, at_rest, missed
@@ -104,7 +105,7 @@ class Theatre:
 
     world: World
     box: shell.Sandbox
-    bot: CrashableBot
+    bot: CrashableBot | CrashableGroup
     clock: Clock
     chaos: Chaos | None = None
     names: Names = field(default_factory=dict)
@@ -115,9 +116,13 @@ class Theatre:
         """The bot since its last start."""
         return self.bot.run
 
+    @property
+    def group(self) -> CrashableGroup | None:
+        return self.bot if isinstance(self.bot, CrashableGroup) else None
+
     def client(self, token: str) -> Client:
         """For requests to the bot, which has another port after each start."""
-        address = Address(self.run.url, token)
+        address = Address(self.bot.url, token)
         if address not in self._clients:
             self._clients[address] = Client(address, LONGEST)
         return self._clients[address]
@@ -149,11 +154,13 @@ class Theatre:
     def open(self) -> str:
         """Follow real time, for visitors. Returns the text that invites them."""
         self.clock.run()
-        settings = self.run.bot.settings
+        settings = self.bot.settings
         return invitation(self.world, settings.policy or Policy(), self.box.url, settings.data_dir)
 
     def _goes_on(self) -> bool:
-        """Whether, under chaos, the bot has still to find missed webhooks, or a kill is overdue, which happens now."""
+        """Whether, after faults, the bot has still to find missed webhooks, or a kill is overdue, which happens now."""
+        if isinstance(self.bot, CrashableGroup):
+            return missed(self.run.bot, self.world, APP_ID)
         if self.chaos is None or missed(self.run.bot, self.world, APP_ID):
             return self.chaos is not None
         death = self.chaos.overdue()
@@ -181,16 +188,21 @@ class Theatre:
         )
 
 
+@dataclass(frozen=True, slots=True)
+class Variant:
+    """Several ``replicas`` go with neither of the others."""
+
+    sabotage: Sabotage | None = None
+    chaos: Chaos | None = None
+    replicas: int = 1
+
+
 @asynccontextmanager
 async def theatre(
-    story: Story,
-    folder: Path,
-    port: int,
-    sabotage: Sabotage | None = None,
-    chaos: Chaos | None = None,
+    story: Story, folder: Path, port: int, variant: Variant = Variant()
 ) -> AsyncIterator[Theatre]:
     """A sandbox with the bot; their files are in ``folder``. Raises UserMistake if names do not fit together."""
-    key = new_key()
+    key, sabotage, chaos = new_key(), variant.sabotage, variant.chaos
     clock = Clock(story.starts)
     faults = chaos.faults if chaos else NO_FAULTS
     allowance = Limits().faster(FASTER)
@@ -216,9 +228,13 @@ async def theatre(
             ground = replace(ground, agreement=sabotage.agreement, github=sabotage.github)
         tempo, moment = (CHAOS_TEMPO, chaos.moment) if chaos else (TEMPO, never)
         machine = _machine(folder, chaos, sabotage)
-        bot = CrashableBot(settings, tempo, ground, partial(_moved, box), moment, machine)
-        await bot.begin()
+        bot = (
+            CrashableGroup(settings, tempo, ground, box, variant.replicas)
+            if variant.replicas > 1
+            else CrashableBot(settings, tempo, ground, partial(_moved, box), moment, machine)
+        )
         stack.push_async_callback(bot.end)
+        await bot.begin()
         box.kill = bot.kill
         stage = Theatre(world, box, bot, clock, chaos)
         stack.push_async_callback(stage.close_clients)
@@ -248,7 +264,7 @@ def journal_of(folder: Path) -> Path:
 
 
 def ledger_of(folder: Path) -> Path:
-    return ledger_in(folder)
+    return ledger_to_read(folder)
 
 
 def policy_of(story: Story) -> Policy:

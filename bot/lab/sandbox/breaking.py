@@ -10,7 +10,7 @@ from bot.vocabulary import Instant
 
 def respond(world: World, request: Request, now: Instant, kill: Kill | None) -> Response:
     """Without ``kill`` there is no button to kill the bot."""
-    view, status = pages.View(world.store, world.journal, now), 200
+    view, status = pages.View(world.store, world.journal, now, replicas=world.replicas), 200
     if request.method == "POST":
         try:
             smash(world, kill, forms.fields_of(request.body), now)

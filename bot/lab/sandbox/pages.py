@@ -43,6 +43,7 @@ class View:
     mistake: str = ""
     draft: str = ""
     draft_of: str | None = None
+    replicas: tuple[tuple[str, str], ...] = ()
 
     def told(self, mistake: str) -> "View":
         return replace(self, mistake=mistake)
@@ -85,6 +86,11 @@ def mistake(view: View, message: str) -> str:
 def activity(view: View) -> str:
     """The latest entries of the journal, newest first."""
     return _page("activity.html", view, entries=list(reversed(view.journal[-200:])))
+
+
+def replicas(view: View) -> str:
+    """The part of each page that says who leads."""
+    return _page("replicas.html", view)
 
 
 def breaking(view: View, plan: FaultPlan, *, killable: bool) -> str:

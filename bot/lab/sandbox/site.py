@@ -49,7 +49,8 @@ def _html(text: str, status: int = 200) -> Response:
 
 def _view(world: World, request: Request, now: Instant, form: Args | None = None) -> pages.View:
     me = (form or {}).get("as") or _me(request)
-    return pages.View(world.store, world.journal, now, me, draft=(form or {}).get("body", ""))
+    draft = (form or {}).get("body", "")
+    return pages.View(world.store, world.journal, now, me, draft=draft, replicas=world.replicas)
 
 
 def _me(request: Request) -> str:
@@ -83,6 +84,10 @@ def _home(world: World, request: Request, now: Instant, args: Args) -> Response:
 
 def _activity(world: World, request: Request, now: Instant, args: Args) -> Response:
     return _html(pages.activity(_view(world, request, now)))
+
+
+def _replicas(world: World, request: Request, now: Instant, args: Args) -> Response:
+    return _html(pages.replicas(_view(world, request, now)))
 
 
 def _avatar(world: World, request: Request, now: Instant, args: Args) -> Response:
@@ -217,6 +222,7 @@ def _back_to_text(args: Args, form: Args) -> Response:
 _PAGES: tuple[tuple[str, str, Page], ...] = (
     ("GET", "/", _home),
     ("GET", "/activity", _activity),
+    ("GET", "/replicas", _replicas),
     ("GET", r"/avatars/u/(?P<number>[0-9]{1,18})", _avatar),
     ("GET", _REPOSITORY, _repository),
     ("POST", _REPOSITORY, _open),

@@ -29,7 +29,10 @@ from bot.vocabulary import Instant, RepoId
 
 
 class World:
-    """A GitHub. ``faults`` may be replaced at any time; ``journal`` only grows."""
+    """A GitHub. ``faults`` may be replaced at any time; ``journal`` only grows.
+
+    ``replicas``: name and role of each, if the App is a group that the pages show.
+    """
 
     def __init__(
         self,
@@ -41,6 +44,7 @@ class World:
         self.store = store
         self.faults = plan
         self.journal: list[Entry] = []
+        self.replicas: tuple[tuple[str, str], ...] = ()
         self._limits = allowance or Limits()
         self._observer = observer
         self._outbound = Outbound(str(store.app.id))

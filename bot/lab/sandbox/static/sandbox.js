@@ -37,3 +37,20 @@ if (say) {
     }
   });
 }
+
+const replicas = document.getElementById("replicas");
+
+if (replicas) {
+  const form = replicas.closest("form");
+  const show = async () => {
+    const answer = await fetch("/replicas");
+    const text = await answer.text();
+    if (answer.ok && text !== replicas.dataset.shown) replicas.innerHTML = replicas.dataset.shown = text;
+  };
+  const again = () => setTimeout(() => show().catch(() => undefined).finally(again), 300);
+  again();
+  form.addEventListener("submit", (event) => {
+    event.preventDefault(); // stay on this page, with what is typed there
+    fetch(form.action, { method: "POST", body: new URLSearchParams({ do: "kill" }) }).catch(() => undefined);
+  });
+}

@@ -1,0 +1,211 @@
+"""Several crashable bots as a Raft group: in this process, but each with its own ledger, and connected by TLS."""
+
+import asyncio
+from collections.abc import Callable
+from contextlib import AsyncExitStack, closing, suppress
+from dataclasses import dataclass, replace
+from functools import partial
+
+import click
+
+from bot.app import Ground, Tempo, open_ledger
+from bot.cluster.private import write_private
+from bot.config.folder import address_in, ledger_in, local_group_in, make_folder, operator_token
+from bot.config.group import read_group_file
+from bot.config.settings import Settings
+from bot.github.port import Call, GitHub, Outcome
+from bot.group.founding import opening
+from bot.group.local import LOOPBACK, LocalGroup, Shared, local_seats
+from bot.group.ownership import assign, new_replica
+from bot.group.status import GroupStatus
+from bot.lab.demo.crashable_bot import CrashableBot
+from bot.lab.sandbox.shell import Sandbox
+from bot.running import Running
+from bot.state.snapshot import state_hash
+from bot.webhooks.server import listen, url_of
+
+NAMES = "abcde"
+DOWN_S = 4.0
+"""Seconds until a killed member starts again."""
+LOOK_S = 0.02
+
+
+class CrashableGroup:
+    """Used like a :class:`CrashableBot`. ``armed``: the leader dies when GitHub has its next comment, and before it
+    gets the answer.
+    """
+
+    def __init__(
+        self, settings: Settings, tempo: Tempo, ground: Ground, box: Sandbox, size: int
+    ) -> None:
+        self.settings = settings
+        self.members: dict[str, CrashableBot] = {}
+        self.armed = False
+        self._tempo, self._ground, self._box = tempo, ground, box
+        self._names = NAMES[:size]
+        self._local = LocalGroup(local_group_in(settings.data_dir))
+        self._last = self._names[0]
+        self._hurried = asyncio.Event()
+        self._ending = False
+        self._stack = AsyncExitStack()
+
+    @property
+    def run(self) -> Running:
+        """The leader, or the last one."""
+        return self.members[self._leader() or self._last].run
+
+    @property
+    def url(self) -> str:
+        """That of a follower, if one is up."""
+        followers = (name for name in self.members if self._role(name) == "follower")
+        return self.members[next(followers, self._last)].run.url
+
+    @property
+    def kills(self) -> int:
+        return sum(one.kills for one in self.members.values())
+
+    @property
+    def up(self) -> bool:
+        """Whether one leads, and all that run have folded the same entries."""
+        applied = {one.run.bot.state.applied for one in self.members.values() if one.up}
+        return self._leader() == self._last and len(applied) == 1
+
+    async def begin(self) -> None:
+        """Returns when all vote. Call :meth:`end` even if it fails."""
+        local, data = self._local, self.settings.data_dir
+        self._found(self._names[0])
+        shared = Shared(self._stack.enter_context(listen(LOOPBACK, 0)), operator_token(data))
+        write_private(address_in(data), f"{url_of(shared.listening)}\n")
+        self._stack.callback(address_in(data).unlink)
+        for name in self._names:
+            file = read_group_file(local.files.file(name))
+            own = replace(self.settings, data_dir=local.folder(name), group=file)
+            ground = replace(self._ground, github=partial(_Watched, self._commented))
+            bot = CrashableBot(own, self._tempo, ground, shared=shared, down=self._down)
+            await bot.begin()
+            self.members[name] = bot
+        self._watching = asyncio.create_task(self._watch())
+        self._stack.callback(self._watching.cancel)
+        await self._until(self._healthy)
+
+    def kill(self) -> None:
+        """Kill the leader, if there is one."""
+        if (name := self._leader()) is not None:
+            self.armed = False
+            self.members[name].kill()
+            click.echo(f"The leader {name} is killed.", err=True)
+            self._show()
+
+    async def finish(self) -> None:
+        """Kill the leader if that is still due, and wait until all are back."""
+        await self._until(lambda: self.up)
+        if self.armed:
+            self.kill()
+            await self._until(lambda: self.up)
+        self._hurried.set()
+        await self._until(self._healthy)
+        self._hurried.clear()
+
+    def differences(self) -> tuple[str, ...]:
+        """A sentence for each log or state that is not the leader's. Call it while the group is ``up``."""
+
+        def content(run: Running) -> dict[str, object]:
+            state = run.bot.state
+            entries = [one.entry for one in run.bot.ledger.read(limit=state.applied)]
+            return {"log": entries, "state": state_hash(state)}
+
+        if not all(one.up for one in self.members.values()):
+            return ("a replica is down, so not all were compared",)
+        wanted = content(self.run)
+        return tuple(
+            f"the {what} of replica {name} differs from the leader's"
+            for name, one in self.members.items()
+            for what, value in content(one.run).items()
+            if value != wanted[what]
+        )
+
+    async def mind(self) -> None:
+        """Raise the error that ended a member, unless it was killed."""
+        for one in self.members.values():
+            await one.mind()
+        if self._watching.done():
+            self._watching.result()
+
+    async def broken(self) -> None:
+        await self._until(lambda: False)
+
+    async def end(self) -> None:
+        self._ending = True
+        self._hurried.set()
+        async with self._stack:
+            await asyncio.gather(*(one.end() for one in self.members.values()))
+
+    def _found(self, name: str) -> None:
+        """At the time of the story: the time in a log never goes back."""
+        local, founder = self._local, new_replica()
+        for path in (local.path, local.files.path, local.folder(name)):
+            make_folder(path)
+        first = local.files.fill(local_seats(self._names), founder, at=2)
+        with closing(open_ledger(ledger_in(local.folder(name)))) as ledger:
+            ledger.write(opening(ledger, first, first.group, self._ground.now()))
+            assign(ledger, first.group, name, founder)
+        local.lead(name)
+
+    def _commented(self) -> None:
+        if self.armed:
+            self.kill()
+
+    async def _down(self) -> None:
+        with suppress(TimeoutError):
+            await asyncio.wait_for(self._hurried.wait(), DOWN_S)
+
+    async def _until(self, holds: Callable[[], bool]) -> None:
+        while not holds():
+            await self.mind()
+            await asyncio.sleep(LOOK_S)
+
+    async def _watch(self) -> None:
+        while not self._ending:
+            self._show()
+            await asyncio.sleep(LOOK_S)
+
+    def _show(self) -> None:
+        """Tell the pages and the terminal who leads, and the sandbox where to send webhooks."""
+        if (name := self._leader()) and name != self._last:
+            self._last = name
+            self._local.lead(name)
+            click.echo(f"Replica {name} leads now.", err=True)
+        self._box.world.replicas = tuple((name, self._role(name)) for name in self.members)
+        if self._box.webhook_url != (url := f"{self.url}/webhooks"):
+            self._box.webhook_url = url
+
+    def _leader(self) -> str | None:
+        bots = {name: one.run.bot for name, one in self.members.items() if one.up}
+        leading = (name for name, bot in bots.items() if bot.shell.leading)
+        return max(leading, key=lambda name: bots[name].state.term, default=None)
+
+    def _role(self, name: str) -> str:
+        member = self.members[name].run.bot.member
+        if member is None or not self.members[name].up:
+            return "down"
+        return "starting" if member.starting else "leader" if name == self._leader() else "follower"
+
+    def _healthy(self) -> bool:
+        return all(one.up and _status(one).healthy for one in self.members.values())
+
+
+def _status(member: CrashableBot) -> GroupStatus:
+    assert member.run.bot.group is not None
+    return member.run.bot.group.status()
+
+
+@dataclass(frozen=True, slots=True)
+class _Watched:
+    commented: Callable[[], None]
+    real: GitHub
+
+    async def send(self, call: Call) -> Outcome:
+        outcome = await self.real.send(call)
+        if call.method == "POST" and call.path.endswith("/comments"):
+            self.commented()
+        return outcome
