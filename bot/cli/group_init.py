@@ -3,7 +3,7 @@
 import asyncio
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -26,6 +26,7 @@ from bot.config.values import quoted
 from bot.errors import Misconfigured
 from bot.group.changes import check_seats
 from bot.group.founding import GroupFolder, found
+from bot.messaging.tokens import tokens_to_import
 from bot.orchestrator.recovery import refuse_newer
 from bot.record.group import Seat
 
@@ -40,14 +41,26 @@ folder_option = click.option(
 )
 
 
+def etcd_options(command: Callable[..., None]) -> Callable[..., None]:
+    """What :func:`etcd_of` reads."""
+    options = (
+        click.option(
+            "--etcd", metavar="URL,...", help="Keep the log in etcd instead of running Raft."
+        ),
+        click.option("--etcd-ca", type=_FILE, help="The authority of etcd's certificates."),
+        click.option("--etcd-certificate", type=_FILE, help="The client certificate for etcd."),
+        click.option("--etcd-key", type=_FILE, help="Its key."),
+    )
+    for option in reversed(options):
+        command = option(command)
+    return command
+
+
 @click.command("init")
 @click.argument("members", nargs=-1, required=True, metavar=f"{SEAT}...")
 @folder_option
 @click.option("--from", "backup", type=_FILE, help="Begin with this file from `ecos backup`.")
-@click.option("--etcd", metavar="URL,...", help="Keep the log in etcd instead of running Raft.")
-@click.option("--etcd-ca", type=_FILE, help="The authority of etcd's certificates.")
-@click.option("--etcd-certificate", type=_FILE, help="The client certificate for etcd.")
-@click.option("--etcd-key", type=_FILE, help="Its key.")
+@etcd_options
 @pass_environment
 def init_command(
     environment: Mapping[str, str], /, members: tuple[str, ...], folder: Path, **options: Any
@@ -57,7 +70,7 @@ def init_command(
     Run it on the machine of the first member, while ecos is stopped. The ledger in ECOS_DATA_DIR becomes that member's,
     with all that is in it. HOST:PORT is where the other members reach each one; it is not the port for webhooks.
     """
-    seats, etcd, files = [*map(seat_of, members)], _etcd(options), GroupFolder(folder)
+    seats, etcd, files = [*map(seat_of, members)], etcd_of(options), GroupFolder(folder)
     data = data_dir(environment)
     init(data, files, seats, etcd, options["backup"])
     show(f"The files of the group are in {folder}. {tolerance(len(seats), etcd=bool(etcd))}\n")
@@ -95,7 +108,7 @@ def init(
                     f"{path} belongs to {owner}: use `ecos group add`; or, for a new group, "
                     "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
                 )
-            asyncio.run(found(ledger, files, seats, etcd))
+            asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data, ledger)))
     except OSError as error:
         raise unwritable(files, error) from None
     except apsw.Error as error:
@@ -150,7 +163,7 @@ def _restore(backup: Path, path: Path) -> None:
         copy_ledger(source, path)
 
 
-def _etcd(options: Mapping[str, Any]) -> EtcdAddress | None:
+def etcd_of(options: Mapping[str, Any]) -> EtcdAddress | None:
     files = [options[f"etcd_{name}"] for name in ("ca", "certificate", "key")]
     if options["etcd"] is None:
         if any(files):

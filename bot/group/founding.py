@@ -22,8 +22,9 @@ from bot.group.ownership import assign, new_replica
 from bot.group.roster import KEY
 from bot.group.versions import own_version
 from bot.record import codec
+from bot.record.entry import Proposal
 from bot.record.group import GroupChanged, Seat
-from bot.vocabulary import Index, Instant, Term
+from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +38,17 @@ class GroupFolder:
 
     def certificate(self, name: str) -> Path:
         return self.path / f"{name}.pem"
+
+    def fill(
+        self, seats: Sequence[Seat], founder: ReplicaId, at: int, etcd: EtcdAddress | None = None
+    ) -> GroupChanged:
+        """Write all files of a new group. Returns the entry that founds it, which belongs at index ``at``."""
+        group = f"group-{token_hex(6)}"
+        shared = {"group": group, "founder": founder, "founded": at}
+        write_private(self.certificate(AUTHORITY), Authority.new(group).pem)
+        write_private(self.file(AUTHORITY), yaml.safe_dump(shared | _keys(etcd), sort_keys=False))
+        issued = tuple(map(self.issue, seats))
+        return GroupChanged(group, issued, ((issued[0].serial, founder),), agreed=own_version())
 
     def issue(self, seat: Seat) -> Seat:
         """Write the files of ``seat``, and return it with its serial."""
@@ -53,35 +65,37 @@ class GroupFolder:
 
 
 async def found(
-    history: History, folder: GroupFolder, seats: Sequence[Seat], etcd: EtcdAddress | None = None
+    history: History,
+    folder: GroupFolder,
+    seats: Sequence[Seat],
+    etcd: EtcdAddress | None = None,
+    tokens: Sequence[Proposal] = (),
 ) -> None:
     """``history`` becomes the ledger of the first of ``seats``. The serials, and the group of ``etcd``, are set here.
 
     If it fails, ``folder`` is empty again and the ledger can be used as before.
     """
-    group, founder = f"group-{token_hex(6)}", new_replica()
-    shared = {"group": group, "founder": founder, "founded": history.tip().index + 2}
+    founder = new_replica()
     try:
-        write_private(folder.certificate(AUTHORITY), Authority.new(group).pem)
-        write_private(folder.file(AUTHORITY), yaml.safe_dump(shared | _keys(etcd), sort_keys=False))
-        issued = tuple(map(folder.issue, seats))
-        first = GroupChanged(group, issued, ((issued[0].serial, founder),), agreed=own_version())
-        history.write(opening(history, first, str(uuid.uuid4()), wall_clock()))
+        first = folder.fill(seats, founder, history.tip().index + len(tokens) + 2, etcd)
+        history.write(opening(history, first, str(uuid.uuid4()), wall_clock(), tokens))
         if address := read_group_file(folder.file(seats[0].name)).etcd:
             await upload(history, address)
-        assign(history, group, seats[0].name, founder)
+        assign(history, first.group, seats[0].name, founder)
     except BaseException:
         folder.discard(AUTHORITY, *(seat.name for seat in seats))
         raise
 
 
-def opening(history: History, first: GroupChanged, key: str, now: Instant) -> Change:
-    """A new term, and ``first``. This commits all entries before: an earlier group may have acknowledged them."""
-    tip, said = history.tip(), codec.encode(first, KEY)
+def opening(
+    history: History, first: GroupChanged, key: str, now: Instant, tokens: Sequence[Proposal] = ()
+) -> Change:
+    """A new term, ``tokens`` and ``first``. This commits all before: an earlier group may have acknowledged them."""
+    tip, said = history.tip(), (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode(first, KEY))
     term = Term(max(history.vote().term, tip.term) + 1)
-    slots = (
-        Slot(Index(tip.index + 1), term, TERM_STARTED, key, b"", now),
-        Slot(Index(tip.index + 2), term, said.kind, said.key, said.payload, now),
+    slots = tuple(
+        Slot(Index(index), term, one.kind, one.key, one.payload, now)
+        for index, one in enumerate(said, tip.index + 1)
     )
     return Change(replace(history.vote(), term=term), slots=slots, commit_to=slots[-1].index)
 
