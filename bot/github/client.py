@@ -21,6 +21,7 @@ from githubkit.exception import RequestError
 from bot.github.app_auth import AppAuth, Token, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.veto import SENDING, Vetoed, watch
 
 API_VERSION = "2022-11-28"
 NOT_MODIFIED = "x-ecos-not-modified"
@@ -119,6 +120,7 @@ class GithubkitClient:
             timeout=httpx.Timeout(self._timeout, connect=brief, pool=brief),
             limits=httpx.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS),
             follow_redirects=False,
+            event_hooks={"request": [watch]},
             # A proxy from the environment is for the internet, not for a sandbox on this machine.
             trust_env=self._origin[1] not in ("localhost", "127.0.0.1", "::1"),
         )
@@ -227,6 +229,7 @@ class GithubkitClient:
             # ASCII escapes can contain even a lone surrogate, for which UTF-8 would raise.
             content = json.dumps(dict(call.body)).encode()
             headers["Content-Type"] = "application/json"
+        SENDING.set(call)
         try:
             response = await self._kit.arequest(
                 call.method, url, content=content, headers=headers, stream=True
@@ -254,6 +257,8 @@ class GithubkitClient:
 
 
 def _no_answer(error: Exception) -> NoAnswer:
+    if isinstance(error, Vetoed):
+        return NoAnswer(str(error), sent=False)
     # InvalidURL: httpx parses the address of a redirect even if it does not follow it.
     if not isinstance(error, httpx.RequestError | httpx.InvalidURL | OSError):
         raise error

@@ -1,6 +1,6 @@
 """The interface to GitHub: a call goes out, an outcome comes back, and nothing is raised."""
 
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
@@ -13,6 +13,7 @@ class Call:
 
     ``body`` is JSON. The code that builds a path must quote the segments that come from people.
     ``imports``: it reads a page of a large import of this repository, which a worker may do.
+    ``veto``: why it must not be sent any more, if so. A client that waits before it sends asks this after each wait.
     """
 
     installation: InstallationId | None
@@ -21,6 +22,9 @@ class Call:
     query: tuple[tuple[str, str], ...] = ()
     body: Mapping[str, Any] | None = None
     imports: RepoName | None = None
+    veto: Callable[[], Awaitable[str | None]] | None = field(
+        default=None, compare=False, repr=False
+    )
 
     @property
     def writes(self) -> bool:

@@ -7,6 +7,7 @@ proposed or sent.
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -53,6 +54,9 @@ SHORT = 2_000
 
 BUSY_PAUSE = 0.05
 """Seconds until a proposal is offered again when the log is full or has no leader."""
+
+CONFIRMED = Duration(250)
+"""A write confirms the lead again if it leaves later than this: after a new token, a slow connection, or a freeze."""
 
 
 @dataclass(slots=True)
@@ -242,8 +246,10 @@ class Context:
         """Send ``call``, which the pacer has allowed; a write only if this replica still leads."""
         if self.stopping:
             await self.scheduler.for_ever()
-        if call.writes and (refusal := await self._unconfirmed()) is not None:
-            return NoAnswer(refusal, sent=False)
+        if call.writes:
+            call = replace(call, veto=partial(self._lapsed, self._ports.now()))
+            if (refusal := await self._unconfirmed()) is not None:
+                return NoAnswer(refusal, sent=False)
         outcome = await self._ports.github.send(call)
         self._pacer.note(call, outcome, self.now)
         self.notices.hear(call, outcome)
@@ -270,6 +276,9 @@ class Context:
         except NotCommitted as refusal:
             return str(refusal)
         return None
+
+    async def _lapsed(self, asked: Instant) -> str | None:
+        return None if 0 <= self._ports.now() - asked < CONFIRMED else await self._unconfirmed()
 
     async def _found(self, proposal: Proposal) -> Index:
         """The index of ``proposal`` in the log. A leader's entry is lost only with its lead or its disk."""

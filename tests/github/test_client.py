@@ -2,6 +2,7 @@ import asyncio
 import json
 import logging
 import socket
+from dataclasses import replace
 from typing import Literal
 
 import pytest
@@ -40,6 +41,23 @@ def test_a_call_carries_the_token_the_version_and_its_body() -> None:
     assert asked.headers["x-github-api-version"] == API_VERSION
     assert asked.headers["accept"] == "application/vnd.github+json"
     assert asked.headers["user-agent"] == "ecos"
+
+
+@pytest.mark.parametrize("call", [comment(), Call(INSTALLATION, "DELETE", "/x")])
+@pytest.mark.parametrize("tokens", [1, 2])
+def test_a_veto_is_asked_after_each_wait_for_a_token(call: Call, tokens: int) -> None:
+    minted: list[Asked] = []
+
+    async def script(asked: Asked) -> Say:
+        minted.extend(filter(is_mint, [asked]))
+        return token() if is_mint(asked) else Say(401)
+
+    async def veto() -> str | None:
+        return "another one leads" if len(minted) == tokens else None
+
+    [outcome], server = ask(script, replace(call, veto=veto))
+    assert outcome == NoAnswer("another one leads", sent=False)
+    assert server.paths(call.method).count(call.path) == tokens - 1
 
 
 def test_query_and_quoted_path_arrive_as_written() -> None:
