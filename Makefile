@@ -19,7 +19,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test test-long test-redis redis etcd links coverage reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test test-long test-faults test-redis redis etcd links coverage reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -91,6 +91,10 @@ test: setup ## everything that must hold: lint, format, types, layers, tests
 test-long: setup clients ## all tests, with every seed, fault and crash that make test leaves out (hours)
 	@$(TRY_SERVERS)
 	ECOS_LONG=1 $(PYTEST)
+
+test-faults: setup ## groups of processes under kills, freezes, bad disks and cut links; SEED=2 for other faults
+	@$(MAKE) --silent etcd || true
+	ECOS_LONG=1 $(PYTEST) tests/faults
 
 # Without redis-server or etcd, pytest skips the tests that need it and says so. With REDIS_SERVER=PROGRAM and
 # ETCD=PROGRAM it never skips.

@@ -32,12 +32,12 @@ FRESH = (sys.executable, "-m", "bot")
 
 
 @cache
-def forked() -> tuple[str, ...]:
+def forked(module: str = "tests.end_to_end.fork_server") -> tuple[str, ...]:
     """``ecos`` in a process that has imported everything: see ``fork_client.py``."""
     folder = TemporaryDirectory(prefix="ecos-")
     address = f"{folder.name}/forks"
     server = subprocess.Popen(
-        [sys.executable, "-m", "tests.end_to_end.fork_server", address],
+        [sys.executable, "-m", module, address],
         cwd=ROOT,
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,

@@ -1,0 +1,205 @@
+"""``ecos serve --group FILE`` with shorter pauses and patches of ``builds.py``, in a fork of this process.
+
+It reports on standard output what it asks of the log and what it applies, takes orders on standard input, and ends with
+that. Both are pipes with a JSON list in each line, so SIGKILL and a full disk lose no report.
+"""
+
+import asyncio
+import ctypes
+import json
+import os
+import resource
+import signal
+import sys
+import time
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import replace
+from functools import partial
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+from httpcore import AsyncHTTP11Connection
+
+from bot.agents.registry import AgentRow
+from bot.app import Bot
+from bot.cli import serve
+from bot.cli.main import main
+from bot.cluster.etcd.engine import Etcd
+from bot.cluster.history import Change
+from bot.cluster.ledger import Ledger
+from bot.cluster.outcome import NotCommitted
+from bot.cluster.raft import Raft
+from bot.config.settings import Settings
+from bot.github.client import GithubkitClient
+from bot.github.limits import Limits
+from bot.github.marker import marker_of, marks_roll_up
+from bot.github.task import Patience
+from bot.messaging.tokens import OPERATOR
+from bot.orchestrator.context import Context
+from bot.record.entry import Committed, Proposal
+from bot.running import Running
+from bot.state.snapshot import state_hash
+from bot.vocabulary import Duration
+from bot.webhooks.door import Hook
+from tests.end_to_end import fork_server
+from tests.end_to_end.quick_bot import QUICK
+from tests.faults.builds import PATCHES, Real, around
+from tests.faults.trace import digest
+
+SECOND = Duration(1_000)
+TEMPO = replace(
+    QUICK,
+    hook=Hook,
+    github=Limits().faster(1_000),
+    loop=replace(
+        QUICK.loop,
+        longest_retry=SECOND,
+        reconcile=Duration(500),
+        patience=Patience(Duration(300), Duration(200)),
+        grace=SECOND,
+        roll_up_gap=SECOND,
+    ),
+)
+_numbers = count()
+
+
+def tell(*report: object) -> None:
+    os.write(1, f"{json.dumps(report)}\n".encode())
+
+
+async def _append(real: Real, engine: object, batch: Sequence[Proposal]) -> object:
+    numbers = [next(_numbers) for _ in batch]
+    for number, one in zip(numbers, batch, strict=True):
+        tell("append", number, time.monotonic_ns(), digest(one))
+    try:
+        receipts = await real(engine, batch)
+    except NotCommitted:
+        for number in numbers:
+            tell("answer", number, time.monotonic_ns(), None)
+        raise
+    for number, receipt in zip(numbers, receipts, strict=True):
+        tell("answer", number, time.monotonic_ns(), receipt.index)
+    return receipts
+
+
+async def _barrier(real: Real, engine: object) -> object:
+    invoked, index = time.monotonic_ns(), await real(engine)
+    tell("barrier", invoked, time.monotonic_ns(), index)
+    return index
+
+
+def _record(real: Real, context: Context, committed: Committed) -> object:
+    entry, waited = committed.entry, context.state.waiting
+    payload = real(context, committed)
+    decides = entry.key in waited and entry.key not in context.state.waiting
+    tell("applied", entry.index, entry.term, digest(entry), entry.key if decides else None)
+    return payload
+
+
+class Orders:
+    """Each public method is an order."""
+
+    def __init__(self, bot: Bot) -> None:
+        self._bot = bot
+        self._delay, self._delayed = 0.0, 0
+        around(Ledger, "write", self._write)
+
+    async def add_agent(self, name: str) -> str:
+        return (await self._bot._agents._add(OPERATOR, AgentRow(name, ("WAZAA",)))).token
+
+    async def hash(self) -> tuple[int, str]:
+        return self._bot.state.applied, state_hash(self._bot.state)
+
+    async def limit_files(self) -> None:
+        resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))
+
+    async def delay_writes(self, seconds: float) -> None:
+        self._delay, self._delayed = seconds, 0
+
+    async def freeze_at(self, moment: str) -> None:
+        """At the next reply: when the lead is ``confirmed``, or while the request is ``leaving``."""
+        times = count()
+
+        def freeze(body: object) -> None:
+            marker = marker_of(str(body))
+            if marker and not marks_roll_up(marker) and not next(times):
+                tell("seen", {"frozen_at": marker})
+                os.kill(os.getpid(), signal.SIGSTOP)
+
+        def confirmed(real: Real, client: object, call: Any) -> object:
+            freeze(call.body)
+            return real(client, call)
+
+        def leaving(real: Real, connection: object, request: Any) -> object:
+            freeze(b"".join(request.stream))
+            return real(connection, request)
+
+        if moment == "confirmed":
+            around(GithubkitClient, "send", confirmed)
+        else:
+            around(AsyncHTTP11Connection, "_send_request_body", leaving)
+
+    def _write(self, real: Real, ledger: Ledger, change: Change) -> object:
+        if self._delay and change.sync:
+            time.sleep(self._delay)
+            self._delayed += 1
+        return real(ledger, change)
+
+    async def _obey(self) -> None:
+        lines = asyncio.StreamReader()
+        protocol = partial(asyncio.StreamReaderProtocol, lines)
+        await asyncio.get_running_loop().connect_read_pipe(protocol, sys.stdin)
+        async for line in lines:
+            name, *arguments = json.loads(line)
+            tell("done", await getattr(self, name)(*arguments))
+        os._exit(1)
+
+    async def _report(self) -> None:
+        bot, group = self._bot, self._bot.group
+        assert group is not None
+        while True:
+            state, status = bot.state, group.status()
+            seen = {
+                "replica": group.mesh.me.replica,
+                "term": status.term,
+                "elected": group.engine.fence is not None,
+                "acts": bot.shell.leading,
+                "healthy": status.healthy and bool(state.installations),
+                "applied": state.applied,
+                "pending": sum(map(len, (state.waiting, state.outbox, state.imports))),
+                "hashed": max((at for at, _ in group.member._checkpoints.digests), default=0),
+                "delayed": self._delayed,
+            }
+            tell("seen", seen)
+            await asyncio.sleep(0.05)
+
+
+@asynccontextmanager
+async def _running(real: Real, settings: Settings, **more: object) -> AsyncIterator[Running]:
+    async with real(settings, TEMPO, **more) as run:
+        orders = Orders(run.bot)
+        tasks = [*map(asyncio.create_task, (orders._obey(), orders._report()))]
+        yield replace(run, tasks=(*run.tasks, *tasks))
+
+
+def _start(arguments: list[str]) -> int:
+    file, namespace, *patches = arguments
+    tell("seen", {"pid": os.getpid()})
+    if namespace:
+        with Path(namespace).open() as opened:
+            assert ctypes.CDLL(None).setns(opened.fileno(), 0) == 0
+    for patch in patches:
+        PATCHES[patch]()
+    for kind in (Raft, Etcd):
+        around(kind, "append", _append)
+        around(kind, "barrier", _barrier)
+    around(Context, "record", _record)
+    around(serve, "running", _running)
+    return main(["serve", "--group", file])
+
+
+if __name__ == "__main__":
+    vars(fork_server).update(main=_start, LATE={})
+    sys.exit(fork_server.serve(sys.argv[1]))

@@ -1,0 +1,134 @@
+"""The sandbox for a group: people write commands, and each webhook goes to a random member."""
+
+import asyncio
+import socket
+from collections import Counter
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import ExitStack, asynccontextmanager, suppress
+from dataclasses import replace
+from pathlib import Path
+from random import Random
+
+import httpx
+import yaml
+from starlette.requests import ClientDisconnect
+from starlette.responses import JSONResponse
+from starlette.types import Message, Receive, Scope, Send
+
+from bot.config.clock import wall_clock
+from bot.lab.sandbox import acts, shell
+from bot.lab.sandbox.limits import Limits
+from bot.lab.sandbox.records import Links
+from bot.lab.sandbox.server import Server
+from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.wire import Webhook
+from bot.lab.sandbox.world import World
+from tests.cli.living import STORY, WAZAA
+from tests.sandbox.client import world_from
+
+CONTESTED = (1, 2)
+"""The issues that agents claim."""
+A_THREAD = 10
+"""Commands in one thread; fewer than ecos answers there in an hour."""
+
+
+def _world(threads: Sequence[int]) -> World:
+    story = yaml.safe_load(STORY)
+    issues = [{"number": one, "by": "anna", "title": "Work"} for one in (*CONTESTED, *threads)]
+    story["ecosystem"]["repositories"][str(WAZAA)]["issues"] += issues
+    store = world_from(parse_story(yaml.safe_dump(story), "faults.yml"), None).store
+    return World(store, allowance=Limits(10**9, None, None))
+
+
+class GitHub(shell.Sandbox):
+    """``said``: commands by thread. ``writes``: those that arrived whole, by member; each has its own of ``urls``.
+
+    ``route`` gives the address for a webhook, and is told whether that is sent again. While ``tokens`` is not set,
+    writes get 401, and requests for a new token are ``waiting``. Once the marker ``awaited`` shows, lists of comments
+    wait for ``woken``. ``listed``: pages of deliveries that were read.
+    """
+
+    def __init__(self, folder: Path, commands: int, seed: int) -> None:
+        self._threads = range(100, 102 + commands // A_THREAD)
+        super().__init__(_world(self._threads), folder / "journal.jsonl", wall_clock)
+        self.said, self.writes = Counter[int](), Counter[str]()
+        self.urls: dict[str, str] = {}
+        self.tokens = asyncio.Event()
+        self.tokens.set()
+        self.waiting = self.listed = 0
+        self.awaited, self.woken = "", asyncio.Event()
+        self.route: Callable[[bool], str] = lambda _: ""
+        self._dice = Random(seed)
+        self._names: dict[int, str] = {}
+        self._app = shell._application(self)
+
+    async def say(self, commands: int, pause: float = 0.05) -> None:
+        for _ in range(commands):
+            thread = self._threads[self.said.total() % len(self._threads)]
+            other = self._dice.choice([one for one in self._threads if one != thread])
+            command = self._dice.choice(("help link", "status", f"link #{other}"))
+            self.world.act(acts.Comment("anna", WAZAA, thread, f"/ecos {command}"), wall_clock())
+            self.said[thread] += 1
+            self.touched()
+            await asyncio.sleep(pause)
+
+    def shows(self, marker: str) -> int:
+        return sum(marker in one.body for one in self.world.store.comments.values())
+
+    @asynccontextmanager
+    async def serving(self, host: str, names: Sequence[str]) -> AsyncIterator[None]:
+        with ExitStack() as stack:
+            sockets = [stack.enter_context(socket.create_server((host, 0))) for _ in names]
+            self._names = {s.getsockname()[1]: n for s, n in zip(sockets, names, strict=True)}
+            self.urls = {name: f"http://{host}:{port}/api" for port, name in self._names.items()}
+            self.url = self.urls[names[0]].removesuffix("/api")
+            self.world.store = replace(self.world.store, links=Links(self.url, self.api_url))
+            server = Server(self)
+            server.config.timeout_keep_alive = 3_600  # else a late write may fail by chance
+            work = asyncio.create_task(server.serve(sockets))
+            await server.up.wait()
+            try:
+                yield
+            finally:
+                server.should_exit = True
+                await work
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        async def counted() -> Message:
+            message = await receive()
+            self.writes[name] += message["type"] == "http.request" and not message["more_body"]
+            return message
+
+        with suppress(ClientDisconnect):
+            if scope.get("method", "GET") == "GET":
+                self.listed += scope.get("path") == "/api/app/hook/deliveries"
+                if (
+                    self.awaited
+                    and scope["path"].endswith("/comments")
+                    and self.shows(self.awaited)
+                ):
+                    await self.woken.wait()
+                await self._app(scope, receive, send)
+                return
+            name = self._names[scope["server"][1]]
+            if scope["path"].endswith("/access_tokens"):
+                self.waiting += 1
+                await self.tokens.wait()
+                self.waiting -= 1
+                await self._app(scope, receive, send)
+            elif not self.tokens.is_set():
+                self.writes[name] += 1
+                await JSONResponse({"message": "Bad credentials"}, 401)(scope, receive, send)
+            else:
+                await self._app(scope, counted, send)
+
+    async def _deliver_one(self, client: httpx.AsyncClient, hook: Webhook) -> None:
+        """GitHub lists an attempt before ecos's ``grace`` is over. That is short here, so it is listed at once."""
+        self.world.store, _ = self.world._outbound.delivered(self.world.store, hook, 0, hook.due)
+        url, status = self.route(len(self.world.store.deliveries[hook.guid].attempts) > 1), 0
+        with suppress(httpx.TransportError):
+            headers = {**hook.headers, "connection": "close"}
+            answer = await client.post(f"{url}/webhooks", content=hook.body, headers=headers)
+            status = answer.status_code
+        self.world.delivered(hook, status, self.clock())
+        self.touched()
