@@ -56,12 +56,9 @@ class Changes:
         await member.change(GroupChanged(self._roster.group, removed=(seat.serial,)))
         if seat.serial not in self._roster.revoked:
             raise UserMistake(f"{name} is the last member now")
-
-        def gone() -> bool:
-            now = member.engine.electorate
-            return now is None or replica not in now.voters
-
-        if replica != member.peers.me.replica and not await _soon(gone):
+        if replica != member.peers.me.replica and not await _soon(
+            lambda: not member.needs(seat.serial)
+        ):
             raise Outage(f"{name} is removed, but still votes: leave it running until it stops")
 
     async def transfer(self, name: str) -> None:

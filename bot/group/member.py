@@ -10,7 +10,7 @@ from contextlib import suppress
 import structlog
 
 from bot import __version__
-from bot.cluster.peers import Peers
+from bot.cluster.peers import Peers, Removed
 from bot.cluster.port import Engine, Fence
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.group.checkpoints import Checkpoints, Digest, in_thread
@@ -71,6 +71,13 @@ class Member:
     def repositories(self, name: str) -> tuple[str, ...]:
         seat = self.roster.seats.get(name)
         return seat.repositories if seat else ()
+
+    def needs(self, serial: str) -> bool:
+        """Whether the vote of a removed member may be needed to remove it. A learner may be about to get one."""
+        replica, now = self.roster.replicas.get(serial), self.engine.electorate
+        if now is None or replica in self.roster.joined:
+            return False
+        return replica in now.voters or replica in now.learners
 
     async def catch_up(self) -> None:
         try:
@@ -138,11 +145,13 @@ class Member:
                 replica.shell.lead(fence, self.engine.status().committed)
 
     def _connect(self) -> None:
-        """A removed member stays connected while it votes: its vote may be needed to remove it."""
-        roster, electorate = self.roster, self.engine.electorate
-        leaving = electorate.voters.difference(roster.joined) if electorate else ()
-        revoked = {one for one in roster.revoked if roster.replicas.get(one) not in leaving}
-        self.peers.expect({name: seat.address for name, seat in roster.seats.items()}, revoked)
+        """Removed members that are needed must reach each other too: they may be a majority of the voters."""
+        roster, me = self.roster, self.peers.me
+        if self.engine.electorate is None and me.serial in roster.revoked:
+            raise Removed(me.name)  # it may hold the lease of etcd, and reach no other member
+        leaving = {serial: one for serial, one in roster.revoked.items() if self.needs(serial)}
+        addresses = {one.name: one.address for one in (*leaving.values(), *roster.seats.values())}
+        self.peers.expect(addresses, roster.revoked.keys() - leaving.keys())
 
     def _report(self) -> None:
         applied, digests = self._state.applied, self._checkpoints.digests
@@ -166,9 +175,10 @@ class Member:
 
     async def _step(self) -> None:
         roster = self.roster
-        change = GroupChanged(roster.group, joined=self._newcomers(), agreed=self._next_version())
-        if change.joined or change.agreed:
-            await self.change(change)
+        if newcomers := self._newcomers():  # first, since their versions count too
+            await self.change(GroupChanged(roster.group, joined=newcomers))
+        elif version := self._next_version():
+            await self.change(GroupChanged(roster.group, agreed=version))
         elif not self.able and (others := self.successors()):
             self.engine.hand_over(others[0])
         else:
@@ -193,8 +203,9 @@ class Member:
         )
 
     def _next_version(self) -> Version | None:
+        """Not while a removed member is needed: it would stop if it is old."""
         members, up, agreed = self.roster.joined, self.reports.current, self.roster.version
-        if not members.keys() <= up.keys():
+        if not members.keys() <= up.keys() or any(map(self.needs, self.roster.revoked)):
             return None
         common = oldest([up[one].version for one in members])
         return common if common and common != agreed and common.covers(agreed) else None

@@ -10,13 +10,13 @@ KEY = "group"
 
 
 class Roster:
-    """``seats``: by name. ``replicas``: by serial, of removed members too. ``revoked``: the serials of those."""
+    """``seats``: by name. ``replicas``: by serial, of removed members too. ``revoked``: those, by serial."""
 
     def __init__(self, group: str, history: Reading) -> None:
         self.group = group
         self.seats: dict[str, Seat] = {}
         self.replicas: dict[str, ReplicaId] = {}
-        self.revoked: set[str] = set()
+        self.revoked: dict[str, Seat] = {}
         self.version: Version | None = None
         for one in history.by_key(KEY):
             change = codec.decode(one.entry)
@@ -33,8 +33,8 @@ class Roster:
         self.replicas.update(change.joined)
         left = {name: one for name, one in self.seats.items() if one.serial not in change.removed}
         if any(one.serial in self.replicas for one in left.values()):
+            self.revoked |= {one.serial: one for one in self.seats.values() if one.name not in left}
             self.seats = left
-            self.revoked.update(change.removed)
         if change.agreed and change.agreed.covers(self.version):
             self.version = change.agreed
 
