@@ -101,7 +101,10 @@ class Leader:
                 pass  # the coroutine that proposed it continues
             case Done(_, action) | Failed(_, action) | Settled(_, action):
                 self._acting.settled(action)
-            case PolicyAdopted() | FilesRead():
+            case PolicyAdopted():
+                self._surveying.adopted()
+                self._sweep()
+            case FilesRead():
                 self._sweep()
             case DeliveryMissed(at=at):
                 self._reconciling.missed(key, at)

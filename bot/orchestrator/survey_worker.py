@@ -100,6 +100,10 @@ class SurveyWorker:
         if not just_now and not self._context.state.suspended(installation):
             self._want()
 
+    def adopted(self) -> None:
+        """A new policy may list more owners. In a group it comes without a restart of the leader."""
+        self._want()
+
     def lost(self) -> None:
         """GitHub does not find a repository by its known name: look up its new one, unless that was just done."""
         if self._context.now >= self._looked_at + self._context.limits.renamed:
