@@ -31,7 +31,7 @@ class Locks:
     @contextmanager
     def held(self, keys: Iterable[str]) -> Iterator[None]:
         """Lock ``keys`` while an entry that changes them is on its way into the log."""
-        mine, writer = tuple(keys), object()
+        mine, writer = sorted(keys), object()  # the order of a set differs between processes
         self._writer.update(dict.fromkeys(mine, writer))
         try:
             yield
