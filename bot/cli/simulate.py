@@ -7,9 +7,8 @@ from typing import Any
 import click
 import structlog
 
-from bot.lab.simulation.clients import Clients
 from bot.lab.simulation.options import LARGEST, SMALLEST, drawn
-from bot.lab.simulation.run import Makes, Run
+from bot.lab.simulation.run import Run
 from bot.lab.simulation.whole import Whole
 
 
@@ -25,7 +24,7 @@ class Minutes(click.FloatRange):
         return minutes
 
 
-ABOVE: dict[str, Makes] = {"ecos": Whole, "registers": Clients}
+ABOVE: dict[str, type[Whole | Run]] = {"ecos": Whole, "registers": Run}
 
 
 @click.command("simulate")
@@ -46,16 +45,16 @@ def simulate_command(
 ) -> int:
     """Simulate a group of replicas while network, disks, clocks, processes and GitHub fail.
 
-    The replicas run all of ecos, with simulated people on GitHub; or only registers, which put more load on the log.
-    After the given minutes of virtual time the faults end, and a majority must make progress. Exit code 1: a promise
-    did not hold; the events that led to it are printed first.
+    The replicas run all of ecos, with people on GitHub and an operator who adds, removes and upgrades members; or only
+    registers, which put more load on the log. After the given minutes of virtual time the faults end, and a majority
+    must make progress. Exit code 1: a promise did not hold; the events that led to it are printed first.
     """
     quiet = structlog.make_filtering_bound_logger(logging.CRITICAL)
     structlog.configure(
         wrapper_class=quiet
     )  # replicas log every failure, and here failures are intended
     options = drawn(seed, replicas, round(minutes * 60))
-    verdict = Run(options, ABOVE[above], whole=trace).verdict()
+    verdict = ABOVE[above](options, whole=trace).verdict()
     for line in verdict.story if trace or not verdict.holds else ():
         click.echo(line)
     for line in verdict.lines(above):

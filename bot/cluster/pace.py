@@ -7,6 +7,7 @@ from bot.cluster.driver import Patience
 from bot.cluster.history import START, Change
 from bot.cluster.journal import node_of, replica_of
 from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.raft.member import Member
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import Window
@@ -55,7 +56,7 @@ class Pace:
     """``tick`` is in seconds; other times are in ticks. Each member needs its own ``seed``.
 
     ``checkpoint``: entries between two checkpoints. ``write`` replaces the call of ``History.write``, which runs in a
-    thread if the history is durable, and else in the loop.
+    thread if the history is durable, and else in the loop. ``observe`` is called at the start and after each step.
     """
 
     tick: float = 0.05
@@ -64,6 +65,7 @@ class Pace:
     seed: int = 0
     checkpoint: int = 1_000
     write: Callable[[Change], Awaitable[tuple[Committed, ...]]] | None = None
+    observe: Callable[[Member], None] = lambda _: None
 
     @property
     def timeout(self) -> float:

@@ -12,7 +12,7 @@ from bot.cluster import wire
 from bot.cluster.driver import Answer, Driver, Ticket, Turn
 from bot.cluster.history import History
 from bot.cluster.journal import Journal, node_of, replica_of
-from bot.cluster.outcome import OutcomeUnknown
+from bot.cluster.outcome import OutcomeUnknown, Stopped
 from bot.cluster.pace import Membership, Pace
 from bot.cluster.peers import Identity, Peers
 from bot.cluster.port import Fence
@@ -28,6 +28,8 @@ from bot.vocabulary import Instant, ReplicaId
 Arguments = TypeVarTuple("Arguments")
 ROUNDS = 8
 """Chances to campaign early after the connection to the leader was lost. Then the election timeout applies."""
+STUCK = 30.0
+"""Seconds that one write may take. Then the member stops, so that nobody counts on it."""
 
 
 class Runner:
@@ -56,8 +58,10 @@ class Runner:
         self.watchers: list[Callable[[], None]] = []
         self.asked: dict[Ticket, asyncio.Future[Answer]] = {}
         self._member = node.member
+        pace.observe(node.member)
         self._scribe = Scribe(history)
         self._write = pace.write or self._scribe.write
+        self._writing: float | None = None  # seconds so far, without stalls of the loop
         self._outbox = wire.Outbox(peers, pace.tick / 5)
         self._stirred = asyncio.Event()
         self._moved = asyncio.Event()
@@ -152,6 +156,10 @@ class Runner:
             await asyncio.sleep(tick)
             before, counted = counted, round((self._loop.time() - began) / tick)
             self.step(self.driver.tick, self._now(), counted - before)
+            if self._writing is not None:
+                self._writing += tick
+                if self._writing > STUCK:
+                    raise Stopped(f"the disk has not answered for {STUCK:g} s")
 
     async def _work(self) -> None:
         while True:
@@ -167,7 +175,9 @@ class Runner:
         if turn.write:
             if self._journal.needs_checkpoint(self.driver.applied, self._pace.checkpoint):
                 self._journal.checkpoint(self.driver.node.snapshot(b""))
+            self._writing = 0.0
             committed = await self._write(self._journal.change(turn.write))
+            self._writing = None
             self._journal.wrote(turn.write)
         settled = self.driver.written(committed)
         self._send(settled.late)
@@ -195,6 +205,7 @@ class Runner:
     def _look(self) -> None:
         """A leader has a fence once it has applied the first entry of its term."""
         member = self._member
+        self._pace.observe(member)
         leads = self.driver.leads and not self.tail.ended.is_set()
         if self.fence is not None:
             if leads and self.fence.term == member.term:

@@ -1,5 +1,6 @@
 """Whose ledger this is. One that is used by another member, or without its group, would let two logs diverge."""
 
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from secrets import randbelow
@@ -19,10 +20,12 @@ def assign(history: History, group: str, name: str, replica: ReplicaId) -> None:
     history.write(Change(vote=owned))
 
 
-def enrolled(history: History, group: str, name: str, path: Path) -> ReplicaId:
+def enrolled(
+    history: History, group: str, name: str, path: Path, new: Callable[[], ReplicaId] = new_replica
+) -> ReplicaId:
     """The id of this member; a new one if its ledger at ``path`` is empty. Raises Misconfigured."""
     if history.vote().group is None and not history.tip().index:
-        assign(history, group, name, new_replica())
+        assign(history, group, name, new())
     vote = history.vote()
     if vote.member is None or vote.group != f"{name} of {group}":
         whose = f"belongs to {vote.group}" if vote.group else "is not from this group"

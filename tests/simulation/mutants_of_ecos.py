@@ -1,16 +1,14 @@
 """Bugs above the log, planted one at a time: what the simulation of the whole is worth is what it finds.
 
-Each says how many seeds are enough to find it, and which promises then do not hold.
+Each names seeds of which one finds it, and the promises that then do not hold.
 """
 
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+import asyncio
+from dataclasses import replace
 from typing import Any
 
-import pytest
-
-from bot.cluster.driver import Answer, Driver
 from bot.cluster.port import Receipt
+from bot.cluster.raft import Raft
 from bot.commands import catalogue
 from bot.commands.command import Command
 from bot.commands.row import Row
@@ -31,47 +29,24 @@ from bot.record.payload import Attempting, Payload
 from bot.state import evolve, graph
 from bot.text.section import with_section as written
 from bot.vocabulary import DraftId, Index, Instant, Permission, Term
+from tests.simulation.mutants import Patch, Table, planting
+from tests.simulation.mutants_of_groups import pausing
 
-Patch = pytest.MonkeyPatch
-Plant = Callable[[Patch], None]
-
-
-@dataclass(frozen=True, slots=True)
-class Mutant:
-    """It is found within so many ``seeds`` by one of the checks ``by``. ``pauses``: instead of those drawn."""
-
-    plant: Plant
-    seeds: int
-    by: frozenset[str]
-    pauses: float | None
+MUTANTS: Table = {}
+mutant = planting(MUTANTS)
 
 
-MUTANTS: dict[str, Mutant] = {}
-
-
-def mutant(name: str, seeds: int, *by: str, pauses: float | None = None) -> Callable[[Plant], None]:
-    def add(plant: Plant) -> None:
-        MUTANTS[name] = Mutant(plant, seeds, frozenset(by), pauses)
-
-    return add
-
-
-@mutant("an append is answered before it is agreed on", 5, "P1", "progress")
+@mutant("an append is answered before it is agreed on", range(1, 6), "P1")
 def _(patch: Patch) -> None:
-    def append(self: Driver, batch: Any, now: Instant) -> int:
-        ticket = before(self, batch, now)
-        last = self.node.member.log.last
-        receipts = tuple(Receipt(last, Term(0)) for _ in batch)
-        self._appends.pop(ticket, None)
-        self._waits.clear()
-        self._answers.append(Answer(ticket, receipts))
-        return ticket
+    async def append(self: Raft, batch: Any) -> tuple[Receipt, ...]:
+        self._runner.answer(self._driver.append(batch, self._now()))
+        await asyncio.sleep(0.01)
+        return tuple(Receipt(self.status().committed, Term(0)) for _ in batch)
 
-    before = Driver.append
-    patch.setattr(Driver, "append", append)
+    patch.setattr(Raft, "append", append)
 
 
-@mutant("an attempt is not written down", 2, "P3")
+@mutant("an attempt is not written down", range(1, 3), "P3")
 def _(patch: Patch) -> None:
     async def begin(self: Any, call: Call) -> None:
         self.began = True
@@ -79,7 +54,7 @@ def _(patch: Patch) -> None:
     patch.setattr(ActionRun, "_begin", begin)
 
 
-@mutant("nobody looks before a create is repeated", 60, "P3", pauses=90)
+@mutant("nobody looks before a create is repeated", range(1, 61), "P3", tune=pausing)
 def _(patch: Patch) -> None:
     async def look(task: Task) -> Found:
         return Found((), Instant(2**53))
@@ -91,12 +66,12 @@ async def believes(self: Context) -> None:
     """In place of asking the others whether it still leads."""
 
 
-@mutant("acts without asking whether it still leads", 60, "P4", pauses=40)
+@mutant("acts without asking whether it still leads", range(1, 61), "P4", tune=pausing)
 def _(patch: Patch) -> None:
     patch.setattr(Context, "_unconfirmed", believes)
 
 
-@mutant("a stale leader acts", 20, "P4", pauses=40)
+@mutant("a stale leader acts", range(1, 21), "P4", tune=pausing)
 def _(patch: Patch) -> None:
     """It neither waits for its attempt to be agreed on nor asks whether it still leads."""
 
@@ -112,7 +87,7 @@ def _(patch: Patch) -> None:
     patch.setattr(Context, "_unconfirmed", believes)
 
 
-@mutant("a cause is decided each time somebody decides it", 40, "P2", "P3")
+@mutant("a cause is decided each time somebody decides it", range(1, 41), "P2", "P3")
 def _(patch: Patch) -> None:
     def decide(branch: Any, decided: Any, index: Index) -> None:
         evolve._carry_out(branch, decided, index)
@@ -122,7 +97,7 @@ def _(patch: Patch) -> None:
     patch.setattr(evolve, "_decide", decide)
 
 
-@mutant("one replica folds otherwise", 2, "P5")
+@mutant("one replica folds otherwise", range(1, 3), "P5")
 def _(patch: Patch) -> None:
     def bump(branch: Any, key: str, index: Index) -> None:
         seen.append(key)
@@ -133,7 +108,7 @@ def _(patch: Patch) -> None:
     patch.setattr(graph, "bump", bump)
 
 
-@mutant("what did not come is not asked for", 5, "progress")
+@mutant("what did not come is not asked for", range(1, 6), "progress")
 def _(patch: Patch) -> None:
     async def run(self: ReconcileWorker) -> None:
         """Nobody looks at GitHub's list."""
@@ -141,7 +116,7 @@ def _(patch: Patch) -> None:
     patch.setattr(ReconcileWorker, "run", run)
 
 
-@mutant("a draft is approved by whoever says so", 40, "P10")
+@mutant("a draft is approved by whoever says so", range(1, 41), "P10")
 def _(patch: Patch) -> None:
     """By a command or by a thumb."""
 
@@ -154,7 +129,7 @@ def _(patch: Patch) -> None:
     patch.setattr(meanings, "JUDGING", Permission.NONE)
 
 
-@mutant("a draft is given to two crews", 3, "crews")
+@mutant("a draft is given to two crews", range(1, 4), "crews")
 def _(patch: Patch) -> None:
     async def found(self: DraftRunner, name: DraftId) -> Finished:
         self._context.scheduler.start(before(self, name), lasting=True)
@@ -164,7 +139,7 @@ def _(patch: Patch) -> None:
     patch.setattr(DraftRunner, "_found", found)
 
 
-@mutant("a section takes the place of the body, and nobody puts that back", 15, "P7")
+@mutant("a section takes the place of the body, and nobody puts that back", range(1, 16), "P7")
 def _(patch: Patch) -> None:
     def with_section(body: str | None, name: str, content: str | None) -> str:
         return written("", name, content)

@@ -68,6 +68,6 @@ def told(above: str, counts: Counter[str]) -> list[str]:
     """As the end of the run tells it."""
     hours = counts["simulated seconds"] / 3600
     faults = ", ".join(f"{counts[one]} {one}" for one in FAULTS if counts[one])
-    events = ", ".join(f"{counts[one]} {one}" for one in EVENTS)
+    events = ", ".join(f"{counts[one]} {one}" for one in EVENTS if counts[one])
     begun = f"Simulated with {above} above: {counts['seeds']} seeds, {hours:.1f} hours"
     return [f"{begun}, {events}", f"  faults: {faults}"]

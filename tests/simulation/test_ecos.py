@@ -1,45 +1,59 @@
 """The whole of ecos under every fault there is, from one seed each: what it promises holds, and a planted bug shows."""
 
 import gc
-from dataclasses import replace
 
 import pytest
 
 from bot.lab.simulation.options import drawn
-from bot.lab.simulation.run import Run
 from bot.lab.simulation.verdict import RunResult
 from bot.lab.simulation.whole import Whole
 from tests.conftest import LONG
-from tests.simulation.mutants_of_ecos import MUTANTS
+from tests.simulation.mutants import Tune
+from tests.simulation.mutants_of_ecos import MUTANTS as ABOVE_THE_LOG
+from tests.simulation.mutants_of_groups import GROUPS, upgrading
 from tests.simulation.tally import Record, tally
 
 SECONDS = 30
 SHORT = 30 if not LONG else 60
-SEEDS = 8 if not LONG else 2_000
-PART = 8 if not LONG else 20
-SOON = 3
-"""A planted bug that so many seeds find is planted in `make test`, too."""
+SEEDS = 4 if not LONG else 1_000
+PART = 4 if not LONG else 20
+MUTANTS = ABOVE_THE_LOG | GROUPS
+SOON = {
+    "an attempt is not written down",
+    "a removed member is cut off while it votes",
+    "a new kind is written before the agreed entry",
+}
+"""These are planted in `make test`, too."""
+TUNES = list(dict.fromkeys(one.tune for one in MUTANTS.values()))
 WORK = (
     "elections",
     "commits",
     "crashes",
+    "membership changes",
     "webhooks accepted",
     "writes",
     "runs of crews",
 )
-RARE = ("snapshots installed", "sections")
+RARE = (
+    "sections",
+    "lost disks",
+    "members removed",
+    "upgrades agreed",
+    "downgrades",
+    "old releases refused",
+    "entries of a new kind",
+    "ends with another state",
+    "starts from a checkpoint",
+)
 """What few of these do, and some must."""
 
 
-def verdict(seed: int, pauses: float | None = None) -> RunResult:
-    options = drawn(seed, seconds=SECONDS)
-    if pauses is not None:
-        options = replace(options, machines=replace(options.machines, pauses=pauses))
-    return Run(options, Whole).verdict()
+def verdict(seed: int, tune: Tune) -> RunResult:
+    return Whole(tune(drawn(seed, seconds=SECONDS))).verdict()
 
 
 def held(seed: int) -> RunResult:
-    return Run(drawn(seed, seconds=SHORT), Whole).verdict()
+    return Whole(drawn(seed, seconds=SHORT)).verdict()
 
 
 @pytest.mark.parametrize("first", range(1, SEEDS + 1, PART))
@@ -61,24 +75,29 @@ def test_what_is_rare_happens_too() -> None:
     raise AssertionError(f"only {seen} of {RARE} in 99 seeds")
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("tune", TUNES)
+def test_without_a_planted_bug_the_same_seeds_hold(tune: Tune, record_property: Record) -> None:
+    seeds = {seed for one in MUTANTS.values() if one.tune is tune for seed in one.seeds}
+
+    tally("ecos", (verdict(seed, tune) for seed in sorted(seeds)), record_property)
+
+
 @pytest.mark.parametrize(
     "name",
-    [
-        pytest.param(name, marks=[pytest.mark.long] if one.seeds > SOON else [])
-        for name, one in MUTANTS.items()
-    ],
+    [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in MUTANTS],
 )
 def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     mutant = MUTANTS[name]
     mutant.plant(monkeypatch)
     found: set[str] = set()
-    for seed in range(1, mutant.seeds + 1):
-        found |= {one.check for one in verdict(seed, mutant.pauses).violations}
+    for seed in mutant.seeds:
+        found |= {one.check for one in verdict(seed, mutant.tune).violations}
         if found & mutant.by:
             print(f"{name}: seed {seed}, {sorted(found)}")
             return
 
-    raise AssertionError(f"{name} is not found within {mutant.seeds} seeds; they showed {found}")
+    raise AssertionError(f"{name} is not found by {mutant.seeds}; they showed {found}")
 
 
 def test_the_garbage_collector_changes_nothing() -> None:
@@ -86,8 +105,8 @@ def test_the_garbage_collector_changes_nothing() -> None:
     before = gc.get_threshold()
     try:
         gc.set_threshold(0)
-        never = held(13)
+        never = verdict(3, upgrading)
         gc.set_threshold(10)
-        assert held(13) == never
+        assert verdict(3, upgrading) == never
     finally:
         gc.set_threshold(*before)

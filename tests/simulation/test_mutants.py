@@ -12,6 +12,7 @@ from tests.simulation.mutants import Tune, as_drawn
 from tests.simulation.mutants_of_calls import CALLS
 from tests.simulation.mutants_of_ecos import MUTANTS as MUTANTS_OF_ECOS
 from tests.simulation.mutants_of_elections import ELECTIONS
+from tests.simulation.mutants_of_groups import GROUPS
 from tests.simulation.mutants_of_membership import MEMBERSHIP
 from tests.simulation.mutants_of_the_log import LOG
 
@@ -45,6 +46,7 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
     """Also those that only `make test-long` looks for: a renamed function shows here at once."""
     plants = [one.plant for one in MUTANTS.values()]
     plants += [one.plant for one in MUTANTS_OF_ECOS.values()]
+    plants += [one.plant for one in GROUPS.values()]
     for plant in plants:
         with monkeypatch.context() as patch:
             plant(patch)

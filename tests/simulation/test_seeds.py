@@ -6,7 +6,6 @@ from dataclasses import replace
 
 import pytest
 
-from bot.lab.simulation.clients import Clients
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.run import Run
 from bot.lab.simulation.verdict import RunResult
@@ -30,7 +29,7 @@ def verdicts(first: int, last: int) -> Iterator[RunResult]:
         if seed % LOSSES == 0:
             disks, load = replace(options.disks, losses=12), replace(options.load, changes=0)
             options = replace(options, disks=disks, load=load)
-        yield Run(options, Clients).verdict()
+        yield Run(options).verdict()
 
 
 @pytest.mark.parametrize("first", range(1, SEEDS, PART))

@@ -5,7 +5,7 @@ reads the disks.
 """
 
 from bisect import bisect_right
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Protocol
 
@@ -29,7 +29,7 @@ class Violated(Exception):
     """``check``: which one failed; the message says for whom."""
 
     def __init__(self, check: str, found: str) -> None:
-        super().__init__(f"{check}: {found}")
+        super().__init__(found)
         self.check = check
 
 
@@ -47,12 +47,13 @@ class Held(Protocol):
 class Checks:
     """``disks``: of all members that ever were; None for a lost one, whose contents are unknown."""
 
-    def __init__(self, disks: Mapping[NodeId, Held | None], founders: Electorate) -> None:
+    def __init__(self, founders: Electorate) -> None:
         self.agreed: list[Committed] = []
+        self.on_agreed: Callable[[Committed], None] = lambda _: None
+        self.disks: dict[NodeId, Held | None] = {}
         self.leaders: dict[Term, NodeId] = {}
         self.committed = Index(0)  # by any leader
         self._hashes: list[bytes] = []  # of ``agreed``
-        self._disks = disks
         self._votes: dict[tuple[NodeId, Term], NodeId] = {}
         self._changes: dict[NodeId, list[Index]] = {}  # where each member's log changes the members
         self._begun: set[Term] = {Term(0)}  # terms in which somebody asked for votes
@@ -66,6 +67,13 @@ class Checks:
     def digest(self) -> str:
         """The last hash of the chain over everything that was agreed on."""
         return self._hashes[-1].hex()[:16] if self._hashes else ""
+
+    def inherit(self, run: Sequence[Committed]) -> None:
+        """The log that the group is founded on."""
+        for committed in run:
+            self._agree(committed)
+            self._begun.add(committed.entry.term)
+        self.committed = Index(len(run))
 
     def started(self, member: Member, head: Head, rest: Sequence[Committed]) -> None:
         """``rest``: what the disk has after the entries that are agreed on, if it has more."""
@@ -120,7 +128,7 @@ class Checks:
 
     def promises(self, message: Peer) -> None:
         """Called when a promise is sent: it must be on disk, or a later promise that replaces it."""
-        disk = self._disks[message.source]
+        disk = self.disks[message.source]
         if disk is None:
             return
         match message:
@@ -144,15 +152,18 @@ class Checks:
             if nth > self.committed:
                 raise Violated("state machine safety", f"{me} applies {nth}, not committed")
             if nth > len(self.agreed):
-                self.agreed.append(committed)
+                self._agree(committed)
                 self._electorate(committed)
-                last = self._hashes[-1] if self._hashes else bytes(32)
-                self._hashes.append(link(last, committed))
             elif self.agreed[nth - 1] != committed:
                 raise Violated("state machine safety", f"{me} applies another {nth}: {committed}")
         end = after + len(run)
         if end and self._hashes[end - 1] != digest:
             raise Violated("state machine safety", f"{me} has another history up to {end}")
+
+    def _agree(self, committed: Committed) -> None:
+        self.agreed.append(committed)
+        self._hashes.append(link(self._hashes[-1] if self._hashes else bytes(32), committed))
+        self.on_agreed(committed)
 
     def _begins(self, member: Member) -> None:
         """Only a candidate starts a term; a pre-vote does not (§9.6)."""
@@ -196,7 +207,7 @@ class Checks:
         """Whether the entry is in its log, or in the snapshot on its disk that replaced the start of the log."""
         if index >= member.log.first:
             return member.log.term(index) == self._terms[index]
-        disk = self._disks[member.me]
+        disk = self.disks[member.me]
         return disk is not None and disk.holds(index, self._terms[index])
 
     def _committed(self, member: Member, index: Index) -> None:
@@ -205,7 +216,7 @@ class Checks:
         if member.role is not Role.LEADER or term != member.term:
             raise Violated("commit rule", f"{member.me} commits {index} of {term} in {member.term}")
         for half in self._halves(member):
-            disks = [self._disks.get(voter) for voter in half]
+            disks = [self.disks.get(voter) for voter in half]
             have = sum(disk is None or disk.holds(index, term) for disk in disks)
             if half and have <= len(half) // 2:
                 what = f"{index} of {term} is on {have} disks of {sorted(half)}"

@@ -12,7 +12,7 @@ from bot.lab.simulation.call import Call
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group
 from bot.lab.simulation.history import Append, Barrier, Unplaced
-from bot.lab.simulation.machine import KIND, Below, Machine, Registers
+from bot.lab.simulation.machine import KIND
 from bot.lab.simulation.process import Process
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.verdict import Violation
@@ -27,7 +27,7 @@ _BATCH = 3
 
 
 class Clients:
-    """See ``Above``: registers at each replica, and clients that write and read them."""
+    """They write and read registers. ``placed``: the highest index that one has received."""
 
     def __init__(self, world: World, group: Group) -> None:
         self._world = world
@@ -46,22 +46,13 @@ class Clients:
     def calm(self) -> None:
         self._calm = True
 
-    def machine(self, process: Below) -> Machine:
-        return Registers()
-
-    def probe(self, process: Below) -> None:
+    def probe(self, process: Process) -> None:
         self._ask(process, [self._proposal()])
-
-    def owed(self) -> str | None:
-        return None
 
     def violations(self) -> Iterator[Violation]:
         """Each register must be linearizable."""
         for one in unexplained(self._world.witness.calls()):
             yield Violation("linear registers", one)
-
-    def counts(self) -> dict[str, int]:
-        return {}
 
     def _repeat(self, mean: int, ask: partial[None] | object) -> None:
         """Call ``ask`` at random intervals, until the run is calm."""
@@ -81,7 +72,7 @@ class Clients:
             invoked = self._world.timeline.steps
             process.barrier(partial(self._was_read, process, register, invoked))
 
-    def _ask(self, process: Below, batch: Sequence[Proposal]) -> None:
+    def _ask(self, process: Process, batch: Sequence[Proposal]) -> None:
         self._world.counts["proposals"] += len(batch)
         invoked = self._world.timeline.steps
         process.append(batch, partial(self._was_answered, batch, invoked))
@@ -118,9 +109,9 @@ class Clients:
             return  # they may return an old value
         returned, witness = self._world.timeline.steps, self._world.witness
         witness.barriers.append(Barrier(invoked, returned, answer.index))
-        if isinstance(process.machine, Registers):
-            value = process.machine.values.get(register)
-            witness.called(Call(register, None, invoked, returned, value))
+        witness.called(
+            Call(register, None, invoked, returned, process.machine.values.get(register))
+        )
 
     def _somebody(self) -> Process | None:
         running = self._group.running

@@ -55,6 +55,18 @@ class VirtualLoop(asyncio.AbstractEventLoop):
             if isinstance(coroutine, Coroutine) and getcoroutinestate(coroutine) == CORO_CREATED:
                 coroutine.close()  # or Python warns that it was never awaited
 
+    def unwind(self) -> None:
+        """Cancel all tasks, in any order, and close. The garbage collector cannot end one that awaits at its exit."""
+        while tasks := asyncio.all_tasks(self):
+            for task in tasks:
+                task.cancel()
+            self.turn()
+        self.close()
+
+    def call_now(self, callback: Callable[[*Arguments], object], *args: *Arguments) -> None:
+        """From outside of the loop."""
+        self._fire(asyncio.Handle(callback, args, self))
+
     def is_closed(self) -> bool:
         return self._closed
 

@@ -5,37 +5,21 @@ from functools import partial
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import Peer
 from bot.errors import Misconfigured
-from bot.lab.simulation.checks import Held
-from bot.lab.simulation.dice import Dice
+from bot.lab.simulation.host import HEARD, Hosts
 from bot.lab.simulation.member import Replica
 from bot.lab.simulation.process import Process
 from bot.lab.simulation.world import World
 
-_HEARD = 0.5
-"""The share of peers that notice when a process ends."""
 
+class Group(Hosts[Process]):
+    """``idle``: removed members, and those left out when the faults end."""
 
-class Group:
-    """``idle``: those that are not restarted: removed members, and those left out when the faults end."""
+    replicas: dict[NodeId, Replica]
 
-    def __init__(self, world: World, disks: dict[NodeId, Held | None]) -> None:
-        self.replicas: dict[NodeId, Replica] = {}
-        self.idle: set[NodeId] = set()
-        self._world = world
-        self._disks = disks
-        self._dice = Dice(world.options.seed, "group")
-
-    @property
-    def running(self) -> list[Process]:
-        """Processes that are not paused."""
-        found = (replica.running for replica in self.replicas.values())
-        return [process for process in found if process is not None]
-
-    @property
-    def leader(self) -> NodeId | None:
-        """The running leader with the highest term."""
-        leading = [p.driver.node.member for p in self.running if p.driver.leads]
-        return max(leading, key=lambda member: member.term).me if leading else None
+    def __init__(self, world: World) -> None:
+        super().__init__(world)
+        self.replicas = {}
+        self._disks = world.checks.disks
 
     def found(self) -> None:
         for name in sorted(self._world.founders.members):
@@ -53,8 +37,9 @@ class Group:
         if replica is not None and replica.process is not None:
             replica.process.hear(message)
 
-    def restart(self, replica: Replica) -> None:
+    def restart(self, name: NodeId) -> None:
         """Start a replica that is down. One with a damaged disk is refused and never comes back."""
+        replica = self.replicas[name]
         if replica.process is not None or replica.lost or replica.name in self.idle:
             return
         try:
@@ -71,22 +56,13 @@ class Group:
         self.idle = set(self.replicas) - core
         for replica in self.replicas.values():
             if replica.name in core:
-                self.restart(replica)
+                self.restart(replica.name)
             else:
                 replica.ended("for good")
 
-    def end(self) -> None:
-        """End all processes."""
-        for replica in self.replicas.values():
-            if replica.process is not None:
-                replica.process.end()
-
-    def _ended(self, replica: Replica) -> None:
-        self._world.counts["ends"] += 1
+    def _ended(self, name: NodeId) -> None:
         for process in self.running:
-            if self._dice.chance(_HEARD):
+            if self._dice.chance(HEARD):
                 delay = self._dice.between(1, self._world.options.timeout // 4)
-                process.after(delay, partial(process.hear_lost, replica.name))
-        most = self._world.options.machines.down
-        down = self._dice.between(0, most // 50 if self._dice.chance(0.4) else most)
-        self._world.timeline.after(down, self.restart, replica)
+                process.after(delay, partial(process.hear_lost, name))
+        super()._ended(name)

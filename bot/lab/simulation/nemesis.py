@@ -6,10 +6,8 @@ from functools import partial
 from bot.lab.simulation import partitions
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.disk import Failure
-from bot.lab.simulation.group import Group
-from bot.lab.simulation.member import Replica
+from bot.lab.simulation.host import Host, Hosts, Point, Program
 from bot.lab.simulation.network import Way
-from bot.lab.simulation.process import Point, Process
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.world import World
 
@@ -21,7 +19,7 @@ _LEADER = 0.4
 
 
 class Nemesis:
-    def __init__(self, world: World, group: Group) -> None:
+    def __init__(self, world: World, group: Hosts[Program]) -> None:
         self._world = world
         self._group = group
         self._dice = Dice(world.options.seed, "nemesis")
@@ -78,21 +76,12 @@ class Nemesis:
         replica = self._victim()
         if replica is None or replica.process is None:
             return
-        self._count("pauses")
-        self._world.trace.note(f"{replica.name} stands still")
-        replica.process.inbox = []
-        pause = self._soon(2 * self._world.options.timeout)
-        self._world.timeline.after(pause, self._resume, replica.process)
-
-    def _resume(self, process: Process) -> None:
-        if not process.ended and process.inbox is not None:
-            self._world.trace.note(f"{process.host.name} goes on")
-            process.resume()
+        replica.process.pause(self._soon(2 * self._world.options.timeout))
 
     def _rush(self) -> None:
         """Make several members ask for votes in one term; sometimes one of them ends meanwhile."""
         self._count("rushes")
-        running = [one for one in self._group.running if not one.driver.leads]
+        running = [one for one in self._group.running if not one.leads]
         for process in running:
             wait = self._dice.between(0, self._world.options.tick)
             self._world.timeline.after(wait, self._hurry, process)
@@ -100,7 +89,7 @@ class Nemesis:
             process = self._dice.choice(running)
             process.doom = self._dice.choice((Point.VOTED, Point.BEFORE_PROMISES, Point.OPENING))
 
-    def _hurry(self, process: Process) -> None:
+    def _hurry(self, process: Program) -> None:
         if not (self._calm or process.ended or process.inbox is not None):
             process.hurry()
 
@@ -152,7 +141,7 @@ class Nemesis:
         else:
             self._world.trace.note("network whole")
 
-    def _victim(self) -> Replica | None:
+    def _victim(self) -> Host[Program] | None:
         leader = self._group.leader
         if leader is not None and self._dice.chance(_LEADER):
             return self._group.replicas[leader]

@@ -6,9 +6,9 @@ Messages arrive unchanged: members trust one another.
 from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from typing import Any, Protocol
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.messages import Peer
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.options import Wire
 from bot.lab.simulation.timeline import Micros, Timeline
@@ -18,6 +18,14 @@ Way = tuple[NodeId, NodeId]
 _ONE = 1 << 16
 _LATE = 40
 """A reordered message is late by up to this many delays."""
+
+
+class Addressed(Protocol):
+    @property
+    def source(self) -> NodeId: ...
+
+    @property
+    def target(self) -> NodeId: ...
 
 
 @dataclass(slots=True)
@@ -36,12 +44,12 @@ class Network:
         self._wire = wire
         self._dice = Dice(seed, "network")
         self._timeline = timeline
-        self._deliver: Callable[[Peer], None]
+        self._deliver: Callable[[Any], None]
         self._links: dict[Way, _Link] = {}
         self._cut: frozenset[Way] = frozenset()
         self._age = 0
 
-    def connect(self, deliver: Callable[[Peer], None]) -> None:
+    def connect(self, deliver: Callable[[Any], None]) -> None:
         """``deliver`` gets every message that arrives."""
         self._deliver = deliver
 
@@ -55,7 +63,7 @@ class Network:
         self._links, self._cut = {}, frozenset()
         self._age += 1
 
-    def send(self, message: Peer) -> None:
+    def send(self, message: Addressed) -> None:
         way = (message.source, message.target)
         link = self._links.get(way) or self._made(way)
         bits = self._dice.bits()
@@ -68,7 +76,7 @@ class Network:
             self.counts["duplicated"] += 1
             self._carry(message, link, self._dice.bits())
 
-    def _carry(self, message: Peer, link: _Link, bits: int) -> None:
+    def _carry(self, message: Addressed, link: _Link, bits: int) -> None:
         when = self._timeline.now + self._wire.delay + (bits >> 16) % (self._wire.jitter + 1)
         if bits % _ONE < link.reordering:
             self.counts["reordered"] += 1
@@ -77,7 +85,7 @@ class Network:
             link.free = when = max(when, link.free)
         self._timeline.at(when, self._arrive, message, self._age)
 
-    def _arrive(self, message: Peer, age: int) -> None:
+    def _arrive(self, message: Addressed, age: int) -> None:
         if age != self._age:
             return
         if (message.source, message.target) in self._cut:

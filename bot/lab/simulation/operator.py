@@ -168,7 +168,7 @@ class Operator:
             name = replica.name
             if name in members and name in self._group.idle:
                 self._group.idle.discard(name)
-                self._group.restart(replica)
+                self._group.restart(replica.name)
             elif name not in members | self._joining | self._group.idle:
                 delay = self._dice.between(0, 4 * self._world.options.timeout)
                 self._world.timeline.after(delay, self._retire, replica)

@@ -33,7 +33,7 @@ class Wire:
 class Machines:
     """Per minute, in the whole group. ``skew``: how much faster or slower a member's ticks may be.
 
-    ``rushes``: all members stop waiting for the leader at about the same moment.
+    ``rushes``: all members stop waiting for the leader at about the same moment. ``divergences``: a state is damaged.
     """
 
     crashes: float
@@ -42,6 +42,7 @@ class Machines:
     skew: float
     down: Micros
     rushes: float
+    divergences: float
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,18 +58,22 @@ class Disks:
 
 @dataclass(frozen=True, slots=True)
 class Load:
-    """Per second: batches and reads. Per minute: membership changes and transfers. ``bytes``: the most per proposal."""
+    """Per second: batches and reads. Per minute: changes, transfers, upgrades. ``bytes``: the most per proposal."""
 
     appends: float
     reads: float
     bytes: int
     changes: float
     transfers: float
+    upgrades: float
 
 
 @dataclass(frozen=True, slots=True)
 class Compaction:
-    """After ``every`` entries (0: never) a snapshot is taken, and all but the newest ``margin`` are dropped."""
+    """After ``every`` entries (0: never) a snapshot is taken, and all but the newest ``margin`` are dropped.
+
+    All of ecos keeps its log, and takes a checkpoint instead.
+    """
 
     every: int
     margin: int
@@ -143,6 +148,7 @@ def _machines(dice: Dice, tick: Micros) -> Machines:
         skew=_perhaps(dice, 0.01, 0.3),
         down=dice.between(5, 60) * tick,
         rushes=_perhaps(dice, 2, 12),
+        divergences=_perhaps(dice, 2, 6),
     )
 
 
@@ -163,6 +169,7 @@ def _load(dice: Dice) -> Load:
         bytes=dice.choice((16, 64, 512)),
         changes=_perhaps(dice, 4, 20),
         transfers=_perhaps(dice, 2, 20),
+        upgrades=_perhaps(dice, 5, 30),
     )
 
 

@@ -1,203 +1,265 @@
-"""One replica above the log: the code of production, on the virtual time of its process.
+"""One process of a member: the parts of production, started and stopped in the order of ``bot/running.py``.
 
-Only the connections to the log, to GitHub and to a crew are simulated.
+Only the disk, and the connections to other members, to GitHub and to a crew are simulated.
 """
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Coroutine, MutableMapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection, MutableMapping, Sequence
 from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from bot.cluster.driver import Answer
-from bot.cluster.journal import replica_of
-from bot.cluster.outcome import NotCommitted
+from bot.cluster.journal import node_of, replica_of
+from bot.cluster.peers import Identity
 from bot.cluster.port import Fence, Receipt
-from bot.cluster.tail import Tail
+from bot.cluster.raft import Membership
 from bot.crews.port import Job
-from bot.errors import Outage
+from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
+from bot.group.changes import Changes
+from bot.group.member import Member, refuse_older
+from bot.group.roster import KEY, Roster
 from bot.lab.sandbox.wire import Webhook
+from bot.lab.simulation.census import DISKS, FOUNDER, GROUP, Census
+from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.crew import Crew
 from bot.lab.simulation.dice import Dice
-from bot.lab.simulation.event_loop import virtual_loop
+from bot.lab.simulation.disk import Failure
+from bot.lab.simulation.engine import EngineProcess
 from bot.lab.simulation.github import APP_ID, SECRET, GitHub
-from bot.lab.simulation.machine import Answered, Below
+from bot.lab.simulation.host import Host, Program
+from bot.lab.simulation.releases import NOVELTY, digest, version_of
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.watch import Watch
+from bot.lab.simulation.world import World
 from bot.orchestrator.limits import Limits
 from bot.orchestrator.ports import Ports
 from bot.record.entry import Committed, Proposal
-from bot.record.payload import cause_of
+from bot.record.payload import Payload, cause_of
 from bot.record.policy import Policy
 from bot.record.text import SALT_BYTES
 from bot.replica import App, Replica
 from bot.state.model import State
-from bot.vocabulary import DeliveryId, Index, Term
-from bot.webhooks.door import COMMITTED, Door, Hook
+from bot.vocabulary import Index, Term
+from bot.webhooks.door import COMMITTED, NOT_LISTED, Door, Hook
+
+_LATE = 5
+"""The most seconds by which a slow disk keeps a change of the group from the state."""
+_WRITES = 300
+"""So many writes on GitHub bring as many pauses as one minute."""
 
 
 @dataclass(frozen=True, slots=True)
 class Town:
-    """What all replicas share. ``reigning``: the term of the newest committed entry, as seen from outside."""
+    """What all members share."""
 
+    world: World
     github: GitHub
-    policy: Policy
     limits: Limits
-    seed: int
     watch: Watch
-    reigning: Callable[[], Term]
+    census: Census
+
+    @property
+    def reigning(self) -> Term:
+        """The term of the newest committed entry, as seen from outside."""
+        return self.world.checks.agreed[-1].entry.term
 
 
-class _Time:
-    def __init__(self, below: Below) -> None:
-        self._below = below
+@dataclass(slots=True)
+class Setup:
+    """What is installed on a host. ``serial``: of its certificate; ``None`` once it has learned that it is revoked."""
 
-    def seconds(self) -> float:
-        return self._below.elapsed / SECOND
-
-    def after(self, seconds: float, call: Callable[[], None]) -> None:
-        self._below.after(round(seconds * SECOND), call)
+    serial: str | None
+    release: int = 0
+    policy: Policy | None = None
 
 
-class _Log:
-    """The log, for this process. ``asked``: its term, and ``reigning``, when the current task confirmed its lead."""
+class _Watched:
+    """The member's log, and GitHub. ``_asked``: the term, and ``reigning``, when this task confirmed its lead."""
 
-    def __init__(self, below: Below, town: Town) -> None:
-        self._below = below
+    def __init__(self, process: "Pipeline", town: Town) -> None:
+        self._process = process
         self._town = town
-        self._tail = Tail(below.history)
-        self.term: Term | None = None
-        self.asked: ContextVar[tuple[Term, Term] | None] = ContextVar("asked", default=None)
-
-    def grow(self, run: tuple[Committed, ...]) -> None:
-        """Add ``run``, unless the disk had it at the start."""
-        if run[-1].entry.index > self._tail.head:
-            self._tail.add(run)
+        self._log = process.member.log
+        self._asked: ContextVar[tuple[Term, Term] | None] = ContextVar("asked", default=None)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        return (await self._answer(lambda answered: self._below.append(batch, answered))).receipts
+        return await self._log.append(batch)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
-        return self._tail.follow(after)
+    async def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+        dice, stalls = self._process.dice, self._town.world.options.disks.stalls
+        async for run in self._log.tail(after):
+            if self._strikes(5 * stalls) and any(one.entry.key == KEY for one in run):
+                await asyncio.sleep(dice.between(1, _LATE))
+            yield run
 
     async def confirm(self, fence: Fence) -> None:
-        reigning = self._town.reigning()
-        await self._answer(self._below.barrier)
-        if fence.term != self.term:
-            raise NotCommitted(f"term {fence.term} does not lead any more")
-        self.asked.set((fence.term, reigning))
-
-    async def _answer(self, ask: Callable[[Answered], None]) -> Answer:
-        """There is no answer if the process ends."""
-        future: asyncio.Future[Answer] = asyncio.get_running_loop().create_future()
-
-        def answered(answer: Answer | None) -> None:
-            if answer is not None and not future.done():
-                future.set_result(answer)
-
-        ask(answered)
-        answer = await future
-        if answer.error is not None:
-            raise answer.error
-        return answer
-
-
-class _Way:
-    """The connection to GitHub."""
-
-    def __init__(self, below: Below, town: Town, log: _Log) -> None:
-        self._below = below
-        self._town = town
-        self._log = log
-        self._led = Term(0)
+        options = self._town.world.options
+        if self._strikes(options.machines.pauses / _WRITES):
+            self._process.pause(2 * options.timeout)
+            await asyncio.sleep(1 / SECOND)
+        reigning = self._town.reigning
+        await self._log.confirm(fence)
+        self._asked.set((fence.term, reigning))
 
     async def send(self, call: Call) -> Outcome:
-        future: asyncio.Future[Outcome] = asyncio.get_running_loop().create_future()
+        """If a task writes without having confirmed its lead, the current ``reigning`` counts."""
+        process, town = self._process, self._town
+        if process.ended:
+            raise asyncio.CancelledError
         if call.writes:
-            self._watch(call)
-
-        def answered(outcome: Outcome) -> None:
-            self._below.after(0, partial(_answer, future, outcome))
-
-        self._town.github.send(call, answered)
+            term, reigning = self._asked.get() or (process.state.term, town.reigning)
+            self._asked.set(None)
+            town.watch.wrote(process.name, term, reigning, call)
+        future: asyncio.Future[Outcome] = process.events.create_future()
+        town.github.send(call, lambda outcome: process.do(partial(_answer, future, outcome)))
         return await future
 
-    def _watch(self, call: Call) -> None:
-        """Record a write. If the task has not confirmed its lead, the current ``reigning`` counts."""
-        self._led = self._log.term or self._led
-        term, reigning = self._log.asked.get() or (self._led, self._town.reigning())
-        self._log.asked.set(None)
-        self._town.watch.wrote(self._below.name, term, reigning, call)
+    def _strikes(self, rate: float) -> bool:
+        world, process = self._town.world, self._process
+        calm = process.ended or world.timeline.now >= world.options.seconds * SECOND
+        return not calm and process.dice.chance(rate)
 
 
-class Pipeline:
-    """See ``Machine``."""
+class Pipeline(EngineProcess):
+    """Raises ``NewerLedger`` if its release is too old. ``diverged``: its state was damaged on purpose."""
 
-    def __init__(self, below: Below, town: Town) -> None:
-        self._below = below
-        self._town = town
-        self._dice = Dice(town.seed, "river", below.name, below.now)
-        self._events = virtual_loop(_Time(below))
-        with self._events.running():
-            self._log = _Log(below, town)
-            crew = Crew(self._dice, self._started)
-            way = _Way(below, town, self._log)
-            ports = Ports(lambda: below.now, below.history, self._log, way, crew, lambda _: None)
-            self._replica = Replica(App(APP_ID), ports, self._salt, Pacer(), town.limits)
-            self._replica.recover()
-            self._door = self._replica.door(Hook(APP_ID, (SECRET.encode(),)))
-            self._start(self._replica.shell.run(self.state.applied))
+    def __init__(self, host: Host[Program], town: Town, me: Identity, setup: Setup) -> None:
+        self.release = setup.release
+        roster, version = Roster(GROUP, host.disk), version_of(self.release)
+        refuse_older(version, roster)
+        membership = Membership.of(me.replica, replica_of(FOUNDER), town.census.founded)
+        super().__init__(host, town.world, me, membership)
+        self.dice = Dice(host.dice.bits(), "process")
+        self.diverged = self.stopping = False
+        self._town, self._setup = town, setup
+        self._tasks: set[asyncio.Task[None]] = set()
+        with self.events.running():
+            hashed = partial(digest, self.release)
+            self.member = member = Member(self.engine, self.peers, roster, version, hashed)
+            self.changes = Changes(member)
+            way, crew = _Watched(self, town), Crew(self.dice, self._started)
+            ports = Ports(lambda: host.now, host.disk, way, way, crew, lambda _: None, self._folded)
+            self.replica = Replica(
+                App(APP_ID), ports, partial(salt, self.dice), Pacer(), town.limits
+            )
+            self.replica.recover()
+        self.peers.on_expect = self._dials
+        self._door = self.replica.door(Hook(APP_ID, (SECRET.encode(),)), self._answered, member)
+        self.start(partial(self.replica.shell.run, self.state.applied))
+        prepare = partial(self.replica.adopt, setup.policy)
+        self._belonging = self.start(partial(member.run, self.replica, prepare))
+        self.start(self._leave)
+        self.start(self._supervise)
+        if self.release:
+            self.start(self._innovate)
 
     @property
     def state(self) -> State:
-        return self._replica.state
+        return self.replica.state
 
-    def applied(self, run: Sequence[Committed]) -> None:
-        if run:
-            self._log.grow(tuple(run))
+    def start(self, work: Callable[[], Awaitable[object]]) -> "asyncio.Task[None]":
+        async def run() -> None:
+            await work()
 
-    def leads(self, term: Term | None) -> None:
-        self._log.term = term
-        with self._events.running():
-            if term is None:
-                self._replica.shell.yield_lead()
-            else:
-                fence = Fence(term, replica_of(self._below.name))
-                self._start(self._lead(fence, self._below.history.head().index))
+        task = self.events.create_task(run())
+        self._tasks.add(task)
+        task.add_done_callback(self._done)
+        return task
 
-    def ended(self) -> None:
-        self._events.close()
+    def diverge(self) -> None:
+        """Change a counter that no decision reads."""
+        self.diverged = True
+        self.state.saved += 1
 
-    def holds(self, guid: DeliveryId) -> bool:
-        """Whether this delivery is in the log."""
-        return self._replica.received(cause_of(APP_ID, guid))
+    async def stop(self, why: str) -> None:
+        """As after SIGTERM."""
+        if self.stopping:
+            return
+        self.stopping = True
+        self._belonging.cancel()
+        await asyncio.wait({self._belonging})
+        await self.replica.shell.stop()
+        await self.engine.close()
+        self.after(0, partial(self.host.ended, why))
 
-    def receive(self, webhook: Webhook) -> None:
-        with self._events.running():
-            self._start(self._receive(webhook))
-
-    async def _lead(self, fence: Fence, upto: Index) -> None:
-        self._replica.shell.lead(fence, upto)
-        with suppress(Outage):  # the lead is lost; the next leader adopts the policy
-            await self._replica.adopt(self._town.policy)
-
-    async def _receive(self, webhook: Webhook) -> None:
+    async def receive(self, webhook: Webhook) -> None:
         status = await delivered(self._door, webhook)
-        if self._town.github.delivered(webhook, status) and status == COMMITTED.status:
+        heard = not self.ended and self._town.github.delivered(webhook, status)
+        if heard and status == COMMITTED.status:
             self._town.watch.accepted.append(webhook.guid)
+            if not self.host.disk.by_key(cause_of(APP_ID, webhook.guid)):
+                raise Violated("P1", f"{webhook.guid} is answered 202, and is not committed")
+
+    async def _supervise(self) -> None:
+        """Raise the error that stops the engine at once, even if the state is behind."""
+        async for _ in self.engine.tail(self.state.applied):
+            pass
+
+    async def _leave(self) -> None:
+        await self.peers.removed.wait()
+        serial = self.peers.me.serial
+        self._town.census.dismiss(serial)
+        if self._setup.serial == serial:
+            self._setup.serial = None
+        await self.stop("because it was removed")
+
+    async def _innovate(self) -> None:
+        while True:
+            await asyncio.sleep(1)
+            with suppress(Outage):
+                await self.member.log.append([NOVELTY])
+                return
+
+    def _folded(self, before: State, after: State, payload: Payload | None) -> None:
+        self.member.folded(before, after, payload)
+        census, acts = self._town.census, self.replica.shell.leading
+        if acts and self.leads is None:
+            raise Violated("P4", f"{self.name} acts at {after.applied}, and does not lead")
+        if acts and self.release > census.release:
+            raise Violated("upgrade", f"{self.name} acts with release {self.release} too early")
+
+    def _dials(self, addresses: Collection[str]) -> None:
+        """A member that is up to date must connect to every voter."""
+        checks = self._world.checks
+        if self.state.applied == len(checks.agreed):
+            for node in sorted(map(node_of, self.engine.electorate.voters)):
+                if checks.disks[node] is not None and f"{node // DISKS}" not in addresses:
+                    raise Violated("connection", f"{self.name} does not dial the voter {node}")
+
+    def _answered(self, event: str, outcome: str) -> None:
+        """People begin only when their owner is listed."""
+        if outcome == NOT_LISTED.outcome:
+            raise Violated("P1", f"{self.name} answers 204 to {event} of a listed owner")
 
     def _started(self, job: Job) -> None:
-        self._town.watch.started(self._below.name, self._log.term, job, self.state.applied)
+        if not self.ended:
+            self._town.watch.started(self.name, self.leads, job, self.state.applied)
 
-    def _start(self, work: Coroutine[None, None, None]) -> None:
-        self._events.create_task(work).add_done_callback(_ended)
+    def _done(self, task: "asyncio.Task[None]") -> None:
+        """An error ends the process if a fault explains it. Any other one fails the run."""
+        self._tasks.remove(task)
+        if self.ended or task.cancelled() or (error := task.exception()) is None:
+            return
+        if isinstance(error, NewerLedger) and self.release < self._town.census.release:
+            how = "with too old a release"
+        elif isinstance(error, Misconfigured):
+            if not self.diverged:
+                raise Violated("P5", f"{self.name} stops: {error}")
+            how = "with another state"
+        elif isinstance(error, Outage) and (failure := self.engine.status().fault) in [*Failure]:
+            how = "with a full disk" if failure == Failure.FULL else "with a failed sync"
+        else:
+            raise error.__cause__ or error
+        self._world.counts[f"ends {how}"] += 1
+        self.host.ended(how)
 
-    def _salt(self) -> bytes:
-        return (self._dice.bits() << 64 | self._dice.bits()).to_bytes(SALT_BYTES, "big")
+
+def salt(dice: Dice) -> bytes:
+    return (dice.bits() << 64 | dice.bits()).to_bytes(SALT_BYTES, "big")
 
 
 def _answer(future: "asyncio.Future[Outcome]", outcome: Outcome) -> None:
@@ -220,8 +282,3 @@ async def delivered(door: Door, webhook: Webhook) -> int:
     scope = {"type": "http", "method": "POST", "path": "/webhooks", "headers": headers}
     await door(scope, receive, send)
     return int(answers[0]["status"])
-
-
-def _ended(task: "asyncio.Task[None]") -> None:
-    """Raise the error that stopped a task, so that the simulation fails."""
-    task.result()

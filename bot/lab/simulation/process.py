@@ -3,14 +3,10 @@
 It may end at any moment. It must not do more for the driver than production does.
 """
 
-from collections.abc import Callable, Iterable, Sequence
-from enum import StrEnum
+from collections.abc import Iterable, Sequence
 from functools import partial
 
 from bot.cluster.driver import Driver, Settled, Ticket, Turn
-from bot.cluster.history import Reading
-from bot.cluster.journal import replica_of
-from bot.cluster.port import TERM_STARTED
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Opening
 from bot.consensus.raft.membership import MembershipChange
@@ -27,36 +23,18 @@ from bot.consensus.raft.ready import Persist
 from bot.errors import Outage
 from bot.lab.simulation.compaction import Compacting
 from bot.lab.simulation.dice import Dice
-from bot.lab.simulation.host import Host
-from bot.lab.simulation.machine import Answered
-from bot.lab.simulation.timeline import Micros
+from bot.lab.simulation.host import Host, Point, Program
+from bot.lab.simulation.machine import Answered, Registers
 from bot.lab.simulation.witness import slot_of
 from bot.lab.simulation.world import World
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, Term
 
 
-class Point(StrEnum):
-    """Where a process may end, besides between two events."""
-
-    OPENING = "after its opening entry has left, and before it is written"
-    BEFORE_WRITE = "before a write"
-    BEFORE_SYNC = "before a sync"
-    BEFORE_PROMISES = "between sync and promises"
-    VOTED = "after its vote has left"
-    WHILE_APPLYING = "while applying"
-
-
-class Process:
-    """``inbox`` is a list while the process is paused: it handles what arrives afterwards."""
-
-    def __init__(self, host: Host, world: World, *, fresh: bool, seed: int) -> None:
+class Process(Program):
+    def __init__(self, host: Host[Program], world: World, *, fresh: bool, seed: int) -> None:
         """Raises ``Misconfigured`` if the disk is another member's."""
-        self.host = host
-        self.ended = False
-        self.doom: Point | None = None
-        self.inbox: list[Callable[[], None]] | None = None
-        self._world = world
+        super().__init__(host, world)
         self._journal = Compacting(host.disk, world.founders)
         self.incarnation = self._journal.start(host.name, fresh=fresh)
         host.disk.sync()
@@ -65,26 +43,17 @@ class Process:
         self._dice = Dice(seed, "process")
         self._waiting: dict[Ticket, Answered] = {}
         self._writing = False
-        self._leads: Term | None = None
-        self.machine = world.machine(self)
+        self.machine = Registers()
         self.applied = self._begin()
         self._seen = world.witness.begins(host.name, self.applied)
 
     @property
-    def name(self) -> NodeId:
-        return self.host.name
+    def leads(self) -> Term | None:
+        return self.driver.node.member.term if self.driver.leads else None
 
     @property
     def now(self) -> Instant:
         return self.host.now
-
-    @property
-    def elapsed(self) -> Micros:
-        return self._world.timeline.now
-
-    @property
-    def history(self) -> Reading:
-        return self.host.disk
 
     def append(self, batch: Sequence[Proposal], answered: Answered) -> None:
         self._waiting[self.driver.append(batch, self.now)] = answered
@@ -93,15 +62,6 @@ class Process:
     def barrier(self, answered: Answered) -> None:
         self._waiting[self.driver.barrier(self.now)] = answered
         self.work()
-
-    def after(self, delay: Micros, call: Callable[[], None]) -> None:
-        self._world.timeline.after(delay, self._later, call)
-
-    def _later(self, call: Callable[[], None]) -> None:
-        if self.inbox is not None:
-            self.inbox.append(call)
-        elif not self.ended:
-            call()
 
     def change(self, change: MembershipChange) -> None:
         self.hear(Forward(self.name, self.name, NO_TERM, (change,)))
@@ -132,16 +92,8 @@ class Process:
             if not (self.ended or self.driver.leads):
                 self.tick()
 
-    def resume(self) -> None:
-        inbox, self.inbox = self.inbox or [], None
-        for call in inbox:
-            if not self.ended:
-                call()
-
     def end(self) -> None:
-        """End it. Open requests get no answer."""
         self.ended = True
-        self.machine.ended()
         self.give_up()
 
     def give_up(self) -> None:
@@ -161,11 +113,11 @@ class Process:
 
     def _take(self, turn: Turn) -> None:
         self._send(turn.early)
-        if self.ended or (self._opens(turn.write) and self._dies(Point.OPENING)):
+        if self.ended or (self._opens(turn.write) and self.dies(Point.OPENING)):
             return
         if not turn.write:
             self._settle(self.driver.written(()))
-        elif not self._dies(Point.BEFORE_WRITE):
+        elif not self.dies(Point.BEFORE_WRITE):
             self._write(turn.write)
 
     def _send(self, messages: Iterable[Peer]) -> None:
@@ -173,7 +125,7 @@ class Process:
             self._world.checks.promises(message)
             self._world.network.send(message)
             match message:
-                case RequestVoteResponse(granted=True, pre=False) if self._dies(Point.VOTED):
+                case RequestVoteResponse(granted=True, pre=False) if self.dies(Point.VOTED):
                     return
                 case InstallSnapshot():
                     self._world.counts["snapshots sent"] += 1
@@ -202,7 +154,7 @@ class Process:
             return
         if not wanted.sync:
             self._written(wanted, committed)
-        elif not self._dies(Point.BEFORE_SYNC):
+        elif not self.dies(Point.BEFORE_SYNC):
             self._writing = True
             self._world.timeline.after(self.host.latency(), self._sync, wanted, committed)
 
@@ -219,7 +171,7 @@ class Process:
             self.host.ended(f"because a sync failed: {outage}")
             return
         self._writing = False
-        if not self._dies(Point.BEFORE_PROMISES):
+        if not self.dies(Point.BEFORE_PROMISES):
             self._written(wanted, committed)
             self.work()
 
@@ -241,11 +193,10 @@ class Process:
         run = settled.run
         if self.ended:
             return
-        if run and self._dies(Point.WHILE_APPLYING):
+        if run and self.dies(Point.WHILE_APPLYING):
             return
         if run:
             self._apply(run)
-        self._tell_leads(run)
         for answer in settled.answers:
             answered = self._waiting.pop(answer.ticket, None)
             if answered is not None:
@@ -266,16 +217,6 @@ class Process:
         self._world.witness.applied(run, self._world.timeline.steps)
         self.machine.applied(run)
 
-    def _tell_leads(self, run: Sequence[Committed]) -> None:
-        leads, member = self.driver.leads, self.driver.node.member
-        if self._leads is not None and not (leads and member.term == self._leads):
-            self._leads = None
-            self.machine.leads(None)
-        opened = (TERM_STARTED, replica_of(self.name), member.term)
-        if leads and any((e.entry.kind, e.entry.key, e.entry.term) == opened for e in run):
-            self._leads = member.term
-            self.machine.leads(member.term)
-
     def _begin(self) -> Index:
         """Give the machine what is on the disk. Entries that no replica has applied yet are applied here first."""
         disk, checks = self.host.disk, self._world.checks
@@ -291,10 +232,3 @@ class Process:
         """Whether this is the first write of a leader in its term."""
         mine = any(isinstance(entry.content, Opening) for entry in wanted.entries)
         return mine and self.driver.leads
-
-    def _dies(self, point: Point) -> bool:
-        if self.doom is not point:
-            return False
-        self._world.counts[f"ends {point}"] += 1
-        self.host.ended(f"{point}")
-        return True

@@ -1,31 +1,41 @@
-"""All of ecos above the log: a small ecosystem at GitHub, its people, and the code of production at each replica."""
+"""All of ecos: a small ecosystem at GitHub, its people, an operator, and the code of production at each member."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from functools import partial
 
-from bot.cluster.driver import Answer
+from bot.consensus.quorum import NodeId
+from bot.errors import Outage
 from bot.features.drafts.facts import THEORY
 from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World as Sandbox
+from bot.lab.simulation import founding
+from bot.lab.simulation.admin import Admin
+from bot.lab.simulation.census import FOUNDER, Census
+from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.drafts import lost
-from bot.lab.simulation.github import GitHub
-from bot.lab.simulation.group import Group
-from bot.lab.simulation.machine import Below, Machine
+from bot.lab.simulation.fleet import Fleet
+from bot.lab.simulation.github import APP_ID, GitHub
+from bot.lab.simulation.nemesis import Nemesis
+from bot.lab.simulation.options import Options
 from bot.lab.simulation.people import People, policy, village
 from bot.lab.simulation.pipeline import Pipeline, Town
 from bot.lab.simulation.promises import broken, differing
-from bot.lab.simulation.timeline import SECOND
+from bot.lab.simulation.run import Simulation
+from bot.lab.simulation.timeline import SECOND, Micros
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.watch import Watch
-from bot.lab.simulation.world import World
 from bot.orchestrator.limits import Limits
 from bot.record import codec
-from bot.record.payload import Reconciled
+from bot.record.payload import Reconciled, cause_of
+from bot.record.policy import Policy
 from bot.text.section import section_in
-from bot.vocabulary import DeliveryId, Duration, Index, Instant, Term, TextId
+from bot.vocabulary import DeliveryId, Duration, Index, Instant, TextId
+from bot.webhooks.door import COMMITTED
 from bot.webhooks.translate.table import handles
 
 _DONE = (202, 204)
@@ -39,59 +49,148 @@ LIMITS = Limits(
     redraft=_SOON,
 )
 """As in production, but shorter where longer waits would test nothing more."""
+_HEALING: Micros = 300 * SECOND
+_OWED: Micros = 3_600 * SECOND
+"""Virtual time. It is long, since GitHub may have asked for a long pause."""
+_PROBE = codec.encode(Reconciled(Instant(0)), "probe")
+"""It has no effect: deliveries were checked up to time 0."""
 
 
-class Whole:
-    """See ``Above``."""
+class Whole(Simulation):
+    """A group is founded, and runs with faults. Then it must heal, and a majority must do all pending work."""
 
-    def __init__(self, world: World, group: Group) -> None:
-        seed = world.options.seed
-        self._world = world
-        self._group = group
+    def __init__(self, options: Options, *, whole: bool = False) -> None:
+        super().__init__(options, [FOUNDER], whole=whole)
+        world, seed = self._world, options.seed
         self._dice = Dice(seed, "whole")
         self._sandbox = Sandbox(village(), _faults(seed))
         self._github = GitHub(self._sandbox, world.timeline, seed, self._deliver)
         self._people = People(self._github, world.timeline, seed)
-        self._watch = Watch()
-        self._town = Town(self._github, policy(), LIMITS, seed, self._watch, self._reigning)
-        self.placed = Index(0)
+        self._watch, self._census = Watch(), Census(world)
+        town = Town(world, self._github, LIMITS, self._watch, self._census)
+        self._hosts = self._fleet = Fleet(town)
+        self._admin = Admin(town, self._fleet)
+        self._founder = self._fleet.host(NodeId(1))
+        self._placed = Index(0)
+        self._patient, self._begun = self._dice.chance(0.3), False
+        world.network.connect(self._fleet.deliver)
+        world.checks.on_agreed = self._census.agreed
 
-    def machine(self, process: Below) -> Machine:
-        return Pipeline(process, self._town)
-
-    def begin(self) -> None:
-        """Wait until the log has begun: ecos need not find what GitHub sent before."""
-        if not self._world.checks.agreed:
-            self._world.timeline.after(self._world.options.timeout, self.begin)
-            return
-        pause = self._world.options.seconds * SECOND // (2 * _ACTS)
-        self._people.live(_ACTS, pause)
-
-    def calm(self) -> None:
+    def _play(self) -> Iterator[Violation]:
+        world, nemesis = self._world, Nemesis(self._world, self._fleet)
+        self._found()
+        self._admin.begin()
+        nemesis.begin()
+        self._begin()
+        world.timeline.run(world.options.seconds * SECOND)
+        for one in (world.network, self._admin, nemesis):
+            one.calm()
         self._sandbox.faults = FaultPlan()
+        world.trace.note("faults end")
+        self._wait("liveness", self._unsettled, _HEALING)
+        self._wait("divergence", self._undetected, _HEALING)
+        members = self._admin.members
+        for name in self._dice.some(members, (len(members) - 1) // 4, (len(members) - 1) // 2):
+            self._fleet.retire(name)
+        self._wait("liveness", self._behind, _HEALING)
+        self._wait("progress", self._owed, _OWED)
+        yield from broken(world.checks.agreed, self._sandbox, self._watch, self._words)
+        yield from lost(self._people.bodies(), self._sandbox)
+        yield from differing({one.name: one.state for one in self._fleet.running})
 
-    def probe(self, process: Below) -> None:
-        """Propose something without an effect: that deliveries were checked up to time 0."""
-        process.append([codec.encode(Reconciled(Instant(0)), "probe")], self._was_placed)
+    def _found(self) -> None:
+        """On an empty ledger, on one with webhooks, or on one whose policy does not list the people's owner yet."""
+        world, host = self._world, self._founder
+        ledger = self._dice.choice(("empty", "with webhooks", "of another owner"))
+        if ledger != "empty":
+            listed = ledger == "with webhooks"
+            founding.ran_alone(host, policy() if listed else Policy(owners=("another",)))
+            if self._dice.chance(0.5):
+                founding.was_in_a_group(host)
+        if ledger == "with webhooks":
+            self._people.live(3, SECOND // 10)
+            world.timeline.run(SECOND)
+        if ledger == "of another owner":
+            world.timeline.after(world.options.seconds * SECOND // 3, self._bring)
+        else:
+            self._admin.policy = policy()
+        world.trace.note(f"the group is founded on a ledger: {ledger}")
+        names = map(NodeId, range(1, world.options.replicas + 1))
+        founding.found(host, [*map(self._admin.issue, names)])
+        world.checks.inherit(tuple(host.disk.read()))
+        for guid in self._watch.accepted:
+            if not host.disk.by_key(cause_of(APP_ID, guid)):
+                raise Violated("P1", f"{guid} was answered 202, and the group begins without it")
 
-    def _was_placed(self, answer: Answer | None) -> None:
-        if answer is not None and answer.error is None:
-            self.placed = max(self.placed, answer.receipts[-1].index)
+    def _bring(self) -> None:
+        if self._census.owners != policy().owners:
+            self._admin.bring(policy())
+            self._world.timeline.after(20 * SECOND, self._bring)
 
-    def owed(self) -> str | None:
+    def _begin(self) -> None:
+        """People wait until their owner is listed; patient ones until ecos has found its repositories by itself."""
+        found = any(one.state.repositories for one in self._fleet.running)
+        self._begun = self._census.owners == policy().owners and (found or not self._patient)
+        if not self._begun:
+            self._world.timeline.after(self._world.options.tick, self._begin)
+        else:
+            self._people.live(_ACTS, self._world.options.seconds * SECOND // (2 * _ACTS))
+
+    def _wait(self, check: str, missing: Callable[[], str | None], most: Micros) -> None:
+        timeline = self._world.timeline
+        end = timeline.now + most
+        while (what := missing()) is not None:
+            if timeline.now >= end:
+                raise Violated(check, f"after {most / SECOND:.0f} s: {what}")
+            timeline.run(timeline.now + SECOND)
+
+    def _unsettled(self) -> str | None:
+        """All members must come to vote, with one release and the policy."""
+        admin, census = self._admin, self._census
+        admin.finish()
+        if not admin.steady:
+            return f"the members are {[*census.seats]}, the electorate is {census.electorate}"
+        serving = [one for one in self._fleet.serving if one.release == census.release]
+        if late := {*admin.members} - {one.name for one in serving if one.member.able}:
+            return f"{sorted(late)} could not act with release {census.release}"
+        return None if self._begun else "the owner is not listed, or its repositories are not found"
+
+    def _undetected(self) -> str | None:
+        """Members compare their states after each change of the leader."""
+        if not self._admin.diverged:
+            return self._unsettled()
+        if self._dice.chance(0.2):
+            self._admin.transfer()
+        return "a member with a damaged state still runs"
+
+    def _behind(self) -> str | None:
+        running = self._fleet.running
+        if not self._placed:
+            at = self._dice.choice(running)
+            at.start(partial(self._probe, at))
+        behind = [one.name for one in running if not 0 < self._placed <= one.state.applied]
+        return f"no new proposal at {behind}" if behind else None
+
+    async def _probe(self, at: Pipeline) -> None:
+        with suppress(Outage):
+            (receipt,) = await at.member.log.append([_PROBE])
+            self._placed = receipt.index
+
+    def _owed(self) -> str | None:
         """The leader's pending work; None if there is none."""
-        pipeline = self._leading()
-        if pipeline is None:
-            return "nobody leads"
-        state = pipeline.state
+        leader = next((one for one in self._fleet.running if one.replica.shell.leading), None)
+        if leader is None or leader.state.applied < self._world.checks.committed:
+            return "nobody acts on the whole log"
+        state = leader.state
         undecided = [cause for cause, one in state.waiting.items() if one.parked is None]
         owed = [undecided, list(state.outbox), list(state.imports), list(state.erasing)]
         if any(owed):
             return f"undecided, undone, to import, to erase: {owed}"
         if not self._sandbox.idle():
             return "webhooks are on their way"
+        causes = (cause_of(APP_ID, guid) for guid in self._failed())
         return next(
-            (f"{guid} has not come" for guid in self._failed() if not pipeline.holds(guid)), None
+            (f"{one} has not come" for one in causes if not leader.replica.received(one)), None
         )
 
     def _failed(self) -> list[DeliveryId]:
@@ -102,18 +201,9 @@ class Whole:
         meant = [one.guid for one in events if handles(one.event, one.action)]
         return [guid for guid in meant if fates.get(guid) not in _DONE]
 
-    def violations(self) -> Iterator[Violation]:
-        agreed = self._world.checks.agreed
-        yield from broken(agreed, self._sandbox, self._watch, self._words)
-        yield from lost(self._people.bodies(), self._sandbox)
-        pipelines = {p.name: p.machine for p in self._group.running}
-        yield from differing(
-            {name: one.state for name, one in pipelines.items() if isinstance(one, Pipeline)}
-        )
-
-    def counts(self) -> dict[str, int]:
+    def _counts(self) -> dict[str, int]:
         requests = self._sandbox.journal
-        return {
+        return super()._counts() | {
             "webhooks accepted": len(self._watch.accepted),
             "writes": self._watch.writes,
             "runs of crews": len(self._watch.crews),
@@ -123,29 +213,20 @@ class Whole:
 
     def _deliver(self, webhook: Webhook) -> None:
         """Give the webhook to any running replica, since GitHub knows one address. Without one, there is no answer."""
-        living = [p for p in self._group.running if isinstance(p.machine, Pipeline)]
-        if not living:
+        if not self._census.founded:
+            status = founding.received(self._founder, webhook)
+            if self._github.delivered(webhook, status) and status == COMMITTED.status:
+                self._watch.accepted.append(webhook.guid)
+        elif serving := self._fleet.serving:
+            at = self._dice.choice(serving)
+            at.start(partial(at.receive, webhook))
+        else:
             self._github.delivered(webhook, 0)
-            return
-        machine = self._dice.choice(living).machine
-        assert isinstance(machine, Pipeline)
-        machine.receive(webhook)
-
-    def _leading(self) -> Pipeline | None:
-        leader = self._group.leader
-        for process in self._group.running:
-            if process.name == leader and isinstance(process.machine, Pipeline):
-                return process.machine
-        return None
-
-    def _reigning(self) -> Term:
-        agreed = self._world.checks.agreed
-        return agreed[-1].entry.term if agreed else Term(0)
 
     def _words(self, name: TextId) -> str | None:
         """From any disk that still has it."""
-        for process in self._group.running:
-            content = process.history.text(name)
+        for process in self._fleet.running:
+            content = process.host.disk.text(name)
             if content is not None:
                 return content
         return None

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.lab.simulation.checks import Checks
-from bot.lab.simulation.machine import MachineOf
 from bot.lab.simulation.network import Network
 from bot.lab.simulation.options import Options
 from bot.lab.simulation.timeline import Timeline
@@ -22,7 +21,6 @@ class World:
     checks: Checks
     trace: Trace
     witness: Witness
-    machine: MachineOf
     counts: Counter[str] = field(default_factory=Counter)
 
     @property
