@@ -124,7 +124,7 @@ async def test_answers_from_before_a_freeze_confirm_nothing(group: Group, fence:
     end, unread = group.wire.ends[ONE], []
     heard, end.heard = end.heard, lambda *message: unread.append(message)
     confirming = asyncio.create_task(group.members[0].confirm(fence))
-    await until(lambda: any(b"ReadId" in body for _, body in unread))
+    await until(lambda: any(getattr(m, "read", 0) for _, body in unread for m in wire.decode(body)))
     group.wire.lose(ONE)
     await group.members[1].append(SOME)
     freeze(LONG)
@@ -249,3 +249,17 @@ def test_the_encoding_stays_readable_for_other_releases() -> None:
 def test_an_id_that_cannot_be_stored_is_refused(name: ReplicaId) -> None:
     with pytest.raises(Misconfigured, match="replica-N"):
         Membership.of(name, ReplicaId("replica-1"), Index(0))
+
+
+def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> None:
+    class Hanging(Calm):
+        pace = replace(Calm.pace, write=lambda _: asyncio.Future())
+
+    async def story() -> None:
+        group = Hanging(1)
+        with pytest.raises(Stopped, match="the disk has not answered"):
+            await group.members[0].barrier()
+        await group.close()
+
+    monkeypatch.setattr("bot.cluster.runner.STUCK", 0.05)
+    asyncio.run(story())

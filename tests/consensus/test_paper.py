@@ -328,6 +328,24 @@ def test_a_leader_that_was_replaced_answers_no_read() -> None:
     assert cluster[1].member.leader == 2
 
 
+def test_an_old_confirmation_does_not_count_for_a_read_that_is_asked_again() -> None:
+    cluster = Cluster(THREE)
+    cluster.lead(1)
+    cluster.delivered.clear()
+    cluster.read(2)
+    cluster.settle()
+    request, confirmation = [one for one in cluster.delivered if one.source == TWO]
+    cluster.isolate(1)
+    cluster.lead(2)
+
+    read = cluster.read(1)
+    cluster[1].step(request)
+    cluster[1].step(confirmation)
+    cluster.settle()
+
+    assert cluster.heard(read, 1) == []
+
+
 def test_a_read_waits_until_the_term_has_committed_something() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)

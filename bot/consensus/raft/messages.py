@@ -73,15 +73,15 @@ class AppendEntriesResponse(Message):
 
 @dataclass(frozen=True, slots=True)
 class Heartbeat(Message):
-    """``read``: the answer confirms the leader for this read and all earlier ones."""
+    """``read``: the answer confirms the leader for the read with this number and all earlier ones."""
 
     commit: Index
-    read: ReadId | None = None
+    read: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class HeartbeatResponse(Message):
-    read: ReadId | None = None
+    read: int | None = None
 
 
 @dataclass(frozen=True, slots=True)

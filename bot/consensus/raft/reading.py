@@ -14,12 +14,12 @@ def asked(member: Member, message: ReadIndex) -> None:
     elif member.options.lease_reads:
         _answer(member, message.source, message.read, member.log.committed)
     else:
-        member.reads.add(message.source, message.read, member.log.committed)
-        _ask_all(member, message.read)
-        confirmed(member, message.read, member.me)
+        read = member.reads.add(message.source, message.read, member.log.committed)
+        _ask_all(member, read)
+        confirmed(member, read, member.me)
 
 
-def confirmed(member: Member, read: ReadId, by: NodeId) -> None:
+def confirmed(member: Member, read: int, by: NodeId) -> None:
     for ready in member.reads.confirm(read, by, member.configuration.voters):
         _answer(member, ready.asker, ready.read, ready.index)
 
@@ -42,7 +42,7 @@ def answered(member: Member, message: ReadIndexResponse) -> None:
     member.responses.append(ReadReady(message.read, message.index))
 
 
-def _ask_all(member: Member, read: ReadId) -> None:
+def _ask_all(member: Member, read: int) -> None:
     for node, progress in member.progress.items():
         if node != member.me:
             commit = min(progress.match, member.log.committed)

@@ -18,20 +18,26 @@ class Pending:
 
 
 class Reads:
-    """The reads that one leader has to answer, oldest first. A confirmation of one is valid for all before it."""
+    """The reads that one leader has to answer, oldest first. A confirmation of one is valid for all before it.
+
+    The leader numbers them itself. A ``ReadId`` may come twice, and an old answer must not confirm the second.
+    """
 
     def __init__(self) -> None:
         self.early: list[tuple[NodeId, ReadId]] = []  # asked before this term committed anything
-        self._pending: dict[ReadId, Pending] = {}
+        self._pending: dict[int, Pending] = {}
+        self._last = 0
 
     @property
-    def newest(self) -> ReadId | None:
+    def newest(self) -> int | None:
         return next(reversed(self._pending), None)
 
-    def add(self, asker: NodeId, read: ReadId, index: Index) -> None:
-        self._pending.setdefault(read, Pending(asker, read, index))
+    def add(self, asker: NodeId, read: ReadId, index: Index) -> int:
+        self._last += 1
+        self._pending[self._last] = Pending(asker, read, index)
+        return self._last
 
-    def confirm(self, read: ReadId, by: NodeId, voters: Joint) -> list[Pending]:
+    def confirm(self, read: int, by: NodeId, voters: Joint) -> list[Pending]:
         """Return the reads that can be answered, and remove them."""
         asked = self._pending.get(read)
         if asked is None:
