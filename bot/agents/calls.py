@@ -14,7 +14,7 @@ from bot.orchestrator.recovery import received
 from bot.record import codec
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound
-from bot.record.payload import Decided, Done, Failed, Received
+from bot.record.payload import Decided, Done, Failed, ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
 from bot.replica import Replica
 from bot.state.claims import CLAIMS
@@ -66,11 +66,13 @@ class Calls:
                 if refused:
                     return refused
                 await self._send(cause, call, texts)
-            refusal, first = await self._refusal(cause), received(history, cause)
+            first = received(history, cause)
             assert isinstance(first, WorkCalled)
             words = [history.text(one) for one in (first.text, first.title) if one]
-            failed = refusal or isinstance(self.filed(cause), str)
-            if words == [one.content for one in texts] and (new or not failed):
+            if words != [one.content for one in texts]:
+                continue
+            refusal = await self._refusal(cause)
+            if new or not (refusal or isinstance(self.filed(cause), str)):
                 return refusal or cause
 
     async def _refusal(self, cause: str) -> WorkRefused | None:
@@ -98,6 +100,8 @@ class Calls:
                     return filed.number
                 case Failed(reason=reason, retry_at=None):
                     return reason
+                case Unparked(verdict=ParkedChoice.DROP):
+                    return "the operator dropped the call"
                 case _:
                     pass
         return None

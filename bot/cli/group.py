@@ -65,6 +65,7 @@ def remove_command(environment: Mapping[str, str], name: str) -> None:
     """Remove a member and revoke its certificate. If it runs, it stops."""
     status = ask(environment, "remove", name=name)
     show(f"{name} is removed. {_tolerance(status)}")
+    show("Its machine still has the ledger and the App's key: delete them if it leaves for good.")
 
 
 @group_command.command("transfer")

@@ -4,7 +4,7 @@ import asyncio
 import re
 import shlex
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import closing
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any
 
@@ -95,12 +95,14 @@ def init(
     make_folder(data)
     refuse_emptied(data)
     path = ledger_in(data)
+    undo = ExitStack()
     try:
         files.path.mkdir(mode=0o700, parents=True, exist_ok=True)
         if any(files.path.iterdir()):
             raise Misconfigured(f"{files.path} is not empty: name a new --folder")
         if backup is not None:
             _restore(backup, path)
+            undo.callback(path.unlink)
         with closing(open_ledger(path)) as ledger:
             refuse_newer(ledger.newest_fold(), ledger.newest("decided"))
             if (owner := ledger.vote().group) is not None:
@@ -109,10 +111,13 @@ def init(
                     "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
                 )
             asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data, ledger)))
+        undo.pop_all()
     except OSError as error:
         raise unwritable(files, error) from None
     except apsw.Error as error:
         raise Misconfigured(f"{backup or path}: {damage(error)}") from None
+    finally:
+        undo.close()
 
 
 def seat_of(text: str) -> Seat:

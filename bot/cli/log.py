@@ -72,7 +72,12 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         if os.path.lexists(target):
             raise Misconfigured(f"{file} exists already: name a new file")
         copy_ledger(history, target)
+        owner = history.owner()
     with LedgerReader(target) as copy:
+        if owner is not None:
+            show(
+                f"The log of {owner} ends in term {copy.tip().term} with entry {copy.tip().index}."
+            )
         return _tell(copy.verify())
 
 

@@ -1,7 +1,7 @@
 """``ecos``: the group of all commands, and the only place that turns an error into a sentence and an exit code.
 
 0: success. 1: a check failed, something was not found, or the bot did not answer. 2: wrong usage or settings.
-70: a bug in ecos. 130: interrupted.
+70: a bug in ecos, or its log failed. 130: interrupted.
 """
 
 import os
@@ -25,7 +25,7 @@ from bot.cli.status import status_command
 from bot.cli.terminal import Terminal
 from bot.cli.why import why_command
 from bot.config.given import as_given
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.state.evolve import FOLD_VERSION
 
@@ -148,6 +148,8 @@ def main(
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # the reader closed the pipe
         return FAILED
     except Exception as error:  # noqa: BLE001 any other error is a bug in ecos: print its traceback
+        if isinstance(error, BrokenInvariant) and isinstance(error.__cause__, Outage):
+            return _complain(redaction(str(error)), BROKEN)  # such as a full disk
         return _complain(redaction(f"{traceback.format_exc()}ecos stopped: {error}"), BROKEN)
 
 

@@ -35,9 +35,8 @@ from bot.cluster.reader import LedgerReader
 from bot.cluster.schema import WriterLock, close, damage, open_writer
 from bot.errors import Misconfigured
 from bot.record.entry import Committed
-from bot.vocabulary import Index, Term, TextId
+from bot.vocabulary import Index, TextId
 
-_TIP = "SELECT idx, term FROM entries ORDER BY idx DESC LIMIT 1"
 _FORGET_SNAPSHOTS = """DELETE FROM snapshots WHERE rowid NOT IN
     (SELECT rowid FROM snapshots ORDER BY idx DESC, fold_version DESC LIMIT ?)"""
 
@@ -75,7 +74,7 @@ class Ledger(LedgerReader):
             self._fault: Exception | None = None
             try:
                 self._head = super().head()
-                self._tip = self._read_tip()
+                self._tip = super().tip()
                 self._vote = self._read_vote()
                 self._open = self._read_open()  # the slots after the head
             except apsw.Error as error:
@@ -125,7 +124,7 @@ class Ledger(LedgerReader):
             if change.slots:
                 self._tip = Tip(change.slots[-1].index, change.slots[-1].term)
             elif change.cut_after is not None:
-                self._tip = self._read_tip()
+                self._tip = super().tip()
             if settled:
                 last, digest = settled[-1]
                 self._head = Head(last.entry.index, digest, last.entry.recorded_at)
@@ -222,10 +221,6 @@ class Ledger(LedgerReader):
         while some := self.slots(slots[-1].index if slots else self._head.index):
             slots += some
         return slots
-
-    def _read_tip(self) -> Tip:
-        row = self._one(_TIP, ())
-        return Tip(Index(row[0]), Term(row[1])) if row else Tip()
 
     def _read_vote(self) -> Vote:
         rows: dict[str, Any] = dict(self._all("SELECT name, value FROM meta", ()))

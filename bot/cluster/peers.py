@@ -4,6 +4,7 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 from dataclasses import dataclass
 from typing import Protocol
 
+from bot.errors import Misconfigured
 from bot.vocabulary import ReplicaId
 
 MESSAGE_LIMIT = 64 * 1024 * 1024
@@ -17,6 +18,13 @@ class Identity:
     name: str
     serial: str
     replica: ReplicaId
+
+
+class Removed(Misconfigured):
+    def __init__(self, name: str) -> None:
+        super().__init__(
+            f"{name} was removed from the group: to join again, it needs new files from `ecos group add`"
+        )
 
 
 Hear = Callable[[Identity, bytes], None]

@@ -76,7 +76,7 @@ class Log(Protocol):
     """The log, for code that reads and appends."""
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        """Commit ``batch`` in order, with no other entry in between; returns one receipt for each proposal.
+        """Commit ``batch`` in order; returns one receipt for each proposal. Only a change of leader may split it.
 
         Returns when the batch is as durable as ``guarantees`` says. Raises a ``NotCommitted`` (certainly
         not in the log) or ``OutcomeUnknown``. If the call is cancelled, the outcome is unknown too.

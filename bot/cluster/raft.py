@@ -142,8 +142,12 @@ class Raft:
         """A leader hands over first, so that the others need not notice that it is gone."""
         self._closing = True
         runner, pace = self._runner, self._pace
+
+        def answered() -> bool:
+            return all(one.done() for one in runner.asked.values())
+
         try:
-            await runner.until(lambda: not runner.asked, pace.tick * pace.patience.give_up)
+            await runner.until(answered, pace.tick * pace.patience.give_up)
             await self._resign()
         finally:
             await runner.stop()

@@ -15,7 +15,7 @@ import apsw
 
 from bot.cluster.chain import audit
 from bot.cluster.exchange import line
-from bot.cluster.history import PAGE, START, Head, LogCheck, Snapshot
+from bot.cluster.history import PAGE, START, Head, LogCheck, Snapshot, Tip
 from bot.cluster.rows import Row
 from bot.cluster.schema import close, open_reader
 from bot.record.entry import BATCH_LIMIT, Committed, Entry
@@ -65,6 +65,15 @@ class LedgerReader:
     def head(self) -> Head:
         row = self._one(_HEAD, ())
         return Head(Index(row[0]), row[1], Instant(row[2])) if row else Head()
+
+    def tip(self) -> Tip:
+        row = self._one("SELECT idx, term FROM entries ORDER BY idx DESC LIMIT 1", ())
+        return Tip(*row) if row else Tip()
+
+    def owner(self) -> str | None:
+        """The member of a group whose ledger this is."""
+        row = self._one("SELECT value FROM meta WHERE name = 'group'", ())
+        return row[0] if row else None
 
     def page(self, after: Index, limit: int = PAGE) -> tuple[Committed, ...]:
         return tuple(map(_committed, self._rows(after, limit)))

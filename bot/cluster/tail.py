@@ -56,7 +56,7 @@ class Tail:
 
     def refuse_when_stopped(self) -> None:
         if self.fault is not None:
-            raise Stopped(f"the log stopped, restart the process: {self.fault}") from self.fault
+            raise Stopped(f"the log stopped: {self.fault}") from self.fault
 
     def _wake(self) -> None:
         self._grown.set()

@@ -41,8 +41,8 @@ def address_in(folder: Path) -> Path:
 
 
 def policy_in(folder: Path) -> Path:
-    """The hash of the policy with which a member of a group last started."""
-    return folder / "policy.hash"
+    """The policy with which a member of a group last started."""
+    return folder / "policy.json"
 
 
 def settings_in(folder: Path) -> Path:

@@ -20,12 +20,13 @@ from bot.cluster.raft import Membership, Pace, Raft
 from bot.config.folder import ledger_in, policy_in
 from bot.config.group import GroupFile
 from bot.config.policy import policy_hash
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.group.changes import Changes
 from bot.group.member import PATIENCE, Member, log, refuse_older
 from bot.group.ownership import enrolled
 from bot.group.roster import Roster
 from bot.group.status import GroupStatus, status_of
+from bot.record import codec
 from bot.record.group import Seat, Version
 from bot.record.plain import from_plain, to_plain
 from bot.record.policy import Policy
@@ -53,7 +54,7 @@ class GroupService:
         me = enrolled(history, file.group, credentials.name, ledger_in(folder))
         roster = Roster(file.group, history)
         refuse_older(version, roster)
-        self._history, self._folder = history, folder
+        self._file, self._history, self._folder = file, history, folder
         self.listening = _listen(*file.listen)
         self.mesh = Mesh(file.group, me, credentials)
         if file.etcd is None:
@@ -80,13 +81,20 @@ class GroupService:
         """Only a file that has changed counts: a member that restarts with an old one must not undo a change."""
         if policy is None:
             return
-        last, digest = policy_in(self._folder), policy_hash(policy)
-        known = bool(self._history.by_key(digest))
-        if not known or (last.exists() and last.read_text() != digest):
+        path, digest = policy_in(self._folder), policy_hash(policy)
+        try:  # not its hash, which changes when a release adds a key
+            group, last = codec.load(tuple[str, Policy], path.read_bytes())
+        except (FileNotFoundError, BrokenInvariant):
+            group, last = "", policy
+        if group == self._file.group:
+            changed = last != policy
+        else:
+            changed = self.mesh.me.replica == self._file.founder or not self._history.by_key(digest)
+        if changed:
             await replica.adopt(policy)
         elif digest != replica.state.policy_hash:
             log.warning("ECOS_ECOSYSTEM is not in force: another member brought a newer file")
-        write_private(last, digest)
+        write_private(path, codec.dump((self._file.group, policy)).decode())
 
     def speaking(self, replica: Replica, alone: Speak) -> Speak:
         """Adds the acts of ``ecos group`` to those of a single replica."""

@@ -14,6 +14,8 @@ from bot.config.clock import wall_clock
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
+from tests.cluster.etcd_servers import EtcdCluster
+from tests.cluster.etcd_servers import etcd as etcd
 from tests.group.bots import QUICK, Bots, bots, free_address
 
 
@@ -125,5 +127,43 @@ def test_without_a_majority_webhooks_get_503(tmp_path: Path) -> None:
                 assert (answer.status_code, "retry-after" in answer.headers) == (503, True)
                 assert (await web.get("/readyz")).status_code == 503
                 assert "ecos_group_acting 0.0" in (await web.get("/metrics")).text
+
+    asyncio.run(story())
+
+
+@pytest.mark.long
+def test_with_etcd_a_removed_leader_stops_though_no_member_can_tell_it(
+    tmp_path: Path, etcd: EtcdCluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def story() -> None:
+        async with (
+            sandbox(tmp_path) as life,
+            bots(life, tmp_path, "a", "b", etcd=etcd.address()) as group,
+        ):
+            leader = await group.leader()
+            (other,) = group.up.keys() - {leader}
+            monkeypatch.setattr("bot.cluster.mesh.link.Link.send", lambda *_: False)
+            await asyncio.to_thread(ask, group.environment(other), "remove", name=leader)
+            with pytest.raises(Misconfigured, match="was removed"):
+                await group.up[leader].broken()
+            await group.stop(leader)
+            await answered_once(group, other)
+
+    asyncio.run(story())
+
+
+@pytest.mark.long
+def test_the_first_member_brings_its_policy_though_the_log_had_it_before(tmp_path: Path) -> None:
+    async def story() -> None:
+        async with sandbox(tmp_path) as life:
+            file = tmp_path / "ecosystem.yml"
+            life.environment["ECOS_ECOSYSTEM"] = str(file)
+            for owners in ("gerivdb", "gerivdb, other"):
+                file.write_text(f"owners: [{owners}]")
+                async with lived_in(life, QUICK) as solo:
+                    await settled(life, solo)
+            file.write_text("owners: [gerivdb]")
+            async with bots(life, tmp_path, "data", "b") as group:
+                assert len(group.up["b"].bot.state.policy.owners) == 1
 
     asyncio.run(story())

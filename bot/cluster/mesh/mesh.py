@@ -12,8 +12,8 @@ import structlog
 
 from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.link import Frame, Kind, Link
-from bot.cluster.peers import Hear, Identity, Serve
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.cluster.peers import Hear, Identity, Removed, Serve
+from bot.errors import Outage, UserMistake
 from bot.vocabulary import ReplicaId
 
 PROTOCOL = "1"
@@ -86,7 +86,7 @@ class Mesh:
             self._refuse(link, _REVOKED)
 
     async def run(self, listening: socket.socket) -> None:
-        """Until it is cancelled. Raises Misconfigured when another member says that this one was removed."""
+        """Until it is cancelled. Raises Removed when another member says so."""
         server = await asyncio.get_running_loop().create_server(
             self._link,
             sock=listening,
@@ -97,9 +97,7 @@ class Mesh:
             while not self._removed:
                 self._round()
                 await asyncio.sleep(ROUND)
-            raise Misconfigured(
-                f"{self.me.name} was {_REVOKED}: to join again, it needs new files from `ecos group add`"
-            )
+            raise Removed(self.me.name)
         finally:
             self._ended = True
             server.close()
