@@ -169,7 +169,6 @@ class Orders:
                 "healthy": status.healthy and bool(state.installations),
                 "applied": state.applied,
                 "pending": sum(map(len, (state.waiting, state.outbox, state.imports))),
-                "hashed": max((at for at, _ in group.member._checkpoints.digests), default=0),
                 "delayed": self._delayed,
             }
             tell("seen", seen)

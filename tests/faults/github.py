@@ -11,7 +11,7 @@ from random import Random
 
 import httpx
 import yaml
-from starlette.requests import ClientDisconnect
+from starlette.requests import ClientDisconnect, Request
 from starlette.responses import JSONResponse
 from starlette.types import Message, Receive, Scope, Send
 
@@ -44,7 +44,7 @@ class GitHub(shell.Sandbox):
     """``said``: commands by thread. ``writes``: those that arrived whole, by member; each has its own of ``urls``.
 
     ``route`` gives the address for a webhook, and is told whether that is sent again. While ``tokens`` is not set,
-    writes get 401, and requests for a new token are ``waiting``. Once the marker ``awaited`` shows, lists of comments
+    writes get 401, and members that ask for one are ``waiting``. Once the marker ``awaited`` shows, lists of comments
     wait for ``woken``. ``listed``: pages of deliveries that were read.
     """
 
@@ -55,7 +55,8 @@ class GitHub(shell.Sandbox):
         self.urls: dict[str, str] = {}
         self.tokens = asyncio.Event()
         self.tokens.set()
-        self.waiting = self.listed = 0
+        self.waiting: set[str] = set()
+        self.listed = 0
         self.awaited, self.woken = "", asyncio.Event()
         self.route: Callable[[bool], str] = lambda _: ""
         self._dice = Random(seed)
@@ -94,33 +95,27 @@ class GitHub(shell.Sandbox):
                 await work
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        async def counted() -> Message:
-            message = await receive()
-            self.writes[name] += message["type"] == "http.request" and not message["more_body"]
-            return message
-
+        path = scope.get("path", "")
+        self.listed += path == "/api/app/hook/deliveries"
         with suppress(ClientDisconnect):
-            if scope.get("method", "GET") == "GET":
-                self.listed += scope.get("path") == "/api/app/hook/deliveries"
-                if (
-                    self.awaited
-                    and scope["path"].endswith("/comments")
-                    and self.shows(self.awaited)
-                ):
-                    await self.woken.wait()
-                await self._app(scope, receive, send)
+            if path.endswith("/access_tokens"):
+                if not self.tokens.is_set():
+                    self.waiting.add(self._names[scope["server"][1]])
+                    await self.tokens.wait()
+            elif scope.get("method", "GET") != "GET":
+                await self._write(scope, await Request(scope, receive).body(), send)
                 return
-            name = self._names[scope["server"][1]]
-            if scope["path"].endswith("/access_tokens"):
-                self.waiting += 1
-                await self.tokens.wait()
-                self.waiting -= 1
-                await self._app(scope, receive, send)
-            elif not self.tokens.is_set():
-                self.writes[name] += 1
-                await JSONResponse({"message": "Bad credentials"}, 401)(scope, receive, send)
-            else:
-                await self._app(scope, counted, send)
+            elif self.awaited and path.endswith("/comments") and self.shows(self.awaited):
+                await self.woken.wait()
+            await self._app(scope, receive, send)
+
+    async def _write(self, scope: Scope, body: bytes, send: Send) -> None:
+        async def receive() -> Message:
+            return {"type": "http.request", "body": body}
+
+        self.writes[self._names[scope["server"][1]]] += 1
+        expired = JSONResponse({"message": "Bad credentials"}, 401)
+        await (self._app if self.tokens.is_set() else expired)(scope, receive, send)
 
     async def _deliver_one(self, client: httpx.AsyncClient, hook: Webhook) -> None:
         """GitHub lists an attempt before ecos's ``grace`` is over. That is short here, so it is listed at once."""

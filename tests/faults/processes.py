@@ -30,7 +30,7 @@ _numbers = count(1)
 
 @dataclass(frozen=True)
 class Seen:
-    """A member's last report. ``hashed``: its last checkpoint. ``delayed``: writes to its slow disk.
+    """A member's last report. ``delayed``: writes to its slow disk.
 
     ``frozen_at``: the marker of the reply at which it froze.
     """
@@ -44,7 +44,6 @@ class Seen:
     healthy: bool = False
     applied: int = 0
     pending: int = 0
-    hashed: int = 0
     delayed: int = 0
     frozen_at: str = ""
 

@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import math
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import AsyncExitStack
@@ -10,6 +11,7 @@ from random import Random
 from signal import SIGTERM
 
 from bot.orchestrator.ruleset import RULES_VERSION
+from bot.record.entry import Entry
 from tests.faults.builds import NEW_KIND
 from tests.faults.checks import log_of
 from tests.faults.faults import MAY_LEAD_ON, Fault
@@ -99,7 +101,8 @@ class Scenarios:
         group, github = self.group, self.github
         github.tokens.clear()
         await github.say(self.commands, pause=0)
-        await group.until(lambda: github.waiting and group.seen("a").pending >= self.commands)
+        await group.until(lambda: group.seen("a").pending >= self.commands)
+        await group.until(lambda: any(group.seen(one).acts for one in github.waiting))
         name = await group.leader()
         if moment == "token":
             group.members[name].freeze()
@@ -131,7 +134,6 @@ class Scenarios:
         return self._versions(before)
 
     async def _replace(self, name: str, build: Sequence[str], commands: int) -> None:
-        """Returns when all have hashed a state, if the leader has changed."""
         group, member = self.group, self.group.members[name]
         print(f"{name} gets {build}, entry {member.seen.applied}", flush=True)
         async with asyncio.TaskGroup() as tasks:
@@ -142,19 +144,32 @@ class Scenarios:
             await group.start(name, *build)
         await self._recovered()
         await group.goes_on()
+        wrong = _rules(log_of(group, name)).keys() - {(False, 0), (True, 1)}
+        assert not wrong, "decisions by the wrong rules"
 
     def _versions(self, before: int) -> str:
         """``before``: an entry that the last older member had applied."""
         log = log_of(self.group, "a")
-        changes = [one for one in log if one.kind == "group-changed"]
-        agreed = max(one.index for one in changes if json.loads(one.payload).get("agreed"))
+        agreed, rules = _agreed(log), _rules(log)
         assert agreed > before, "the version was raised while an older member ran"
-        rules = Counter(
-            (one.index > agreed, json.loads(one.payload)["rules"] - RULES_VERSION)
-            for one in log
-            if one.kind == "decided"
-        )
         assert rules.keys() == {(False, 0), (True, 1)}, f"decisions by the wrong rules: {rules}"
         used = [one.index for one in log if NEW_KIND.encode() in one.payload]
         assert used[0] == agreed < used[-1], "the new kind must begin at the agreed entry"
         return f"{rules[False, 0]} decisions by the old rules, then {rules[True, 1]} by the new"
+
+
+def _agreed(log: Sequence[Entry]) -> float:
+    """The entry from which the newer version holds."""
+    changes = {one.index: json.loads(one.payload) for one in log if one.kind == "group-changed"}
+    rules = {at: one["agreed"]["rules"] for at, one in changes.items() if one.get("agreed")}
+    return min((at for at in rules if rules[at] > RULES_VERSION), default=math.inf)
+
+
+def _rules(log: Sequence[Entry]) -> Counter[tuple[bool, int]]:
+    """Decisions, by whether they follow that entry, and by how much newer their rules are."""
+    agreed = _agreed(log)
+    return Counter(
+        (one.index > agreed, json.loads(one.payload)["rules"] - RULES_VERSION)
+        for one in log
+        if one.kind == "decided"
+    )

@@ -1,6 +1,7 @@
 """Groups of real processes under faults: ``make test-faults``. ``SEED`` and ``COMMANDS`` change the large runs."""
 
 import os
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
@@ -80,7 +81,10 @@ PLANTED = {
         "shows 2 times",
     ),
     "compares all hashes": (UPGRADE, "differs from that of a majority"),
-    "acts at any version": (Plan("upgrade", ("higher versions",), 35), "by the wrong rules"),
+    "acts at any version": (
+        Plan("upgrade", ("higher versions",), 35),
+        "wrong rules|newer ecos .rules",
+    ),
 }
 
 
@@ -91,4 +95,4 @@ def test_a_planted_bug_is_found(bug: str, tmp_path: Path) -> None:
 
     failures, _ = run(replace(plan, bugs=(bug,)), tmp_path)
 
-    assert any(finding in one for one in failures), failures
+    assert any(re.search(finding, one) for one in failures), failures
