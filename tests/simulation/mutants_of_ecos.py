@@ -71,7 +71,7 @@ def _(patch: Patch) -> None:
     patch.setattr(Context, "_unconfirmed", believes)
 
 
-@mutant("a stale leader acts", range(1, 21), "P4", tune=pausing)
+@mutant("a stale leader acts", range(1, 21), "P3", "P4", tune=pausing)
 def _(patch: Patch) -> None:
     """It neither waits for its attempt to be agreed on nor asks whether it still leads."""
 
@@ -79,6 +79,7 @@ def _(patch: Patch) -> None:
         proposed = before(self, payload, cause, texts)
         if isinstance(payload, Attempting):
             self.scheduler.start(proposed)
+            await asyncio.sleep(0.001)  # a process can freeze only while virtual time passes
         else:
             await proposed
 

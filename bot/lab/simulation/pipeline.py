@@ -37,8 +37,9 @@ from bot.lab.simulation.watch import Watch
 from bot.lab.simulation.world import World
 from bot.orchestrator.limits import Limits
 from bot.orchestrator.ports import Ports
+from bot.record.codec import kind_of
 from bot.record.entry import Committed, Proposal
-from bot.record.payload import Payload, cause_of
+from bot.record.payload import Attempting, Decided, Payload, cause_of
 from bot.record.policy import Policy
 from bot.record.text import SALT_BYTES
 from bot.replica import App, Replica
@@ -48,8 +49,9 @@ from bot.webhooks.door import COMMITTED, NOT_LISTED, Door, Hook
 
 _LATE = 5
 """The most seconds by which a slow disk keeps a change of the group from the state."""
-_WRITES = 300
-"""So many writes on GitHub bring as many pauses as one minute."""
+_BEFORE_WRITES = (kind_of(Decided), kind_of(Attempting))
+_ENTRIES = 400
+"""So many of these entries bring as many pauses as one minute."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +89,12 @@ class _Watched:
         self._asked: ContextVar[tuple[Term, Term] | None] = ContextVar("asked", default=None)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        return await self._log.append(batch)
+        """The process may freeze right before a write on GitHub, for longer than an election takes."""
+        receipts, options = await self._log.append(batch), self._town.world.options
+        if batch[0].kind in _BEFORE_WRITES and self._strikes(options.machines.pauses / _ENTRIES):
+            self._process.pause(2 * options.timeout)
+            await asyncio.sleep(1 / SECOND)
+        return receipts
 
     async def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         dice, stalls = self._process.dice, self._town.world.options.disks.stalls
@@ -97,10 +104,6 @@ class _Watched:
             yield run
 
     async def confirm(self, fence: Fence) -> None:
-        options = self._town.world.options
-        if self._strikes(options.machines.pauses / _WRITES):
-            self._process.pause(2 * options.timeout)
-            await asyncio.sleep(1 / SECOND)
         reigning = self._town.reigning
         await self._log.confirm(fence)
         self._asked.set((fence.term, reigning))
