@@ -147,7 +147,9 @@ class Replica:
             self._propose,
             admits,
             Texts(
-                self._salt, self._standing, lambda bot, repo: bot_works_in(bot, repo, self.state)
+                self._salt,
+                self._standing if lag is None else lambda *_: None,
+                lambda bot, repo: bot_works_in(bot, repo, self.state),
             ),
             count,
             lag,
@@ -160,11 +162,11 @@ class Replica:
     def _standing(self, place: Place, content: str) -> TextId | None:
         """The text of the item's title or body if that is known to be ``content``.
 
-        None while texts may be about to be erased: the known one would go, but the new one must stay. A follower
-        may be behind, and cannot tell.
+        None while texts may be about to be erased: the known one would go, but the new one must stay. A member
+        of a group cannot tell, since others receive webhooks too; it stores each text anew.
         """
         item = self.state.items.get(IssueId(place.repo, place.number))
-        if item is None or self._context.leaving or not self.shell.leading:
+        if item is None or self._context.leaving:
             return None
         known = (text for text in (item.title, item.body) if text is not None)
         return next((text for text in known if self._context.words(text) == content), None)

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from bot.cluster.outcome import Refused
 from bot.cluster.port import PROTOCOL_KINDS
 from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Proposal
+from bot.vocabulary import Term
 
 WAITING_LIMIT = 10_000
 """Proposals that may wait for the disk; further ones are refused with ``Overloaded``."""
@@ -28,6 +29,14 @@ def admit(batch: Sequence[Proposal]) -> int:
     if payloads > BATCH_LIMIT:
         raise Refused(f"a batch has {payloads} bytes, {BATCH_LIMIT} at most")
     return payloads + texts
+
+
+def term_of(batch: Sequence[Proposal]) -> Term | None:
+    """The only term in which ``batch`` may be appended, if there is one."""
+    for proposal in batch:
+        if proposal.term is not None:
+            return proposal.term
+    return None
 
 
 def _storable(name: str) -> bool:

@@ -6,6 +6,7 @@ It does no IO, so the simulation runs the same code. The caller carries out each
 
 from collections.abc import Sequence
 
+from bot.cluster.admission import term_of
 from bot.cluster.frame import to_bytes
 from bot.cluster.outcome import NoLeader, OutcomeUnknown, Refused
 from bot.cluster.port import Receipt
@@ -65,6 +66,7 @@ class _Append:
 
     commands: dict[int, Command]
     size: int
+    term: Term | None
     placed: dict[int, Receipt] = field(default_factory=dict)
     tried: bool = False
     since: int = 0
@@ -125,7 +127,7 @@ class Driver:
             command_id = CommandId(member.me, self._incarnation, number)
             commands[number] = Command(command_id, settled, data)
             self._waits[command_id] = ticket
-        self._appends[ticket] = _Append(commands, size, since=self._now)
+        self._appends[ticket] = _Append(commands, size, term_of(batch), since=self._now)
         self._unsent[ticket], member.clock = None, now
         return ticket
 
@@ -215,6 +217,8 @@ class Driver:
         size = 0
         for ticket in due if before == self._leadership else [*self._appends, *self._barriers]:
             if append := self._appends.get(ticket):
+                if append.term is not None and append.term != member.term:
+                    continue  # it may be in the log already; else it is given up in time
                 if together and size + append.size > member.options.message_size:
                     self._try(together)
                     together, size = [], 0

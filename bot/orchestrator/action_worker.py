@@ -225,9 +225,9 @@ def _entry(action: ActionId, cause: str, term: Term, end: End) -> Done | Failed 
                 details=end.details,
             )
         case Postponed(reason, retry_at, uncertain):
-            return Failed(cause, action, reason, retry_at, uncertain, term=term)
+            return Failed(cause, action, reason, retry_at, uncertain)
         case GivenUp(reason, uncertain):
-            return Failed(cause, action, reason, None, uncertain, term=term)
+            return Failed(cause, action, reason, None, uncertain)
         case Settled(twins, rewritten, text, as_of):
             return SettledEntry(cause, action, term, twins, rewritten, text, as_of)
         case _:

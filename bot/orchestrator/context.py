@@ -212,6 +212,10 @@ class Context:
 
     async def commit(self, proposal: Proposal) -> None:
         """Return when the state includes ``proposal``."""
+        if self.fence is not None:
+            proposal = Proposal(
+                proposal.kind, proposal.key, proposal.payload, proposal.texts, self.term
+            )
         while True:
             try:
                 (receipt,) = await self._ports.log.append([proposal])

@@ -13,7 +13,7 @@ from bot.orchestrator.leader import Leader
 from bot.record.entry import Committed
 from bot.record.fact import OperatorAnswered
 from bot.record.message import Message
-from bot.record.payload import Decided, Failed
+from bot.record.payload import Decided
 from bot.vocabulary import Index, Instant
 
 _logger = structlog.get_logger()
@@ -107,8 +107,6 @@ class Shell:
         payload = self._context.record(committed)
         if isinstance(payload, Decided):
             self._tell(payload)
-        elif isinstance(payload, Failed) and payload.is_stale(self._context.state.term):
-            payload = None
         if self.leading:
             self._leader.hear(payload, committed.entry.key)
 

@@ -12,12 +12,17 @@ BATCH_LIMIT = 1024 * 1024
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """An entry that somebody wants in the log. ``key`` names its cause, by which all entries of a cause are found."""
+    """An entry that somebody wants in the log. ``key`` names its cause, by which all entries of a cause are found.
+
+    ``term``: it is the work of that term's leader. A group commits it in that term or not at all: arriving later, it
+    could undo what the next leader has done.
+    """
 
     kind: str
     key: str
     payload: bytes
     texts: tuple[Text, ...] = ()
+    term: Term | None = None
 
 
 @dataclass(frozen=True, slots=True)

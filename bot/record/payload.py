@@ -204,8 +204,7 @@ class Failed:
     """``retry_at`` is ``None`` if it was given up. ``uncertain``: it may be on GitHub all the same, so look before
     repeating.
 
-    ``at`` as in ``Attempting``. ``refused``: GitHub's refusal, if that is why it was given up. ``term``: of the
-    leader that tried.
+    ``at`` as in ``Attempting``. ``refused``: GitHub's refusal, if that is why it was given up.
     """
 
     cause: str
@@ -215,11 +214,6 @@ class Failed:
     uncertain: bool
     at: Instant | None = None
     refused: Refused | None = None
-    term: Term | None = None
-
-    def is_stale(self, current: Term) -> bool:
-        """A former leader's entry may arrive late. It has no effect: its successor may be writing already."""
-        return self.term is not None and self.term < current
 
 
 @kind("parked")

@@ -133,7 +133,7 @@ def settle(branch: State, settled: Settled, index: Index) -> None:
 def fail(branch: State, failed: Failed, index: Index, now: Instant) -> None:
     """Schedule the action again, or give it up. A refresh that had begun gives way to a newer one that waits."""
     pending = branch.outbox.get(failed.action)
-    if pending is None or failed.is_stale(branch.term):
+    if pending is None:
         return
     if failed.retry_at is None:
         if failed.refused is not None:

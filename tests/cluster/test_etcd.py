@@ -394,3 +394,23 @@ def test_a_planted_bug_is_found(
     monkeypatch.setattr("bot.cluster.etcd.mirror.Mirror.heard", lambda *_: None)
     with pytest.raises((AssertionError, pytest.fail.Exception, OutcomeUnknown, Stopped)):
         play(etcd, story)
+
+
+def test_the_work_of_a_former_leader_is_refused_and_webhooks_are_not(etcd: EtcdCluster) -> None:
+    async def story(group: EtcdGroup) -> None:
+        relay, history = await group.relay(), memory()
+        old = await group.leader(history, relay=relay)
+        own = [Proposal("done", "own", b"", term=old.status().term)]
+        await old.append(own)
+        relay.blocked = group.put_of(HEAD)
+        late, webhook = (asyncio.create_task(old.append(one)) for one in (own, said("webhook")))
+        await until(lambda: relay.lost)
+        await group.leader()
+        relay.blocked = None
+        await webhook
+        for refused in (late, old.append(own)):
+            with pytest.raises(NoLeader, match="is over"):
+                await refused
+        assert len(history.by_key("own")) == len(history.by_key("webhook")) == 1
+
+    play(etcd, story)

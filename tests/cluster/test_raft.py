@@ -263,3 +263,16 @@ def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> Non
 
     monkeypatch.setattr("bot.cluster.runner.STUCK", 0.05)
     asyncio.run(story())
+
+
+@played
+async def test_a_leader_does_not_pass_its_own_work_to_its_successor(
+    group: Group, fence: Fence
+) -> None:
+    old = group.members[0]
+    old.hand_over(ReplicaId("replica-3"))
+    late = asyncio.create_task(old.append([Proposal("done", "late", b"", term=fence.term)]))
+    await old.append(SOME)
+    await old.append(SOME)
+    assert not group.histories[ONE].by_key("late")
+    late.cancel()

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
 from typing import Any, TypeVar
 
-from bot.cluster.admission import admit
+from bot.cluster.admission import admit, term_of
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.election import Election, Pace
@@ -77,7 +77,9 @@ class Etcd:
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         self._refuse_when_stopped()
         admit(batch)
-        return await self._sender.append(Batch.of(batch, self._now())) if batch else ()
+        return (
+            await self._sender.append(Batch.of(batch, self._now()), term_of(batch)) if batch else ()
+        )
 
     def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         return self._tail.follow(after)

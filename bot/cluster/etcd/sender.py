@@ -1,7 +1,7 @@
 """Group commit: the calls that wait become one batch, with one batch in flight.
 
 A batch is sent until it is in the log, even if its callers have given up: a leader that got ``OutcomeUnknown`` waits
-for its entry.
+for its entry. The proposals of a leader are dropped when its term is over.
 """
 
 import asyncio
@@ -13,16 +13,18 @@ from secrets import token_hex
 from bot.cluster.admission import WAITING_LIMIT
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import Gateway
-from bot.cluster.etcd.layout import WINDOW
-from bot.cluster.etcd.mirror import Mirror
+from bot.cluster.etcd.layout import LEADER, WINDOW
+from bot.cluster.etcd.mirror import PAGE, Mirror
 from bot.cluster.history import Slot
 from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.cluster.port import Receipt
+from bot.vocabulary import Term
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class _Call:
     batch: Batch
+    term: Term | None
     answer: "asyncio.Future[tuple[Receipt, ...]]"
 
 
@@ -38,11 +40,11 @@ class Sender:
         self._sent: list[_Call] = []
         self._due = asyncio.Event()
 
-    async def append(self, batch: Batch) -> tuple[Receipt, ...]:
+    async def append(self, batch: Batch, term: Term | None) -> tuple[Receipt, ...]:
         if self.waiting + len(batch.rows) > WAITING_LIMIT:
             raise Overloaded(f"{self.waiting} proposals wait for etcd; ask again")
         loop = asyncio.get_running_loop()
-        call = _Call(batch, loop.create_future())
+        call = _Call(batch, term, loop.create_future())
         timer = loop.call_later(
             self._patience, lambda: self._give_up(call, NoLeader(self._gateway.trouble))
         )
@@ -77,14 +79,33 @@ class Sender:
             self._give_up(call, why)
 
     async def _send(self, batch: Batch) -> None:
+        terms = {call.term for call in self._sent if call.term is not None}
+        if over := terms - {self._mirror.term}:
+            self._drop(over)
+            return
+        opened = self._mirror.opened
+        leads = [self._gateway.keys.written_at(LEADER, opened)] if terms else []
         await batch.stage(self._gateway)
         while True:
             seen = self._mirror.position.batches
-            if await self._mirror.commit(batch, self._landed):
+            if await self._mirror.commit(batch, self._landed, leads):
                 return
-            if self._mirror.position.batches < seen + WINDOW:
+            if terms and self._mirror.leader.revision != opened:
+                if self._mirror.position.batches < seen + PAGE:  # all is read, and it is not there
+                    self._drop(terms)
+                    return
+            elif self._mirror.position.batches < seen + WINDOW:
                 # It was not too far behind, so the leader has deleted its texts as abandoned.
                 await batch.stage(self._gateway)
+
+    def _drop(self, over: set[Term]) -> None:
+        """Refuse the calls of these terms. The others go into the next batch."""
+        sent, self._sent = self._sent, []
+        for call in reversed(sent):
+            self._queued[call] = None
+            self._queued.move_to_end(call, last=False)
+            if call.term in over:
+                self._give_up(call, NoLeader(f"term {call.term} is over"))
 
     def _landed(self, slots: Sequence[Slot]) -> None:
         receipts = (Receipt(slot.index, slot.term) for slot in slots)
