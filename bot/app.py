@@ -38,6 +38,7 @@ from bot.github.client import GithubkitClient
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
+from bot.group import policy
 from bot.group.ownership import refuse_alone
 from bot.group.service import GroupService
 from bot.group.status import GroupMeters
@@ -114,7 +115,7 @@ def _agreement(
     if settings.group is None:
         refuse_alone(ledger, ledger.path)
         return None, ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
-    group = GroupService(settings.group, ledger, settings.data_dir, ground.now, ground.version())
+    group = GroupService(settings.group, ledger, settings, ground.now, ground.version())
     return group, group.engine
 
 
@@ -200,7 +201,7 @@ class Bot:
         if self.group is None:
             await self.replica.adopt(self.settings.policy)
         else:
-            await self.group.adopt(self.replica, self.settings.policy)
+            await policy.prepare(self.group.member, self.replica, self.settings.policy)
         await self.replica.upgrade(self.ledger.newest("decided"))
 
     def snapshot(self, state: State) -> Snapshot | None:

@@ -13,6 +13,7 @@ from bot.cluster.private import write_private
 from bot.cluster.snapshots import keep_snapshots
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
 from bot.config.settings import Settings
+from bot.group import policy
 from bot.group.local import Shared
 from bot.messaging.bus.choice import open_bus
 from bot.webhooks.server import Server, listen, url_of
@@ -82,6 +83,8 @@ async def running(
         stack.push_async_callback(_ended, bot, following, ending, keeping)
         if group is not None:
             of_group.append(_started(stack, group.member.run(bot.replica, bot.prepare)))
+            adopting = policy.keep(group.member, bot.replica, settings.policy)
+            of_group.append(_started(stack, adopting))
         front, end_requests = bot.web(
             operator_token(settings.data_dir, shared.token if shared else None)
         )

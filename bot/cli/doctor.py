@@ -51,10 +51,10 @@ def _findings(environment: Mapping[str, str], fault: Finding | None) -> Iterator
     replica = list(machine.replica(environment))
     running = all(one.verdict is Status.OK for one in replica)
     yield from [fault] if fault else machine.settings(environment, running)
-    state = State()
+    state, grouped = State(), False
     try:
         with opened_ledger(environment) as history:
-            state = recover(history)
+            state, grouped = recover(history), history.meta("group") is not None
             yield from machine.ledger(history, state)
             yield from _service(state, history, told_by_the_bot(environment))
     except (Misconfigured, Outage) as error:
@@ -70,7 +70,8 @@ def _findings(environment: Mapping[str, str], fault: Finding | None) -> Iterator
             yield warn("GitHub", f"not all was checked: {error}")
     else:
         yield from before_start(environment)
-    yield from policy(state, environment.get("ECOS_ECOSYSTEM", "").strip(), running=running)
+    file = environment.get("ECOS_ECOSYSTEM", "").strip()
+    yield from policy(state, file, running=running, grouped=grouped)
     yield from crews(environment, state, wall_clock())
 
 

@@ -20,7 +20,7 @@ from bot.cluster.etcd.founding import check
 from bot.cluster.reader import LedgerReader
 from bot.cluster.schema import damage
 from bot.config.folder import ledger_in, make_folder, refuse_emptied
-from bot.config.group import AUTHORITY, etcd_endpoint, host_and_port, member_name
+from bot.config.group import etcd_endpoint, host_and_port, member_name
 from bot.config.settings import data_dir
 from bot.config.values import quoted
 from bot.errors import Misconfigured
@@ -72,13 +72,18 @@ def init_command(
     """
     seats, etcd, files = [*map(seat_of, members)], etcd_of(options), GroupFolder(folder)
     data = data_dir(environment)
-    init(data, files, seats, etcd, options["backup"])
+    if entries := init(data, files, seats, etcd, options["backup"]):
+        show(
+            f"The group begins with the {entries} entries of {options['backup'] or ledger_in(data)}."
+        )
+    else:
+        show(f"The group begins empty: {data} (ECOS_DATA_DIR) had no ledger.")
     show(f"The files of the group are in {folder}. {tolerance(len(seats), etcd=bool(etcd))}\n")
     file = shlex.quote(str(files.file(seats[0].name)))
     show(f"Start {seats[0].name} here, with the ledger in {data}:\n  ecos serve --group {file}")
     for seat in seats[1:]:
         show(how_to_start(files, seat))
-    show(f"\nKeep {files.certificate(AUTHORITY)} secret: it makes new members.")
+    show(f"\nKeep a copy of {folder} where you keep passwords: `ecos group add` needs it.")
 
 
 def init(
@@ -87,8 +92,8 @@ def init(
     seats: Sequence[Seat],
     etcd: EtcdAddress | None = None,
     backup: Path | None = None,
-) -> None:
-    """``data``: the data folder of the first of ``seats``."""
+) -> int:
+    """``data``: the data folder of the first of ``seats``. Returns how many entries its ledger had."""
     check_seats(seats, etcd=etcd is not None)
     if etcd is not None:
         asyncio.run(check(etcd))
@@ -110,8 +115,10 @@ def init(
                     f"{path} belongs to {owner}: use `ecos group add`; or, for a new group, "
                     "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
                 )
+            entries = ledger.tip().index
             asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data, ledger)))
         undo.pop_all()
+        return entries
     except OSError as error:
         raise unwritable(files, error) from None
     except apsw.Error as error:
@@ -160,7 +167,7 @@ def unwritable(files: GroupFolder, error: OSError) -> Misconfigured:
 
 def _restore(backup: Path, path: Path) -> None:
     if any(path.with_name(path.name + end).exists() for end in ("", "-wal")):
-        raise Misconfigured(f"{path.parent} has a ledger: name a new folder in ECOS_DATA_DIR")
+        raise Misconfigured(f"{path.parent} has a ledger: move it away, or change ECOS_DATA_DIR")
     with LedgerReader(backup) as source:
         refuse_newer(source.newest_fold(), source.newest("decided"))
         if not (found := source.verify()).holds:

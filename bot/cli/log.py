@@ -18,6 +18,7 @@ from bot.cluster.history import LogCheck
 from bot.cluster.private import make_private
 from bot.cluster.reader import LedgerReader
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.group.roster import has_joined
 from bot.orchestrator.recovery import recover
 from bot.orchestrator.replay import Outcome, Replayed, replay
 from bot.state.evolve import FOLD_VERSION, evolve
@@ -71,8 +72,11 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
     with opened_ledger(environment) as history:
         if os.path.lexists(target):
             raise Misconfigured(f"{file} exists already: name a new file")
+        if (owner := history.meta("group")) is not None and not has_joined(
+            history.meta("member"), history
+        ):
+            raise Outage(f"{owner} has not copied the log yet: back up another member")
         copy_ledger(history, target)
-        owner = history.owner()
     with LedgerReader(target) as copy:
         if owner is not None:
             show(

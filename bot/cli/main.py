@@ -94,6 +94,7 @@ class Commands(click.Group):
         "help_option_names": ["-h", "--help"],
     },
 )
+@click.version_option(__version__, message="ecos %(version)s")
 def ecos() -> None:
     """Link issues across repositories, and keep master issues up to date.
 

@@ -17,7 +17,7 @@ from bot.config.folder import make_folder
 from bot.config.group import read_group_file
 from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
-from bot.errors import BrokenInvariant, Outage
+from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.group.local import Shared
 from bot.running import Running, running
@@ -64,6 +64,8 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
     except (Outage, OSError) as error:
         if not started:
             raise
+        if isinstance(error.__cause__, Misconfigured):  # a restart does not help
+            raise error.__cause__ from None
         raise BrokenInvariant(f"the bot stopped: {error}") from error
 
 

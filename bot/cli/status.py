@@ -57,6 +57,8 @@ def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> I
     yield f"ecos knows {_count(now.items, 'item')} in {_count(now.repositories, 'repository')}"
     nobody = unserved(found.state, told or {})
     yield f"  serves      {'nobody: ' + nobody if nobody else ', '.join(served(found.state))}"
+    if told and "group" in told:
+        yield f"  group       {told['group_summary']}"
     yield f"  links       {now.links}, {now.confirmed} of them confirmed"
     yield f"  imported    {now.imported} of {_count(now.installed, 'repository')} that ecos is installed in"
     yield f"  undecided   {now.waiting}, and {now.parked} parked"

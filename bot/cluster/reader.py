@@ -70,9 +70,9 @@ class LedgerReader:
         row = self._one("SELECT idx, term FROM entries ORDER BY idx DESC LIMIT 1", ())
         return Tip(*row) if row else Tip()
 
-    def owner(self) -> str | None:
-        """The member of a group whose ledger this is."""
-        row = self._one("SELECT value FROM meta WHERE name = 'group'", ())
+    def meta(self, name: str) -> str | None:
+        """A text field of ``Vote``."""
+        row = self._one("SELECT value FROM meta WHERE name = ?", (name,))
         return row[0] if row else None
 
     def page(self, after: Index, limit: int = PAGE) -> tuple[Committed, ...]:

@@ -40,11 +40,6 @@ def address_in(folder: Path) -> Path:
     return folder / "address"
 
 
-def policy_in(folder: Path) -> Path:
-    """The policy with which a member of a group last started."""
-    return folder / "policy.json"
-
-
 def settings_in(folder: Path) -> Path:
     """The settings that `ecos setup` wrote."""
     return folder / "ecos.env"

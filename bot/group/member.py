@@ -14,7 +14,7 @@ from bot.cluster.peers import Peers, Removed
 from bot.cluster.port import Engine, Fence
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.group.checkpoints import Checkpoints, Digest, in_thread
-from bot.group.reports import Report, Reports
+from bot.group.reports import Report, Reports, Setup
 from bot.group.roster import KEY, Roster
 from bot.group.versions import AgreedLog, oldest
 from bot.record import codec
@@ -53,6 +53,7 @@ class Member:
         self.log = AgreedLog(engine, roster, version)
         self.reports = Reports(peers)
         self.starting = True
+        self.setup = Setup()
         self._checkpoints = Checkpoints(digest)
         self._state = State()
         self._moved = asyncio.Event()
@@ -67,6 +68,10 @@ class Member:
         """Whether it would act if it led."""
         belongs = self.peers.me.serial not in self.roster.revoked
         return belongs and not self.starting and self.roster.version == self.version
+
+    @property
+    def policy_hash(self) -> str:
+        return self._state.policy_hash
 
     def repositories(self, name: str) -> tuple[str, ...]:
         seat = self.roster.seats.get(name)
@@ -155,7 +160,9 @@ class Member:
 
     def _report(self) -> None:
         applied, digests = self._state.applied, self._checkpoints.digests
-        own = Report(__version__, self.version, applied, self.starting, self.able, digests)
+        own = Report(
+            __version__, self.version, applied, self.starting, self.able, digests, self.setup
+        )
         self.reports.exchange(own)
         others = [one for one in self.reports.current.values() if own.agrees(one) is False]
         for other in others:

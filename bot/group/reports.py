@@ -1,6 +1,10 @@
 """What members tell each other of themselves, a few times a second."""
 
+from hashlib import sha256
+
 from bot.cluster.peers import Identity, Peers
+from bot.config.policy import policy_hash
+from bot.config.settings import Settings
 from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.group import Version
@@ -9,6 +13,20 @@ from bot.vocabulary import Index, ReplicaId
 TOPIC = "report"
 STALE = 15
 """Rounds without a report after which a member counts as down."""
+
+
+@dataclass(frozen=True, slots=True)
+class Setup:
+    """Hashes of settings that all members should share. ``secrets``: of the App's id with each webhook secret."""
+
+    policy: str = ""
+    secrets: frozenset[str] = frozenset()
+
+    @classmethod
+    def of(cls, settings: Settings) -> "Setup":
+        secrets = (codec.dump((settings.app_id, one)) for one in settings.webhook_secrets)
+        policy = policy_hash(settings.policy) if settings.policy else ""
+        return cls(policy, frozenset(sha256(one).hexdigest() for one in secrets))
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,6 +39,7 @@ class Report:
     starting: bool
     able: bool
     digests: tuple[tuple[Index, str], ...]
+    setup: Setup
 
     def agrees(self, other: "Report") -> bool | None:
         """Whether both had the same state at their last common checkpoint. ``None``: it cannot be compared."""

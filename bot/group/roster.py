@@ -43,3 +43,11 @@ class Roster:
         """The members that have started at least once."""
         seats = self.seats.values()
         return {self.replicas[one.serial]: one for one in seats if one.serial in self.replicas}
+
+
+def has_joined(replica: str | None, history: Reading) -> bool:
+    """Whether ``history`` reaches the entry that admitted ``replica``."""
+    changes = (codec.decode(one.entry) for one in history.by_key(KEY))
+    return any(
+        replica in dict(one.joined).values() for one in changes if isinstance(one, GroupChanged)
+    )

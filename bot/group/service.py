@@ -6,7 +6,6 @@ import os
 import socket
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from pathlib import Path
 
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.history import History
@@ -15,21 +14,18 @@ from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.mesh import Mesh
 from bot.cluster.peers import Identity
 from bot.cluster.port import Engine
-from bot.cluster.private import write_private
 from bot.cluster.raft import Membership, Pace, Raft
-from bot.config.folder import ledger_in, policy_in
 from bot.config.group import GroupFile
-from bot.config.policy import policy_hash
-from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
+from bot.config.settings import Settings
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.changes import Changes
-from bot.group.member import PATIENCE, Member, log, refuse_older
+from bot.group.member import PATIENCE, Member, refuse_older
 from bot.group.ownership import enrolled
+from bot.group.reports import Setup
 from bot.group.roster import Roster
-from bot.group.status import GroupStatus, status_of
-from bot.record import codec
+from bot.group.status import GroupStatus, status_of, summary
 from bot.record.group import Seat, Version
 from bot.record.plain import from_plain, to_plain
-from bot.record.policy import Policy
 from bot.replica import Replica
 from bot.vocabulary import Instant
 from bot.webhooks.health import Check
@@ -40,21 +36,24 @@ _WORK = "work"
 
 
 class GroupService:
-    """``folder``: the data folder. Raises Misconfigured. The caller closes ``engine`` and ``listening``."""
+    """Raises Misconfigured. The caller closes ``engine`` and ``listening``."""
 
     def __init__(
         self,
         file: GroupFile,
         history: History,
-        folder: Path,
+        settings: Settings,
         now: Callable[[], Instant],
         version: Version,
     ) -> None:
         credentials = Credentials.read(file.certificate)
-        me = enrolled(history, file.group, credentials.name, ledger_in(folder))
+        me = enrolled(history, file.group, credentials.name, settings.ledger)
         roster = Roster(file.group, history)
         refuse_older(version, roster)
-        self._file, self._history, self._folder = file, history, folder
+        if file.listen == (settings.host, settings.port):
+            raise Misconfigured(
+                f"port {settings.port} is where the other members reach this one: give ECOS_PORT another one"
+            )
         self.listening = _listen(*file.listen)
         self.mesh = Mesh(file.group, me, credentials)
         if file.etcd is None:
@@ -63,6 +62,7 @@ class GroupService:
         else:
             self.engine = Etcd(history, me, file.etcd, now)
         self.member = Member(self.engine, self.mesh, roster, version)
+        self.member.setup = Setup.of(settings)
         self._changes = Changes(self.member)
 
     def status(self) -> GroupStatus:
@@ -77,25 +77,6 @@ class GroupService:
             return Check(ok=False, detail="no leader: see `ecos group status`")
         return Check(ok=True, detail=f"term {status.term}, led by {status.leader}")
 
-    async def adopt(self, replica: Replica, policy: Policy | None) -> None:
-        """Only a file that has changed counts: a member that restarts with an old one must not undo a change."""
-        if policy is None:
-            return
-        path, digest = policy_in(self._folder), policy_hash(policy)
-        try:  # not its hash, which changes when a release adds a key
-            group, last = codec.load(tuple[str, Policy], path.read_bytes())
-        except (FileNotFoundError, BrokenInvariant):
-            group, last = "", policy
-        if group == self._file.group:
-            changed = last != policy
-        else:
-            changed = self.mesh.me.replica == self._file.founder or not self._history.by_key(digest)
-        if changed:
-            await replica.adopt(policy)
-        elif digest != replica.state.policy_hash:
-            log.warning("ECOS_ECOSYSTEM is not in force: another member brought a newer file")
-        write_private(path, codec.dump((self._file.group, policy)).decode())
-
     def speaking(self, replica: Replica, alone: Speak) -> Speak:
         """Adds the acts of ``ecos group`` to those of a single replica."""
 
@@ -107,7 +88,9 @@ class GroupService:
                 await self._change(act)
                 return dict(to_plain(self.status()))
             if "report" in act:
-                return {**await alone(act), **await self._work(), "group": to_plain(self.status())}
+                status = self.status()
+                own = {"group": to_plain(status), "group_summary": summary(status)}
+                return {**await alone(act), **await self._work(), **own}
             return await alone(act)
 
         self.mesh.serve(_WORK, work)

@@ -10,11 +10,14 @@ from bot.group.member import Member
 from bot.record.group import Seat
 
 UP = ("leader", "follower")
+LOST = " If too many disks are lost, restore a backup: docs/replicas.md."
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """``role``: leader, follower, learner (it joins) or down. ``same_state``: as the member that was asked."""
+    """``role``: leader, follower, learner (it joins) or down. ``same_state``, ``same_app``: as the member that was
+    asked; the second includes the webhook secret.
+    """
 
     name: str
     address: str
@@ -23,6 +26,7 @@ class Row:
     entry: int | None = None
     version: str | None = None
     same_state: bool | None = None
+    same_app: bool | None = None
     note: str = ""
 
 
@@ -57,7 +61,8 @@ def status_of(member: Member, problems: Mapping[str, str]) -> GroupStatus:
         term=member.engine.status().term,
         acting=acting,
         spare=max(0, sum(row.role in UP for row in rows) - needed),
-        healthy=acting and all(row.role in UP and row.same_state is not False for row in rows),
+        healthy=acting
+        and all(row.role in UP and row.same_app and row.same_state is not False for row in rows),
         version=str(roster.version) if roster.version else None,
         members=rows,
     )
@@ -65,12 +70,14 @@ def status_of(member: Member, problems: Mapping[str, str]) -> GroupStatus:
 
 def summary(status: GroupStatus) -> str:
     up = f"{sum(row.role in UP for row in status.members)} of {len(status.members)} members are up"
+    if joining := sum(row.role == "learner" for row in status.members):
+        up += f" ({joining} more joining)"
     if not status.members:
-        source = "etcd" if status.engine == "etcd" else "the first member"
-        return f"{status.asked} has no log yet: it waits for a connection with {source}."
+        source = "etcd" if status.engine == "etcd" else "a member that leads"
+        return f"{status.asked} has no log yet: it waits for {source}. Its own output, or another member, tells more."
     if status.leader is None:
         needed = "etcd must answer" if status.engine == "etcd" else "a majority must be connected"
-        return f"{status.asked} knows no leader, and refuses webhooks: {up}, and {needed}."
+        return f"{status.asked} knows no leader, and refuses webhooks: {up}, and {needed}.{LOST}"
     if not status.acting:
         return f"{status.leader} leads, but decides nothing yet: {up}."
     return f"{status.leader} leads (term {status.term}). {up}; {status.spare or 'none'} of them may fail."
@@ -85,11 +92,17 @@ def _row(member: Member, seat: Seat, problems: Mapping[str, str]) -> Row:
     report = up[peer.replica]
     votes = peer.replica in (electorate.voters if electorate else member.roster.joined)
     same, joined = report.agrees(up[me.replica]), votes and not report.starting
+    theirs, own = report.setup, member.setup
+    same_app = theirs.secrets == own.secrets or bool(theirs.secrets & own.secrets)
     notes = {
+        f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {me.name}": not same_app,
         "its ecos is too old for this group": not report.version.covers(agreed),
         f"its state differs from that of {me.name}": same is False,
+        "has a new disk, and cannot vote before a leader admits it": not (votes or member.leader),
+        "waits for a leader": not (joined or member.leader),
         "catches up with the log": not joined,
         "waits until all have the newer ecos": report.version != agreed,
+        "its ecosystem.yml is not in force": theirs.policy not in ("", member.policy_hash),
     }
     return replace(
         row,
@@ -97,6 +110,7 @@ def _row(member: Member, seat: Seat, problems: Mapping[str, str]) -> Row:
         entry=report.applied,
         version=f"{report.release} ({report.version})",
         same_state=same,
+        same_app=same_app,
         note=next((note for note, holds in notes.items() if holds), ""),
     )
 

@@ -2,13 +2,16 @@
 
 import asyncio
 import json
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
+from bot.app import open_ledger
 from bot.cli.main import main
 from bot.config.group import read_group_file
 from bot.errors import Misconfigured
+from bot.group.ownership import enrolled
 from tests.cli.living import environment, sandbox
 from tests.end_to_end.process import ecos
 from tests.group.bots import bots, free_address
@@ -29,6 +32,7 @@ def init(words: str) -> int:
 def test_init_makes_private_files_and_says_how_to_go_on(capsys: Captured) -> None:
     assert init("No=[::1]:7001 12=localhost:7002,WAZAA") == 0
     said = capsys.readouterr().out
+    assert "begins empty" in said
     assert "2 members tolerate no failure" in said
     assert "ecos serve --group ecos-group/no.yml" in said
     assert [one.stat().st_mode & 0o777 for one in Path("ecos-group").iterdir()] == [0o600] * 6
@@ -91,6 +95,14 @@ def test_serve_refuses_the_wrong_file(file: str, sentence: str, capsys: Captured
     assert "PRIVATE" not in said
 
 
+def test_a_member_without_the_log_makes_no_backup(capsys: Captured) -> None:
+    with closing(open_ledger(Path("ledger.sqlite"))) as ledger:
+        enrolled(ledger, "group-1", "b", ledger.path)
+    assert main(["backup", "copy"], {"ECOS_DATA_DIR": "."}) == 1
+    assert "back up another member" in capsys.readouterr().err
+    assert not Path("copy").exists()
+
+
 def test_a_mistake_in_the_file_has_its_line() -> None:
     init(TWO)
     file = Path("ecos-group/a.yml")
@@ -110,6 +122,7 @@ def test_status_and_doctor_name_who_is_down(tmp_path: Path) -> None:
             code, out, _ = await ecos(at_b, "group", "status")
             assert code == 1
             assert "2 of 3 members are up; none of them may fail" in out
+            assert "2 of 3 members" in (await ecos(at_b, "status"))[1]
             assert "group, c" in (await ecos(at_b, "doctor"))[1]
             assert "the members are a, b, c" in (await ecos(at_b, "group", "remove", "x"))[2]
             assert "--folder" in (await ecos(at_b, "group", "add", f"d={free_address()}"))[2]
@@ -118,7 +131,7 @@ def test_status_and_doctor_name_who_is_down(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_only_a_policy_file_that_changed_is_adopted(tmp_path: Path) -> None:
+def test_the_policy_of_the_majority_is_in_force(tmp_path: Path) -> None:
     old, new = tmp_path / "old.yml", tmp_path / "new.yml"
     old.write_text("owners: [gerivdb]\n")
     new.write_text("owners: [gerivdb, other]\n")
@@ -127,15 +140,22 @@ def test_only_a_policy_file_that_changed_is_adopted(tmp_path: Path) -> None:
         async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b", "c") as group:
             for name, file, owners in (
                 ("a", old, 1),
-                ("b", new, 2),
+                ("b", new, 1),
+                ("c", new, 2),
                 ("a", old, 2),
-                ("c", old, 2),
                 ("b", old, 1),
             ):
                 await group.stop(name)
                 run = await group.start(name, ECOS_ECOSYSTEM=str(file))
                 await group.healthy()
+                await group.until(lambda run=run, n=owners: len(run.bot.state.policy.owners) == n)  # type: ignore[misc]
                 await group.settled()
                 assert len(run.bot.state.policy.owners) == owners
+            assert "not in force" in group.group("a").status().members[2].note
+            await group.stop("c")
+            await group.start("c", ECOS_WEBHOOK_SECRET="another")
+            await group.until(lambda: group.group("a").status().members[2].role == "follower")
+            assert "ECOS_WEBHOOK_SECRET differs" in group.group("a").status().members[2].note
+            assert not group.group("a").status().healthy
 
     asyncio.run(story())

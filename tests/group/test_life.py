@@ -153,7 +153,7 @@ def test_with_etcd_a_removed_leader_stops_though_no_member_can_tell_it(
 
 
 @pytest.mark.long
-def test_the_first_member_brings_its_policy_though_the_log_had_it_before(tmp_path: Path) -> None:
+def test_a_new_group_has_its_own_policy_though_the_log_had_it_before(tmp_path: Path) -> None:
     async def story() -> None:
         async with sandbox(tmp_path) as life:
             file = tmp_path / "ecosystem.yml"
@@ -164,6 +164,7 @@ def test_the_first_member_brings_its_policy_though_the_log_had_it_before(tmp_pat
                     await settled(life, solo)
             file.write_text("owners: [gerivdb]")
             async with bots(life, tmp_path, "data", "b") as group:
-                assert len(group.up["b"].bot.state.policy.owners) == 1
+                await group.until(lambda: len(group.up["b"].bot.state.policy.owners) == 1)
+                assert not group.group("b").status().members[0].note
 
     asyncio.run(story())

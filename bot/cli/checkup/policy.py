@@ -12,7 +12,7 @@ from bot.vocabulary import IssueId, IssueRef
 _MEND = "check the name, or install ecos there"
 
 
-def policy(state: State, file: str, *, running: bool) -> Iterator[Finding]:
+def policy(state: State, file: str, *, running: bool, grouped: bool = False) -> Iterator[Finding]:
     """``file``: its path, if there is one."""
     said, now = state.policy, None
     try:
@@ -23,7 +23,9 @@ def policy(state: State, file: str, *, running: bool) -> Iterator[Finding]:
         yield wrong("policy", f"ecos will not start with this file: {error}")
     if now is not None and policy_hash(now) != state.policy_hash:
         said = now
-        if running:
+        if grouped:
+            yield warn("policy", "this file is not in force: restart most members with it")
+        elif running:
             yield warn("policy", "the file was changed since ecos started: restart ecos to use it")
         yield from (
             warn("policy", f"at the next start, {loss}") for loss in losses(state.policy, now)

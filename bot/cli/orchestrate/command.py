@@ -94,6 +94,8 @@ def _run(
         members = names or local.names()
         show(f"Group     {', '.join(members)} ({'etcd' if etcd else 'Raft'}, {how})")
         show(f"          {tolerance(len(members), etcd=bool(etcd))}")
+        if leaving := [name for name in local.names() if name not in members]:
+            show(f"Removing  {', '.join(leaving)}: not in --agents")
         show(f"Webhooks  {url_of(listening)}/webhooks")
         show(f"Logs      {logs_in(data)}/NAME.log\nCtrl-C stops all members.\n")
         stack.callback(address_in(data).unlink, missing_ok=True)
@@ -111,6 +113,8 @@ def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
         )
     status = add(environment, local, name) if adds else group.ask(environment, "remove", name=name)
     deadline = time.monotonic() + LEAVE_S
+    if not adds:
+        click.echo(f"Waiting for {name} to stop; if it is frozen, that takes a minute.", err=True)
     while not adds and local.folder(name).exists():
         if time.monotonic() > deadline:
             raise Outage(f"{name} is removed, but has not stopped yet: see `ecos group status`")

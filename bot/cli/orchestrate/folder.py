@@ -88,6 +88,10 @@ def check_old(
         raise Misconfigured(
             f"the group in {data} has other settings for etcd: leave out --etcd, or edit {local.files.path}/*.yml"
         )
+    if names and files.keys().isdisjoint(names):
+        raise Misconfigured(
+            f"--agents would remove all of {', '.join(files)}: name those that stay, too"
+        )
     _check_count(names, etcd)
     for name, file in files.items():
         if name in (names or files):
@@ -145,7 +149,8 @@ def _check_port(name: str, address: tuple[str, int]) -> None:
         socket.create_server(address).close()
     except OSError:
         raise Misconfigured(
-            f"port {address[1]}, where the others reach {name}, is taken: free it, or leave {name} out of --agents"
+            f"port {address[1]}, where the others reach {name}, is taken: free it, "
+            f"or leave {name} out of --agents and --add it again"
         ) from None
 
 

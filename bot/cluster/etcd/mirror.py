@@ -16,7 +16,7 @@ from bot.cluster.etcd.layout import FOUNDED, HEAD, LEADER, LOG, WINDOW, Founded,
 from bot.cluster.history import NO_TERM, Change, History, Slot
 from bot.cluster.port import TERM_STARTED
 from bot.cluster.tail import Tail
-from bot.errors import BrokenInvariant
+from bot.errors import Misconfigured
 from bot.record.text import Text
 from bot.vocabulary import Index, Term, TextId
 
@@ -118,7 +118,7 @@ class Mirror:
             (last,) = self._history.slots(Index(head.index - 1), 1)
             try:
                 self.position = layout.decode(last.mark, Position)
-            except BrokenInvariant:
+            except Misconfigured:
                 raise self._foreign() from None
 
     def _reads(self, seen: Position) -> list[Json]:
@@ -203,17 +203,17 @@ class Mirror:
         if head.index == self._founded.index and head.hash != self._founded.digest:
             raise self._foreign()
 
-    def _foreign(self) -> BrokenInvariant:
-        return BrokenInvariant(
+    def _foreign(self) -> Misconfigured:
+        return Misconfigured(
             f"this ledger is no copy of the log under {self._gateway.prefix} in etcd: "
             "start this member with an empty data folder"
         )
 
-    def _lost(self, what: str) -> BrokenInvariant:
-        return BrokenInvariant(
+    def _lost(self, what: str) -> Misconfigured:
+        return Misconfigured(
             f"etcd {what} under {self._gateway.prefix} (this ledger has {self.tail.head} entries). "
             "If the endpoints are right, stop all members, run `ecos backup FILE` on the longest "
-            "ledger, and found a new group with `ecos group init --from FILE`"
+            "ledger, and restore that as a new group (docs/replicas.md, docs/orchestrate.md)"
         )
 
 
