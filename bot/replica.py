@@ -152,7 +152,7 @@ class Replica:
                 lambda bot, repo: bot_works_in(bot, repo, self.state),
             ),
             count,
-            lag,
+            lag=lag,
         )
 
     async def _propose(self, proposal: Proposal) -> None:

@@ -88,8 +88,8 @@ class Door:
     admits: Callable[[Inbound], bool]
     texts: Texts
     count: Callable[[str, str], None]
-    lag: Lag | None = None
     memory: Memory = field(default_factory=lambda: Memory(MEMORY))
+    lag: Lag | None = None
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         headers = dict(scope["headers"])
