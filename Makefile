@@ -19,7 +19,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test test-long test-faults test-redis redis etcd links coverage reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-redis redis etcd links coverage reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -80,13 +80,18 @@ test: setup ## everything that must hold: lint, format, types, layers, tests
 	@$(BIN)/ruff check --quiet .
 	@echo '· ruff format: one layout'
 	@$(BIN)/ruff format --quiet --check . || { echo 'run: $(BIN)/ruff format .' >&2; exit 1; }
-	@echo '· mypy --strict: $(CHECKED)'
-	@$(BIN)/mypy --strict --num-workers $(JOBS) $(CHECKED)
 	@echo '· lint-imports: packages import only those below them'
 	@$(BIN)/lint-imports --no-logo
 	@$(TRY_SERVERS)
-	@echo '· pytest: $(JOBS) processes'
-	@$(PYTEST)
+	@echo '· mypy --strict: $(CHECKED); at the same time pytest: $(JOBS) processes'
+	@$(MAKE) --no-print-directory --jobs 2 types pytest
+
+# At a low priority, it uses the time in which tests wait for processes and sockets.
+types: setup ## only check the types
+	@nice -n 15 $(BIN)/mypy --strict $(CHECKED)
+
+pytest: setup ## only run the tests
+	@MAKEFLAGS= $(PYTEST)
 
 test-long: setup clients ## all tests, with every seed, fault and crash that make test leaves out (hours)
 	@$(TRY_SERVERS)

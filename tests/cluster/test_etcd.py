@@ -229,7 +229,7 @@ async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
     await group.gateway.call(TXN, transaction([group.gateway.keys.delete(last.key)]))
     with pytest.raises((Stopped, OutcomeUnknown), match="lost or rolled back the log"):
         await leader.append(said("never"))
-    with pytest.raises(Stopped, match="found a new group"):
+    with pytest.raises(Stopped, match="as a new group"):
         await anext(leader.tail(Index(2)))
     with pytest.raises(Stopped, match="lost a part of the log"):
         await group.start().barrier()

@@ -100,6 +100,7 @@ def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> N
     raise AssertionError(f"{name} is not found by {mutant.seeds}; they showed {found}")
 
 
+@pytest.mark.long
 def test_the_garbage_collector_changes_nothing() -> None:
     """It ends the coroutines of killed replicas whenever it likes."""
     before = gc.get_threshold()

@@ -16,7 +16,7 @@ from bot.cluster.etcd.layout import FOUNDED, HEAD, LEADER, LOG, WINDOW, Founded,
 from bot.cluster.history import NO_TERM, Change, History, Slot
 from bot.cluster.port import TERM_STARTED
 from bot.cluster.tail import Tail
-from bot.errors import Misconfigured
+from bot.errors import BrokenInvariant, Misconfigured
 from bot.record.text import Text
 from bot.vocabulary import Index, Term, TextId
 
@@ -118,7 +118,7 @@ class Mirror:
             (last,) = self._history.slots(Index(head.index - 1), 1)
             try:
                 self.position = layout.decode(last.mark, Position)
-            except Misconfigured:
+            except BrokenInvariant:
                 raise self._foreign() from None
 
     def _reads(self, seen: Position) -> list[Json]:
