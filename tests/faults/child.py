@@ -167,6 +167,7 @@ class Orders:
                 "elected": group.engine.fence is not None,
                 "acts": bot.shell.leading,
                 "healthy": status.healthy and bool(state.installations),
+                "differs": any(row.same_state is False for row in status.members),
                 "applied": state.applied,
                 "pending": sum(map(len, (state.waiting, state.outbox, state.imports))),
                 "delayed": self._delayed,

@@ -41,6 +41,7 @@ class Seen:
     term: int = 0
     elected: bool = False
     acts: bool = False
+    differs: bool = False
     healthy: bool = False
     applied: int = 0
     pending: int = 0
@@ -171,6 +172,9 @@ class Group:
         while True:
             for name, one in self.members.items():
                 assert one.may_end or not one.ended.done(), f"{name} stopped: {one.said[-3_000:]}"
+                assert not one.seen.differs, (
+                    f"{name} says that its state differs from that of another"
+                )
             if holds():
                 return
             await asyncio.sleep(GLANCE)

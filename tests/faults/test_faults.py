@@ -80,7 +80,7 @@ PLANTED = {
         Plan("frozen", ("leaving", "soon"), 5, 3, "namespaces"),
         "shows 2 times",
     ),
-    "compares all hashes": (UPGRADE, "differs from that of a majority"),
+    "compares all hashes": (UPGRADE, "differs from that of a"),
     "acts at any version": (
         Plan("upgrade", ("higher versions",), 35),
         "wrong rules|newer ecos .rules",

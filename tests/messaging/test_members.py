@@ -13,7 +13,6 @@ import pytest
 
 from bot.agents import tools
 from bot.agents.registry import ADD, LIST, AgentRow
-from bot.cluster.pace import Pace
 from bot.errors import Misconfigured, UserMistake
 from bot.messaging.events.event import TOPIC
 from bot.messaging.group import CUT_OFF
@@ -78,8 +77,6 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
         reader = address(group, "c", "ecos_old")
         async with reader.client() as web, web.stream("GET", "events") as stream:
             monkeypatch.setattr("bot.group.member.PATIENCE", 0.1)
-            for name in "abc":  # so that they close without waiting for a majority
-                monkeypatch.setattr(group.group(name).engine, "_pace", Pace(tick=0.001))
             await asyncio.sleep(0.05)  # a check with the old patience ends meanwhile
             await asyncio.gather(group.stop("a", kill=True), group.stop("b", kill=True))
             assert CUT_OFF.encode() in await stream.aread()

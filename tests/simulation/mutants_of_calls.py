@@ -32,7 +32,7 @@ def _(patch: Patch) -> None:
 
 @mutant(
     "a new leader answers reads before it knows what is committed",
-    range(35, 36),
+    range(24, 25),
     "linear log",
     tune=cut_off,
 )

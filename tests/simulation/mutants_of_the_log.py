@@ -127,7 +127,7 @@ def _(patch: Patch) -> None:
 
 @mutant(
     "a leader tells more to be committed than a follower is known to have",
-    range(3, 6),
+    range(6, 9),
     "commit rule",
     "state machine safety",
     "invariant of a member",
