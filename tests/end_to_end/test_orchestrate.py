@@ -157,6 +157,8 @@ async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> N
             await run.says("3/3 up  a is up", len(run.lines))
             await run.stop()
             assert "restart" not in "".join(run.lines)
+        code, _, err = await ecos(life.environment, "orchestrate", "--agents", "d")
+        assert (code, "would remove all of a, b, c" in err) == (2, True)
         shutil.rmtree(local.folder("b"))
         async with orchestrated(life, "--agents b,d") as run:
             for line in ("continued", "b is up", "d is up", "a is removed", "c is removed"):

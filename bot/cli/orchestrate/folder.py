@@ -88,7 +88,7 @@ def check_old(
         raise Misconfigured(
             f"the group in {data} has other settings for etcd: leave out --etcd, or edit {local.files.path}/*.yml"
         )
-    if names and files.keys().isdisjoint(names):
+    if names and not any(local.files.file(name).exists() for name in names):
         raise Misconfigured(
             f"--agents would remove all of {', '.join(files)}: name those that stay, too"
         )
