@@ -114,7 +114,7 @@ def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
     status = add(environment, local, name) if adds else group.ask(environment, "remove", name=name)
     deadline = time.monotonic() + LEAVE_S
     if not adds:
-        click.echo(f"Waiting for {name} to stop; if it is frozen, that takes a minute.", err=True)
+        show(f"Waiting for {name} to stop; if it is frozen, that takes a minute.")
     while not adds and local.folder(name).exists():
         if time.monotonic() > deadline:
             raise Outage(f"{name} is removed, but has not stopped yet: see `ecos group status`")
