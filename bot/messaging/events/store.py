@@ -6,7 +6,10 @@ from functools import lru_cache
 from hashlib import sha256
 from pathlib import Path
 
+import apsw
+
 from bot.cluster.history import START, Reading
+from bot.errors import Outage
 from bot.messaging.bus.port import BATCH
 from bot.messaging.database import Database
 from bot.messaging.events.record import Position, Record
@@ -81,4 +84,7 @@ class Store:
         return tuple(codec.load(Record, row[0]) for row in self._db.run(sql, *position, BATCH))
 
     def _digest(self, index: Index) -> str:
-        return sha256(codec.dump((VERSION, self._history.entry(index)))).hexdigest()
+        try:
+            return sha256(codec.dump((VERSION, self._history.entry(index)))).hexdigest()
+        except apsw.Error as error:
+            raise Outage(f"the ledger cannot be read: {error}") from error

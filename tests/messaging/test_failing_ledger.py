@@ -1,0 +1,19 @@
+"""The store of events reads the ledger when the bot stops, also if it stops because that disk failed."""
+
+import apsw
+import pytest
+
+from bot.cluster.memory import Memory
+from bot.errors import Outage
+from bot.messaging.events.store import Store
+from bot.vocabulary import Index
+
+
+class Unreadable(Memory):
+    def entry(self, index: Index) -> None:
+        raise apsw.IOError("the power is off")
+
+
+def test_it_is_an_outage() -> None:
+    with pytest.raises(Outage, match="the ledger cannot be read"):
+        Store(None, Unreadable()).add((), Index(1))
