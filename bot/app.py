@@ -42,7 +42,6 @@ from bot.group import policy
 from bot.group.ownership import refuse_alone
 from bot.group.service import GroupService
 from bot.group.status import GroupMeters
-from bot.group.versions import own_version
 from bot.messaging.access import Access
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import Terms
@@ -57,7 +56,6 @@ from bot.orchestrator.limits import Limits as LoopLimits
 from bot.orchestrator.ports import Ports
 from bot.orchestrator.recovery import refuse_newer, snapshot_of
 from bot.record import codec
-from bot.record.group import Version
 from bot.record.payload import Payload
 from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
 from bot.replica import ONCE_KINDS, App, Replica
@@ -91,13 +89,12 @@ def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
 
 @dataclass(frozen=True, slots=True)
 class Ground:
-    """The clock, the ledger and the version of a replica, and wrappers around the log and GitHub, for tests."""
+    """The clock and the ledger of a replica, and wrappers around the log and GitHub, for tests."""
 
     now: Callable[[], Instant] = wall_clock
     ledger: Callable[[Path], Ledger] = open_ledger
     agreement: Callable[[Agreement], Agreement] = lambda real: real
     github: Callable[[GitHub], GitHub] = lambda real: real
-    version: Callable[[], Version] = own_version
 
 
 def salt() -> bytes:
@@ -115,7 +112,7 @@ def _agreement(
     if settings.group is None:
         refuse_alone(ledger, ledger.path)
         return None, ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
-    group = GroupService(settings.group, ledger, settings, ground.now, ground.version())
+    group = GroupService(settings.group, ledger, settings, ground.now)
     return group, group.engine
 
 

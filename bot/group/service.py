@@ -24,7 +24,8 @@ from bot.group.ownership import enrolled
 from bot.group.reports import Setup
 from bot.group.roster import Roster
 from bot.group.status import GroupStatus, status_of, summary
-from bot.record.group import Seat, Version
+from bot.group.versions import own_version
+from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica
 from bot.vocabulary import Instant
@@ -44,11 +45,10 @@ class GroupService:
         history: History,
         settings: Settings,
         now: Callable[[], Instant],
-        version: Version,
     ) -> None:
         credentials = Credentials.read(file.certificate)
         me = enrolled(history, file.group, credentials.name, settings.ledger)
-        roster = Roster(file.group, history)
+        roster, version = Roster(file.group, history), own_version()
         refuse_older(version, roster)
         if file.listen == (settings.host, settings.port):
             raise Misconfigured(
