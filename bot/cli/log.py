@@ -72,9 +72,8 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
     with opened_ledger(environment) as history:
         if os.path.lexists(target):
             raise Misconfigured(f"{file} exists already: name a new file")
-        if (owner := history.meta("group")) is not None and not has_joined(
-            history.meta("member"), history
-        ):
+        owner = history.meta("group")
+        if owner is not None and not has_joined(history.meta("member"), history):
             raise Outage(f"{owner} has not copied the log yet: back up another member")
         copy_ledger(history, target)
     with LedgerReader(target) as copy:

@@ -56,9 +56,9 @@ class Changes:
         await member.change(GroupChanged(self._roster.group, removed=(seat.serial,)))
         if seat.serial not in self._roster.revoked:
             raise UserMistake(f"{name} is the last member now")
-        if replica != member.peers.me.replica and not await _soon(
-            lambda: not member.needs(seat.serial)
-        ):
+        if replica == member.peers.me.replica:
+            return  # this member stops before it could see the end
+        if not await _soon(lambda: not member.needs(seat.serial)):
             raise Outage(f"{name} is removed, but still votes: leave it running until it stops")
 
     async def transfer(self, name: str) -> None:

@@ -78,7 +78,7 @@ class Member:
         return seat.repositories if seat else ()
 
     def needs(self, serial: str) -> bool:
-        """Whether the vote of a removed member may be needed to remove it. A learner may be about to get one."""
+        """Whether Raft still counts this removed member. A learner counts: its promotion may be in the log."""
         replica, now = self.roster.replicas.get(serial), self.engine.electorate
         if now is None or replica in self.roster.joined:
             return False

@@ -29,6 +29,10 @@ class Row:
     same_app: bool | None = None
     note: str = ""
 
+    @property
+    def healthy(self) -> bool:
+        return self.role in UP and bool(self.same_app) and self.same_state is not False
+
 
 @dataclass(frozen=True, slots=True)
 class GroupStatus:
@@ -61,8 +65,7 @@ def status_of(member: Member, problems: Mapping[str, str]) -> GroupStatus:
         term=member.engine.status().term,
         acting=acting,
         spare=max(0, sum(row.role in UP for row in rows) - needed),
-        healthy=acting
-        and all(row.role in UP and row.same_app and row.same_state is not False for row in rows),
+        healthy=acting and all(row.healthy for row in rows),
         version=str(roster.version) if roster.version else None,
         members=rows,
     )

@@ -77,9 +77,9 @@ class Etcd:
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         self._refuse_when_stopped()
         admit(batch)
-        return (
-            await self._sender.append(Batch.of(batch, self._now()), term_of(batch)) if batch else ()
-        )
+        if not batch:
+            return ()
+        return await self._sender.append(Batch.of(batch, self._now()), term_of(batch))
 
     def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         return self._tail.follow(after)

@@ -190,7 +190,7 @@ class Theatre:
 
 @dataclass(frozen=True, slots=True)
 class Variant:
-    """Several ``replicas`` go with neither of the others."""
+    """``sabotage`` and ``chaos`` work with one replica only."""
 
     sabotage: Sabotage | None = None
     chaos: Chaos | None = None

@@ -129,10 +129,8 @@ class OwnSource:
         leader = view and view.leader
         try:
             return (await self.board.take(Take(self.queue, taker, wait, __version__))).assignment
-        except (
-            Outage,
-            UserMistake,
-        ):  # the second: during an upgrade, the leader is another version
+        except (Outage, UserMistake):
+            # The dispatcher reports an outage itself. UserMistake: the leader has another version.
             for _ in range(round(PAUSE / LOOK)):
                 if view and view.leader != leader:
                     break
