@@ -58,9 +58,12 @@ def test_a_frozen_leader_finishes_at_most_the_call_in_flight(
 
 
 @pytest.mark.long
-@pytest.mark.xfail(reason="a known limit, see docs/consensus.md", raises=AssertionError)
-def test_a_duplicate_that_arrives_after_the_last_check_is_removed(passes: Passes) -> None:
-    passes(Plan("frozen", ("leaving", "late"), 5, setting="namespaces"))
+def test_a_duplicate_that_arrives_after_the_last_check_stays(tmp_path: Path) -> None:
+    """A known limit, see docs/consensus.md. Nothing else may go wrong."""
+    failures, tally = run(Plan("frozen", ("leaving", "late"), 5, setting="namespaces"), tmp_path)
+
+    assert "0 lost, 1 twice" in tally, failures
+    assert [one for one in failures if not re.search("shows 2 times|replies to", one)] == []
 
 
 @pytest.mark.long

@@ -15,7 +15,7 @@ from tests.simulation.tally import Record, tally
 
 SECONDS = 30
 SHORT = 30 if not LONG else 60
-SEEDS = 3 if not LONG else 1_000
+SEEDS = 3 if not LONG else 2_000
 PART = 3 if not LONG else 20
 MUTANTS = ABOVE_THE_LOG | GROUPS
 SOON = {
