@@ -1,18 +1,18 @@
 """The settings of a Raft member: which one it is, and its times and sizes."""
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from bot.cluster.driver import Patience
-from bot.cluster.history import START, Change
+from bot.cluster.history import START
 from bot.cluster.journal import node_of, replica_of
+from bot.cluster.turns import Write
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.member import Member
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import Window
 from bot.errors import Misconfigured
-from bot.record.entry import Committed
 from bot.vocabulary import Index, ReplicaId
 
 KIB, MIB = 2**10, 2**20
@@ -64,7 +64,7 @@ class Pace:
     patience: Patience = Patience(again=10, give_up=80)
     seed: int = 0
     checkpoint: int = 1_000
-    write: Callable[[Change], Awaitable[tuple[Committed, ...]]] | None = None
+    write: Write | None = None
     observe: Callable[[Member], None] = lambda _: None
 
     @property

@@ -1,23 +1,20 @@
 """Runs the driver of a Raft member on asyncio: gives it messages and ticks, and carries out its turns.
 
-Proposals that arrive during a write are written together in the next one. Any error stops the member.
+Proposals that arrive during a write are written together in the next one.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable
-from contextlib import suppress
-from typing import TypeVarTuple
+from collections.abc import Callable
 
 from bot.cluster import wire
-from bot.cluster.driver import Answer, Driver, Ticket, Turn
+from bot.cluster.driver import Answer, Driver, Ticket
 from bot.cluster.history import History
 from bot.cluster.journal import Journal, node_of, replica_of
-from bot.cluster.outcome import OutcomeUnknown, Stopped
+from bot.cluster.outcome import OutcomeUnknown
 from bot.cluster.pace import Membership, Pace
 from bot.cluster.peers import Identity, Peers
 from bot.cluster.port import Fence
-from bot.cluster.scribe import Scribe
-from bot.cluster.tail import Tail
+from bot.cluster.turns import Turns
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.messages import Forward, Peer
@@ -25,16 +22,11 @@ from bot.consensus.raft.node import Node
 from bot.record.entry import Committed
 from bot.vocabulary import Instant, ReplicaId
 
-Arguments = TypeVarTuple("Arguments")
 ROUNDS = 8
 """Chances to campaign early after the connection to the leader was lost. Then the election timeout applies."""
-STUCK = 30.0
-"""Seconds that one write may take. Then the member stops, so that nobody counts on it."""
 
 
-class Runner:
-    """``watchers`` are called when ``fence`` has changed."""
-
+class Runner(Turns):
     def __init__(
         self,
         history: History,
@@ -46,73 +38,31 @@ class Runner:
         self._peers = peers
         self._now = now
         self._pace = pace
-        self._loop = asyncio.get_running_loop()
         self._journal = Journal(history, member.founders, member.founded)
         incarnation = self._journal.start(member.me, fresh=member.fresh)
         node = Node(member.me, self._journal, pace.options, pace.seed)
         self.driver = Driver(node, incarnation, pace.patience)
         while self.driver.turn() is not None:  # apply what was committed after the checkpoint
             self.driver.written(())
-        self.tail = Tail(history)
-        self.fence: Fence | None = None
-        self.watchers: list[Callable[[], None]] = []
+        super().__init__(history, pace.write)
         self.asked: dict[Ticket, asyncio.Future[Answer]] = {}
         self._member = node.member
         pace.observe(node.member)
-        self._scribe = Scribe(history)
-        self._write = pace.write or self._scribe.write
-        self._writing: float | None = None  # seconds so far, without stalls of the loop
         self._outbox = wire.Outbox(peers, pace.tick / 5)
-        self._stirred = asyncio.Event()
-        self._moved = asyncio.Event()
-        self._tasks: list[asyncio.Task[None]] = []
-        self._spawn(self._tick)
-        self._spawn(self._work)
         peers.hear(wire.TOPIC, self._hear)
         peers.on_lost(self._lost)
-
-    def step(self, call: Callable[[*Arguments], object], *arguments: *Arguments) -> None:
-        """Call into the driver or the core, unless this member has stopped."""
-        if self.tail.ended.is_set():
-            return
-        try:
-            self._member.clock = self._now()
-            call(*arguments)
-            self._look()
-        except Exception as error:  # noqa: BLE001 - after any error no promise can be kept
-            self._end(error)
-        self._stirred.set()
 
     def answer(self, ticket: Ticket) -> "asyncio.Future[Answer]":
         answer = self.asked[ticket] = self._loop.create_future()
         self._stirred.set()
         return answer
 
-    async def until(self, holds: Callable[[], object], seconds: float) -> None:
-        """Wait until ``holds()``, this member stops, or the time is over."""
-        with suppress(TimeoutError):
-            async with asyncio.timeout(seconds):
-                while not holds() and not self.tail.ended.is_set():
-                    self._moved.clear()
-                    await self._moved.wait()
-
     async def stop(self) -> None:
-        """When this returns, nothing writes the history any more."""
         self._outbox.flush()
-        self._end(None)
-        await asyncio.gather(*self._tasks, return_exceptions=True)
-        self._scribe.close()
+        await super().stop()
 
-    def _spawn(self, work: Callable[[*Arguments], Awaitable[None]], *arguments: *Arguments) -> None:
-        async def guarded() -> None:
-            try:
-                await work(*arguments)
-            except Exception as error:  # noqa: BLE001 - after any error no promise can be kept
-                self._end(error)
-
-        task = self._loop.create_task(guarded())
-        self._tasks.append(task)
-        task.add_done_callback(self._tasks.remove)
+    def _set_clock(self) -> None:
+        self._member.clock = self._now()
 
     def _hear(self, sender: Identity, body: bytes) -> None:
         for message in wire.received(self._member.me, sender, body):
@@ -156,28 +106,17 @@ class Runner:
             await asyncio.sleep(tick)
             before, counted = counted, round((self._loop.time() - began) / tick)
             self.step(self.driver.tick, self._now(), counted - before)
-            if self._writing is not None:
-                self._writing += tick
-                if self._writing > STUCK:
-                    raise Stopped(f"the disk has not answered for {STUCK:g} s")
+            self._watch_disk(tick)
 
-    async def _work(self) -> None:
-        while True:
-            self._stirred.clear()
-            while (turn := self.driver.turn()) is not None:
-                await self._carry_out(turn)
-            self._moved.set()
-            await self._stirred.wait()
-
-    async def _carry_out(self, turn: Turn) -> None:
+    async def _turn(self) -> bool:
+        if (turn := self.driver.turn()) is None:
+            return False
         self._send(turn.early)
         committed: tuple[Committed, ...] = ()
         if turn.write:
             if self._journal.needs_checkpoint(self.driver.applied, self._pace.checkpoint):
                 self._journal.checkpoint(self.driver.node.snapshot(b""))
-            self._writing = 0.0
             committed = await self._write(self._journal.change(turn.write))
-            self._writing = None
             self._journal.wrote(turn.write)
         settled = self.driver.written(committed)
         self._send(settled.late)
@@ -186,7 +125,7 @@ class Runner:
         self._look()
         for answer in settled.answers:
             self._give(answer)
-        self._moved.set()
+        return True
 
     def _send(self, messages: tuple[Peer, ...]) -> None:
         if messages:
@@ -208,25 +147,12 @@ class Runner:
         self._pace.observe(member)
         leads = self.driver.leads and not self.tail.ended.is_set()
         if self.fence is not None:
-            if leads and self.fence.term == member.term:
-                return
-            self.fence = None
+            if not leads or self.fence.term != member.term:
+                self._lead(None)
         elif leads and member.log.term(self.driver.applied) == member.term:
-            self.fence = Fence(member.term, replica_of(member.me))
-        else:
-            return
-        for changed in self.watchers:
-            changed()
+            self._lead(Fence(member.term, replica_of(member.me)))
 
-    def _end(self, fault: Exception | None) -> None:
-        """Waiting calls get ``OutcomeUnknown``: another member may have their proposals."""
-        if self.tail.ended.is_set():
-            return
-        self.tail.end(fault)
-        for task in self._tasks:
-            task.cancel()
+    def _abandon(self, why: str) -> None:
+        """The outcome is unknown: another member may have their proposals."""
         for ticket in list(self.asked):
-            unknown = OutcomeUnknown(f"this member stopped: {fault or 'closed'}")
-            self._give(Answer(ticket, error=unknown))
-        self._moved.set()
-        self._look()
+            self._give(Answer(ticket, error=OutcomeUnknown(why)))

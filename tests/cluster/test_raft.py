@@ -261,7 +261,7 @@ def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> Non
             await group.members[0].barrier()
         await group.close()
 
-    monkeypatch.setattr("bot.cluster.runner.STUCK", 0.05)
+    monkeypatch.setattr("bot.cluster.turns.STUCK", 0.05)
     asyncio.run(story())
 
 

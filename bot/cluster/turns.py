@@ -1,0 +1,133 @@
+"""What running a protocol on asyncio takes, for Raft and for PBFT: steps, turns, the disk, and stopping.
+
+A step is a call into the protocol. A turn carries out what the steps since the last one have asked for, with one write.
+Any error stops the member.
+"""
+
+import asyncio
+from abc import ABC, abstractmethod
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from typing import TypeVarTuple
+
+from bot.cluster.history import Change, History
+from bot.cluster.outcome import Stopped
+from bot.cluster.port import Fence
+from bot.cluster.scribe import Scribe
+from bot.cluster.tail import Tail
+from bot.record.entry import Committed
+
+Arguments = TypeVarTuple("Arguments")
+Write = Callable[[Change], Awaitable[tuple[Committed, ...]]]
+STUCK = 30.0
+"""Seconds that one write may take. Then the member stops, so that nobody counts on it."""
+
+
+class Turns(ABC):
+    """``watchers`` are called when ``fence`` has changed. ``write`` replaces the call of ``History.write``."""
+
+    def __init__(self, history: History, write: Write | None) -> None:
+        self.tail = Tail(history)
+        self.fence: Fence | None = None
+        self.watchers: list[Callable[[], None]] = []
+        self._loop = asyncio.get_running_loop()
+        self._scribe = Scribe(history)
+        self._writer = write or self._scribe.write
+        self._writing: float | None = None  # seconds so far, without stalls of the loop
+        self._stirred = asyncio.Event()
+        self._moved = asyncio.Event()
+        self._tasks: dict[asyncio.Task[None], None] = {}
+        self._spawn(self._tick)
+        self._spawn(self._work)
+
+    def step(self, call: Callable[[*Arguments], object], *arguments: *Arguments) -> None:
+        """Call into the protocol, unless this member has stopped."""
+        if self.tail.ended.is_set():
+            return
+        try:
+            self._set_clock()
+            call(*arguments)
+            self._look()
+        except Exception as error:  # noqa: BLE001 - after any error no promise can be kept
+            self._end(error)
+        self._stirred.set()
+
+    async def until(self, holds: Callable[[], object], seconds: float) -> None:
+        """Wait until ``holds()``, this member stops, or the time is over."""
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                while not holds() and not self.tail.ended.is_set():
+                    self._moved.clear()
+                    await self._moved.wait()
+
+    async def stop(self) -> None:
+        """When this returns, nothing writes the history any more."""
+        self._end(None)
+        await asyncio.gather(*self._tasks, return_exceptions=True)
+        self._scribe.close()
+
+    @abstractmethod
+    def _set_clock(self) -> None: ...
+
+    @abstractmethod
+    async def _tick(self) -> None:
+        """Runs until it is cancelled, and calls :meth:`_watch_disk`."""
+
+    @abstractmethod
+    async def _turn(self) -> bool:
+        """False if there was nothing to do."""
+
+    @abstractmethod
+    def _look(self) -> None:
+        """Update ``fence``."""
+
+    @abstractmethod
+    def _abandon(self, why: str) -> None:
+        """Answer the calls that wait: the member has stopped."""
+
+    def _spawn(self, work: Callable[[*Arguments], Awaitable[None]], *arguments: *Arguments) -> None:
+        async def guarded() -> None:
+            try:
+                await work(*arguments)
+            except Exception as error:  # noqa: BLE001 - after any error no promise can be kept
+                self._end(error)
+
+        task = self._loop.create_task(guarded())
+        self._tasks[task] = None
+        task.add_done_callback(self._tasks.pop)
+
+    async def _work(self) -> None:
+        while True:
+            self._stirred.clear()
+            while await self._turn():
+                self._moved.set()
+            self._moved.set()
+            await self._stirred.wait()
+
+    async def _write(self, change: Change) -> tuple[Committed, ...]:
+        self._writing = 0.0
+        committed = await self._writer(change)
+        self._writing = None
+        return committed
+
+    def _watch_disk(self, tick: float) -> None:
+        if self._writing is not None:
+            self._writing += tick
+            if self._writing > STUCK:
+                raise Stopped(f"the disk has not answered for {STUCK:g} s")
+
+    def _lead(self, fence: Fence | None) -> None:
+        if fence != self.fence:
+            self.fence = fence
+            for changed in self.watchers:
+                changed()
+
+    def _end(self, fault: Exception | None) -> None:
+        if self.tail.ended.is_set():
+            return
+        self.tail.end(fault)
+        for task in self._tasks:
+            task.cancel()
+        self._abandon(f"this member stopped: {fault or 'closed'}")
+        self._moved.set()
+        self._look()
