@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
-from bot.consensus.raft.sent import Sent
+from bot.consensus.sent import Sent
 from bot.frozen import dataclass, field
 from bot.vocabulary import Index, Term
 

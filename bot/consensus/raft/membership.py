@@ -9,7 +9,7 @@ from enum import StrEnum
 from typing import assert_never
 
 from bot.consensus.quorum import Joint, Majority, NodeId, spelled
-from bot.consensus.raft.sent import Sent
+from bot.consensus.sent import Sent
 from bot.errors import UserMistake
 from bot.frozen import dataclass
 

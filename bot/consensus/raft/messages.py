@@ -3,7 +3,7 @@
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, Entry, Position, Snapshot
 from bot.consensus.raft.membership import MembershipChange
-from bot.consensus.raft.sent import Sent
+from bot.consensus.sent import Sent
 from bot.frozen import dataclass
 from bot.vocabulary import Index, Term
 

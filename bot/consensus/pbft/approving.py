@@ -1,0 +1,153 @@
+"""Before requests are ordered, each replica checks them and tells the others what it found.
+
+Honest replicas may differ, since a check reads what can change. So a replica that refused a request approves it after
+all once f + 1 others have: one of them is honest. The primary proposes what a quorum has approved. Then all honest
+replicas will approve it, and a difference never costs a view change.
+"""
+
+from bot.consensus.pbft.member import Member
+from bot.consensus.pbft.messages import Digest, Request, Requests, digest_of
+from bot.consensus.quorum import NodeId
+
+REASON = 300
+"""Characters of a reason that are kept."""
+MOST_DOUBLINGS = 4
+
+
+def submit(member: Member, request: Request) -> Digest:
+    digest = digest_of(request)
+    _take(member, digest, request)
+    member.pool.submitted.append(request)
+    return digest
+
+
+def is_news(member: Member, said: Requests) -> bool:
+    """Whether it is worth the check of a signature."""
+    if said.refused or not member.votes:
+        return bool(said.refused)
+    settled = (one in member.recent or one in member.pool.ready for one in said.approved)
+    return bool(said.submitted) or not all(settled)
+
+
+def hear(member: Member, sender: NodeId, said: Requests) -> None:
+    if sender in member.committee.replicas:
+        for digest in said.approved if member.votes else ():
+            if digest not in member.recent:
+                member.pool.approve(digest, sender)
+                _count(member, digest)
+        for digest, reason in said.refused:
+            _refused(member, digest, sender, reason)
+    for request in said.submitted if member.votes else ():
+        _offered(member, sender, request)
+
+
+def checked(member: Member, digest: Digest, refusal: str | None) -> None:
+    if (waiting := member.pool.waiting.get(digest)) is None:
+        return
+    waiting.checked = True
+    if refusal is None:
+        _approve(member, digest)
+    else:
+        member.pool.refused.append((digest, refusal[:REASON]))
+        _refused(member, digest, member.me, refusal)
+    _count(member, digest)
+
+
+def caught_up(member: Member) -> None:
+    """Start the checks that have waited for a batch."""
+    ahead = member.pool.ahead
+    for digest in [one for one, request in ahead.items() if request.base <= member.executed]:
+        member.out.checks.append((digest, ahead.pop(digest)))
+
+
+def sweep(member: Member) -> None:
+    """Drop what has expired, and repeat what is due. A replica passes on what it approves: the primary may lack it."""
+    pool, options, now = member.pool, member.options, member.ticks
+    for digest, one in [*pool.waiting.items()]:
+        own, approved = one.request.origin == member.me, pool.approves(digest, member.me)
+        if _expired(member, one.request) or (not own and now - one.heard > options.forget):
+            pool.drop(digest)
+            if own:
+                member.out.expired.append(digest)
+        elif (own or approved) and now >= one.again_at and len(pool.submitted) < options.batch:
+            one.repeats += 1
+            one.again_at = now + (options.again << min(one.repeats, MOST_DOUBLINGS))
+            pool.submitted.append(one.request)
+            if approved:
+                pool.approved.append(digest)
+
+
+def flush(member: Member) -> None:
+    """Send what has gathered, under as few signatures as the size of a message allows."""
+    pool = member.pool
+    while pool.submitted or pool.approved or pool.refused:
+        count = fitting(pool.submitted, member)
+        said = Requests(tuple(pool.submitted[:count]), tuple(pool.approved), tuple(pool.refused))
+        member.out.early.append((None, member.committee.sign(said)))
+        pool.submitted, pool.approved, pool.refused = pool.submitted[count:], [], []
+
+
+def fitting(requests: list[Request], member: Member) -> int:
+    """How many of the first ``requests`` fit in one batch."""
+    room = member.options.batch_size
+    for count, request in enumerate(requests):
+        room -= request.size
+        if count == member.options.batch or (room < 0 and count):
+            return count
+    return len(requests)
+
+
+def _offered(member: Member, sender: NodeId, request: Request) -> None:
+    """A request comes from its origin, or f + 1 approvals show that it did."""
+    pool, digest, direct = member.pool, digest_of(request), sender == request.origin
+    if (known := pool.waiting.get(digest)) is not None:
+        if direct:
+            known.heard = member.ticks
+            if member.me in known.refusals:
+                pool.refused.append((digest, known.refusals[member.me]))
+    elif not request.complete:
+        member.dropped["a request with wrong attachments"] += 1
+    elif direct or pool.approvals(digest) > member.committee.faulty:
+        over = digest in member.recent or _expired(member, request)
+        if not over and pool.has_room(request):
+            _take(member, digest, request)
+
+
+def _take(member: Member, digest: Digest, request: Request) -> None:
+    member.pool.add(digest, request, member.ticks)
+    if request.base > member.executed:
+        member.pool.ahead[digest] = request
+    elif member.votes:
+        member.out.checks.append((digest, request))
+
+
+def _expired(member: Member, request: Request) -> bool:
+    return request.base + member.options.lifetime <= member.executed
+
+
+def _approve(member: Member, digest: Digest) -> None:
+    member.pool.approve(digest, member.me)
+    member.pool.approved.append(digest)
+
+
+def _count(member: Member, digest: Digest) -> None:
+    pool, waiting = member.pool, member.pool.waiting.get(digest)
+    if waiting is None or not waiting.checked or digest in pool.ready:
+        return
+    approvals = pool.approvals(digest)
+    if not pool.approves(digest, member.me):
+        if approvals <= member.committee.faulty:
+            return
+        _approve(member, digest)
+        approvals += 1
+    if approvals >= member.committee.quorum:
+        pool.ready[digest] = waiting.request
+
+
+def _refused(member: Member, digest: Digest, by: NodeId, reason: str) -> None:
+    waiting = member.pool.waiting.get(digest)
+    if waiting is None or by in waiting.refusals:
+        return
+    waiting.refusals[by] = reason[:REASON]
+    if waiting.request.origin == member.me and len(waiting.refusals) == member.committee.faulty + 1:
+        member.out.disputed.append((digest, waiting.refusals.get(member.me, waiting.refusals[by])))
