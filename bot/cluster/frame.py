@@ -24,6 +24,7 @@ class _Proposal(msgspec.Struct, array_like=True):
 
 _encode = msgspec.msgpack.Encoder().encode
 _decode = msgspec.msgpack.Decoder(_Proposal).decode
+_decode_text = msgspec.msgpack.Decoder(_Text).decode
 
 
 def to_bytes(proposal: Proposal) -> bytes:
@@ -39,6 +40,18 @@ def from_bytes(data: bytes) -> Proposal:
         raise BrokenInvariant(f"no proposal in these bytes: {error}") from error
     texts = tuple(map(_to_text, wire.texts)) if wire.texts else ()
     return Proposal(wire.kind, wire.key, wire.payload, texts)
+
+
+def text_to_bytes(text: Text) -> bytes:
+    return _encode(_to_wire(text))
+
+
+def text_from_bytes(data: bytes) -> Text:
+    """Raises ``BrokenInvariant`` for bytes that :func:`text_to_bytes` did not write."""
+    try:
+        return _to_text(_decode_text(data))
+    except (msgspec.MsgspecError, UnicodeDecodeError) as error:
+        raise BrokenInvariant(f"no text in these bytes: {error}") from error
 
 
 def _to_wire(text: Text) -> _Text:

@@ -74,6 +74,8 @@ class Change:
 
     Without ``sync``, a power loss before the next synced write may undo it, unless it erases a text or commits a
     change of membership: a removed member may be gone by then.
+
+    ``records``: what PBFT keeps beside the entries, each with kind and number; ``None`` deletes one.
     """
 
     vote: Vote | None = None
@@ -81,6 +83,7 @@ class Change:
     slots: Sequence[Slot] = ()
     commit_to: Index | None = None
     sync: bool = True
+    records: Sequence[tuple[str, int, bytes | None]] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -185,6 +188,9 @@ class History(Reading, Protocol):
 
         There may be fewer than ``limit`` if they have more than a megabyte.
         """
+
+    def records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
+        """The records of ``kind`` with a number above ``after``, in order."""
 
     def write(self, change: Change) -> tuple[Committed, ...]:
         """Make ``change`` durable, all of it or nothing; returns what it committed, in order.

@@ -107,6 +107,10 @@ class Ledger(LedgerReader):
         with self._reading:
             return tables.read_slots(self._reader, after, limit)
 
+    def records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
+        with self._reading:
+            return tables.read_records(self._reader, kind, after, limit)
+
     def write(self, change: Change) -> tuple[Committed, ...]:
         with self._writing:
             self._refuse_when_stopped()
@@ -168,6 +172,8 @@ class Ledger(LedgerReader):
         if change.cut_after is not None:
             tables.cut(self._db, change.cut_after)
         tables.store(self._db, change.slots, settled)
+        if change.records:
+            tables.store_records(self._db, change.records)
         if erased:
             tables.erase(self._db, erased)
 

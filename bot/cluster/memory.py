@@ -44,6 +44,7 @@ class Memory:
         self._texts: dict[TextId, tuple[Text, Index]] = {}
         self._snapshots: dict[tuple[int, Index], Snapshot] = {}
         self._vote = Vote()
+        self._records: dict[str, dict[int, bytes]] = {}
 
     def vote(self) -> Vote:
         return self._vote
@@ -61,6 +62,8 @@ class Memory:
         head = self.head()
         check(change, head, self.tip(), self._vote)
         self._vote = change.vote or self._vote
+        for record in change.records:
+            self._keep(*record)
         if change.cut_after is not None:
             self._cut(change.cut_after)
         for slot in change.slots:
@@ -80,6 +83,16 @@ class Memory:
                 self._texts.pop(name, None)
         self._settled += settled
         return tuple(committed for committed, _ in settled)
+
+    def records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
+        return sorted(one for one in self._records.get(kind, {}).items() if one[0] > after)[:limit]
+
+    def _keep(self, kind: str, number: int, value: bytes | None) -> None:
+        records = self._records.setdefault(kind, {})
+        if value is None:
+            records.pop(number, None)
+        else:
+            records[number] = value
 
     def _cut(self, after: Index) -> None:
         del self._slots[after:]

@@ -8,6 +8,7 @@
     │   ├── Overloaded      too many proposals are waiting: try again (the HTTP server answers 503)
     │   ├── NoLeader        no leader has accepted it: try again
     │   └── Stopped         closed, or stopped after a failed write: the process must restart
+    ├── Disputed            PBFT: an honest replica refused it; it is committed only if another one approved it
     └── OutcomeUnknown      may be in the log after a restart: check before trying again
 """
 
@@ -36,3 +37,7 @@ class Stopped(NotCommitted):
 
 class OutcomeUnknown(Outage):
     """The write began, but its result is unknown: the proposals may or may not be in the log."""
+
+
+class Disputed(Outage):
+    """More replicas refused the proposals than may lie. What they were based on is out of date, or false."""

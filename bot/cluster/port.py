@@ -1,4 +1,4 @@
-"""The interface of an agreed log. ``solo`` implements it with one replica, ``raft`` and ``etcd`` with a group.
+"""The interface of an agreed log. ``solo`` implements it for one replica; ``raft``, ``etcd`` and ``pbft`` for a group.
 
 Code that uses it must not depend on which one it is.
 """

@@ -193,6 +193,8 @@ class LedgerReader:
             self._reader.execute("VACUUM INTO ?", (str(path),))
         with closing(apsw.Connection(str(path))) as copy:
             copy.execute("DELETE FROM meta WHERE name NOT IN ('schema', 'term')")
+            if copy.table_exists("main", "records"):
+                copy.execute("DROP TABLE records; VACUUM")
 
     def _verify_texts(self, log: LogCheck) -> LogCheck:
         after = 0

@@ -32,6 +32,14 @@ _SLOTS = """SELECT e.idx, term, kind, key, payload, stamped_at, mark,
     FROM entries e WHERE e.idx > ? ORDER BY e.idx LIMIT ?"""
 _TEXTS = """SELECT idx, id, salt, content, repo, number, comment FROM texts
     WHERE idx > ? AND idx <= ? ORDER BY idx, rowid"""
+_RECORDS = """CREATE TABLE IF NOT EXISTS records
+    (kind TEXT NOT NULL, number INTEGER NOT NULL, value BLOB NOT NULL, PRIMARY KEY (kind, number)) STRICT"""
+"""Only a member of a PBFT group has this table, so other ledgers keep their schema."""
+_READ_RECORDS = (
+    "SELECT number, value FROM records WHERE kind = ? AND number > ? ORDER BY number LIMIT ?"
+)
+_PUT_RECORDS = "INSERT OR REPLACE INTO records VALUES {}"
+_DELETE_RECORD = "DELETE FROM records WHERE kind = ? AND number = ?"
 
 
 def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[Slot, ...]:
@@ -77,6 +85,19 @@ def store(db: apsw.Connection, slots: Sequence[Slot], settled: Settled) -> None:
     _run(db, _SETTLE, [(index, *fate) for index, fate in fates.items()])
     _run(db, _INSERT, entries)
     _run(db, _INSERT_TEXTS, texts)
+
+
+def read_records(db: apsw.Connection, kind: str, after: int, limit: int) -> list[Row]:
+    if not db.execute("SELECT 1 FROM sqlite_schema WHERE name = 'records'").fetchall():
+        return []
+    return db.execute(_READ_RECORDS, (kind, after, limit)).fetchall()
+
+
+def store_records(db: apsw.Connection, records: Sequence[Row]) -> None:
+    db.execute(_RECORDS)
+    _run(db, _PUT_RECORDS, [one for one in records if one[2] is not None])
+    if deleted := [one[:2] for one in records if one[2] is None]:
+        db.executemany(_DELETE_RECORD, deleted)
 
 
 def erase(db: apsw.Connection, texts: Sequence[TextId]) -> None:

@@ -32,9 +32,19 @@ log = structlog.get_logger()
 
 
 class Mesh:
-    """``problems``: why the last connection with each name failed."""
+    """``problems``: why the last connection with each name failed.
 
-    def __init__(self, group: str, replica: ReplicaId, credentials: Credentials) -> None:
+    ``fixed``: the id of each name, if members do not trust each other. Then none can take another's id, or remove it.
+    """
+
+    def __init__(
+        self,
+        group: str,
+        replica: ReplicaId,
+        credentials: Credentials,
+        fixed: Mapping[str, ReplicaId] | None = None,
+    ) -> None:
+        self._fixed = fixed
         self.me = Identity(credentials.name, credentials.serial, replica)
         self.problems: dict[str, str] = {}
         self._group = group
@@ -148,7 +158,7 @@ class Mesh:
     def _heard(self, link: Link, frame: Frame) -> None:
         if frame.kind == Kind.REFUSED:
             why = frame.body.decode(errors="replace")
-            self._removed |= why == _REVOKED and link.peer is not None
+            self._removed |= why == _REVOKED and link.peer is not None and self._fixed is None
             self._problem(link.name, f"it refuses this member: {why}")
             link.transport.abort()
         elif link.peer is None:
@@ -174,6 +184,8 @@ class Mesh:
         if link.serial in self._revoked:
             return self._refuse(link, _REVOKED)
         peer = Identity(link.name, link.serial, ReplicaId(hello[2]))
+        if self._fixed is not None and self._fixed.get(peer.name) != peer.replica:
+            return self._refuse(link, f"{peer.name} has another id in this group")
         others = (self.me, *(one for one in self.connected if one != peer))
         if any(one.name == peer.name or one.replica == peer.replica for one in others):
             return self._refuse(link, f"another process is connected as {peer.name}")

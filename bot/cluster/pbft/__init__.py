@@ -1,0 +1,1 @@
+"""The log of replicas that do not trust each other. ``engine`` runs the protocol of ``bot/consensus/pbft/``."""

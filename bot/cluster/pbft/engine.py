@@ -1,0 +1,123 @@
+"""Implements ``Agreement`` for a replica or the executor of a PBFT group."""
+
+from collections.abc import AsyncIterator, Callable, Sequence
+
+from bot.cluster.admission import admit, term_of
+from bot.cluster.history import History
+from bot.cluster.outcome import NotCommitted, OutcomeUnknown, Stopped
+from bot.cluster.pbft.requests import replica_of
+from bot.cluster.pbft.runner import Check, Pace, Runner
+from bot.cluster.peers import Peers
+from bot.cluster.port import Fence, Guarantees, Receipt, Role, Status
+from bot.consensus.pbft.committee import Committee
+from bot.record.entry import Committed, Proposal
+from bot.vocabulary import Index, Instant
+
+__all__ = ["Check", "Pace", "Pbft"]
+
+CLOSING = 2.0
+"""Seconds that waiting calls get at the end."""
+
+
+class Pbft:
+    """See ``Agreement``; an append may also raise ``Disputed``. The caller closes ``history`` and ``peers``.
+
+    Only the executor can claim a term. ``member`` is the state of the protocol, to be read.
+    """
+
+    def __init__(
+        self,
+        history: History,
+        committee: Committee,
+        peers: Peers,
+        now: Callable[[], Instant],
+        pace: Pace = Pace(),
+    ) -> None:
+        self._history = history
+        self._runner = Runner(history, committee, peers, now, pace)
+        self._tail = self._runner.tail
+        self._closing = False
+        self.member = self._runner.member
+
+    @property
+    def guarantees(self) -> Guarantees:
+        committee = self.member.committee
+        return Guarantees(self._history.durable, committee.quorum, committee.faulty, byzantine=True)
+
+    @property
+    def fence(self) -> Fence | None:
+        """Set while this replica is the primary. Its term is the view."""
+        return self._runner.fence
+
+    def on_lead(self, changed: Callable[[], None]) -> None:
+        self._runner.watchers.append(changed)
+
+    def check_with(self, check: Check) -> None:
+        """Call it before the first ``await``. When ``check`` is called, the tail has all that the origin had."""
+        self._runner.check = check
+
+    def suspect(self) -> None:
+        """Ask for another primary. It comes when f + 1 replicas ask."""
+        self._runner.step(self._runner.node.suspect)
+
+    async def claim(self) -> Fence:
+        """Waits until a quorum answers."""
+        self._refuse_when_stopped()
+        if self.member.votes:
+            raise NotCommitted("only the executor acts")
+        (receipt,) = await self._runner.claim()
+        return Fence(receipt.term, replica_of(self.member.me))
+
+    async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
+        """Proposals that are bound to a term wait without limit: whoever made them is cancelled when it ends."""
+        self._refuse_when_stopped()
+        admit(batch)
+        if not batch:
+            return ()
+        return await self._runner.ask(batch, patient=term_of(batch) is not None)
+
+    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+        return self._tail.follow(after)
+
+    async def barrier(self) -> Index:
+        """An empty request is ordered after all that were answered before."""
+        self._refuse_when_stopped()
+        try:
+            await self._runner.ask((), patient=False)
+        except OutcomeUnknown as error:
+            raise NotCommitted(str(error)) from error
+        return self._tail.head
+
+    async def confirm(self, fence: Fence) -> None:
+        """It asks nobody: an action begins with an entry that is bound to its term."""
+        self._refuse_when_stopped()
+        if self.member.votes or fence.term != self._history.tip().term:
+            raise NotCommitted("only the newest executor acts")
+
+    def status(self) -> Status:
+        member, fault = self.member, self._tail.fault
+        stopped = self._closing or fault is not None
+        return Status(
+            replica=replica_of(member.me),
+            role=Role.STOPPED if stopped else Role.LEADER if member.leads else Role.FOLLOWER,
+            term=self._history.tip().term,
+            leader=None if member.changing or stopped else replica_of(member.primary),
+            committed=self._tail.head,
+            last_recorded_at=self._tail.last_recorded_at,
+            waiting=len(self._runner.asked),
+            fault=None if fault is None else str(fault),
+        )
+
+    async def close(self) -> None:
+        self._closing, asked = True, self._runner.asked
+        try:
+            await self._runner.until(
+                lambda: all(one.answer.done() for one in asked.values()), CLOSING
+            )
+        finally:
+            await self._runner.stop()
+
+    def _refuse_when_stopped(self) -> None:
+        self._tail.refuse_when_stopped()
+        if self._closing:
+            raise Stopped("the log is closed")

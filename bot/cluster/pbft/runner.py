@@ -1,0 +1,200 @@
+"""Runs a PBFT member on asyncio: gives it messages, ticks and the results of checks, and carries out its turns."""
+
+import asyncio
+from collections import defaultdict
+from collections.abc import Awaitable, Callable, Sequence
+from itertools import count
+
+from bot.cluster.admission import admit
+from bot.cluster.history import History
+from bot.cluster.outcome import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
+from bot.cluster.pbft.journal import Journal
+from bot.cluster.pbft.requests import proposals_in, replica_of, request_of
+from bot.cluster.peers import MESSAGE_LIMIT, Peers
+from bot.cluster.port import TERM_STARTED, Fence, Receipt
+from bot.cluster.turns import Turns, Write
+from bot.consensus.pbft.committee import EXECUTOR, Committee
+from bot.consensus.pbft.member import Member
+from bot.consensus.pbft.messages import Digest, Malformed, Message, Request, encode
+from bot.consensus.pbft.node import Node
+from bot.consensus.pbft.options import Options
+from bot.consensus.pbft.storage import Outgoing
+from bot.consensus.quorum import NodeId
+from bot.frozen import dataclass, field
+from bot.record.entry import Proposal
+from bot.vocabulary import Instant, ReplicaId, Term
+
+TOPIC = "pbft"
+_CLAIM = [Proposal(TERM_STARTED, replica_of(EXECUTOR), b"")]
+
+Check = Callable[[NodeId, Sequence[Proposal]], Awaitable[str | None]]
+"""Why the proposals from this origin must not enter the log, if so. It must end in time, and raise nothing."""
+
+
+async def anything(origin: NodeId, batch: Sequence[Proposal]) -> None:
+    """The ``Check`` that refuses nothing."""
+
+
+@dataclass(frozen=True, slots=True)
+class Pace:
+    """``tick`` and ``patience`` are in seconds. After ``patience``, the outcome of a call is unknown.
+
+    ``write``: as in ``Turns``. ``observe`` is called at the start and after each step.
+    """
+
+    tick: float = 0.05
+    patience: float = 20.0
+    options: Options = field(default_factory=Options)
+    write: Write | None = None
+    observe: Callable[[Member], None] = lambda _: None
+
+
+@dataclass(frozen=True, slots=True)
+class _Asked:
+    batch: Sequence[Proposal]
+    answer: "asyncio.Future[tuple[Receipt, ...]]"
+    until: float | None
+
+
+class Runner(Turns):
+    """A replica's ``fence`` has the view as its term, and is set while it is the primary."""
+
+    def __init__(
+        self,
+        history: History,
+        committee: Committee,
+        peers: Peers,
+        now: Callable[[], Instant],
+        pace: Pace,
+    ) -> None:
+        self._peers, self._now, self._pace = peers, now, pace
+        self._journal = Journal(history, committee.me)
+        self._nonces = count((now() + self._journal.start()) << 20)  # new also on a new disk
+        self.node = Node(committee, self._journal, pace.options)
+        self.member = self.node.member
+        self.check: Check = anything
+        self.asked: dict[Digest, _Asked] = {}
+        self._others = [one for one in (EXECUTOR, *committee.replicas) if one != committee.me]
+        super().__init__(history, pace.write)
+        self._look()
+        peers.hear(TOPIC, lambda _, body: self.step(self.node.hear, body))
+        peers.on_lost(self._lost)
+
+    def ask(
+        self, batch: Sequence[Proposal], *, patient: bool
+    ) -> "asyncio.Future[tuple[Receipt, ...]]":
+        """``patient``: wait however long it takes. Raises ``NotCommitted``."""
+        until = None if patient else self._loop.time() + self._pace.patience
+        asked = _Asked(batch, self._loop.create_future(), until)
+        self._submit(asked)
+        self._stirred.set()
+        return asked.answer
+
+    def claim(self) -> "asyncio.Future[tuple[Receipt, ...]]":
+        return self.ask(_CLAIM, patient=True)
+
+    def _submit(self, asked: _Asked) -> None:
+        member = self.member
+        request = request_of(asked.batch, member.me, next(self._nonces), member.executed)
+        if request.size > (limit := member.options.batch_size):
+            raise Refused(
+                f"a batch has {request.size} bytes with its texts, {limit} at most with PBFT"
+            )
+        if not member.pool.has_room(request):
+            raise Overloaded(f"{len(self.asked)} requests wait for the group; ask again")
+        self.asked[self.node.submit(request)] = asked
+
+    def _lost(self, replica: ReplicaId) -> None:
+        if replica == replica_of(self.member.primary) and not self.member.changing:
+            self.step(self.node.suspect)
+
+    def _set_clock(self) -> None:
+        self.member.clock = self._now()
+
+    async def _tick(self) -> None:
+        while True:
+            await asyncio.sleep(self._pace.tick)
+            self.step(self.node.tick)
+            self._watch_disk(self._pace.tick)
+            now = self._loop.time()
+            for digest, one in [*self.asked.items()]:
+                if one.answer.done() or (one.until is not None and one.until <= now):
+                    self._fail(digest, OutcomeUnknown("no quorum has answered in time"))
+
+    async def _turn(self) -> bool:
+        self._set_clock()
+        if (ready := self.node.ready()) is None:
+            return False
+        self._send(ready.early)
+        if ready.records:
+            change, placed = self._journal.change(ready)
+            if run := await self._write(change):
+                self.tail.add(run)
+            for digest, receipts in placed.items():
+                self._answer(digest, receipts)
+        self._send(ready.late)
+        for digest, request in ready.checks:
+            self._spawn(self._checked, digest, request)
+        for digest, reason in ready.disputed:
+            self._fail(digest, Disputed(reason))
+        for digest in ready.expired:
+            self._again(digest)
+        self._look()
+        return True
+
+    async def _checked(self, digest: Digest, request: Request) -> None:
+        refusal: str | None
+        try:
+            batch = proposals_in(request)
+            if request != request_of(batch, request.origin, request.nonce, request.base):
+                raise Malformed("ecos encodes it differently")
+            if request.origin != EXECUTOR or batch != _CLAIM:
+                admit(batch)
+        except (Malformed, Refused) as error:
+            refusal = f"the log cannot store it: {error}"
+        else:
+            refusal = await self.check(request.origin, batch)
+        self.step(self.node.checked, digest, refusal)
+
+    def _send(self, outgoing: Sequence[Outgoing]) -> None:
+        each: dict[NodeId, list[Message]] = defaultdict(list)
+        for to, message in outgoing:
+            for one in self._others if to is None else (to,):
+                each[one].append(message)
+        for one, messages in each.items():
+            body = encode(messages)
+            small = len(body) <= MESSAGE_LIMIT // 16
+            for part in (body,) if small else (encode([message]) for message in messages):
+                self._peers.tell(replica_of(one), TOPIC, part)  # what is dropped is repaired
+
+    def _answer(self, digest: Digest, receipts: tuple[Receipt, ...] | None) -> None:
+        if receipts is None:
+            self._fail(digest, NotCommitted("another executor has started"))
+        elif (asked := self.asked.pop(digest, None)) and not asked.answer.done():
+            asked.answer.set_result(receipts)
+
+    def _again(self, digest: Digest) -> None:
+        """The request has expired, so a new one cannot double it."""
+        if (asked := self.asked.get(digest)) is not None:
+            try:
+                self._submit(asked)
+            except NotCommitted as error:
+                self._fail(digest, error)
+            else:
+                del self.asked[digest]
+
+    def _fail(self, digest: Digest, error: Exception) -> None:
+        self.node.withdraw(digest)
+        if (asked := self.asked.pop(digest, None)) and not asked.answer.done():
+            asked.answer.set_exception(error)
+
+    def _look(self) -> None:
+        member = self.member
+        self._pace.observe(member)
+        leads = member.leads and not self.tail.ended.is_set()
+        if leads != (self.fence is not None) or (self.fence and self.fence.term != member.view):
+            self._lead(Fence(Term(member.view), replica_of(member.me)) if leads else None)
+
+    def _abandon(self, why: str) -> None:
+        for digest in [*self.asked]:
+            self._fail(digest, OutcomeUnknown(why))

@@ -1,0 +1,99 @@
+"""The engines of one PBFT group in one process, with real ledgers and keys, and a wire that can be cut."""
+
+import asyncio
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import cast
+
+from bot.app import open_ledger
+from bot.cluster.ledger import Ledger
+from bot.cluster.pbft.engine import Check, Pace, Pbft
+from bot.cluster.pbft.requests import replica_of
+from bot.cluster.pbft.runner import anything
+from bot.cluster.peers import Hear, Identity, Peers
+from bot.consensus.pbft.committee import Committee
+from bot.consensus.pbft.ed25519 import Ed25519, public_key
+from bot.consensus.pbft.options import Options
+from bot.consensus.quorum import NodeId
+from bot.vocabulary import Instant, ReplicaId
+
+NEVER = 10**9
+CALM = Pace(tick=0.005, patience=NEVER, options=Options(timeout=NEVER, checkpoint=4))
+"""A slow machine changes no view, and nobody gives up."""
+
+
+def committee(size: int, me: int, group: str = "group") -> Committee:
+    private = {NodeId(one): bytes([one]) * 32 for one in range(size + 1)}
+    public = {one: public_key(key) for one, key in private.items()}
+    return Committee(group, size, NodeId(me), Ed25519(private[NodeId(me)], public))
+
+
+@dataclass
+class End:
+    """The part of ``Peers`` that PBFT uses."""
+
+    group: "Group"
+    me: Identity
+    heard: Hear = lambda *_: None
+    lost: Callable[[ReplicaId], None] = lambda _: None
+
+    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+        asyncio.get_running_loop().call_soon(self._arrive, to, body)
+        return True
+
+    def hear(self, topic: str, handler: Hear) -> None:
+        self.heard = handler
+
+    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+        self.lost = handler
+
+    def _arrive(self, to: ReplicaId, body: bytes) -> None:
+        if {to, self.me.replica} <= self.group.ends.keys():
+            self.group.ends[to].heard(self.me, body)
+
+
+@dataclass
+class Group:
+    """Member 0 is the executor."""
+
+    folder: Path
+    size: int
+    pace: Pace
+    engines: dict[int, Pbft] = field(default_factory=dict)
+    ledgers: dict[int, Ledger] = field(default_factory=dict)
+    ends: dict[ReplicaId, End] = field(default_factory=dict)
+
+    def start(self, node: int, check: Check = anything, now: int = 1_000) -> Pbft:
+        name = replica_of(NodeId(node))
+        end = self.ends[name] = End(self, Identity(name, name, name))
+        ledger = self.ledgers[node] = open_ledger(self.folder / f"{node}.sqlite")
+        own = committee(self.size, node)
+        self.engines[node] = Pbft(ledger, own, cast("Peers", end), lambda: Instant(now), self.pace)
+        self.engines[node].check_with(check)
+        return self.engines[node]
+
+    async def stop(self, *nodes: int) -> None:
+        for name in (replica_of(NodeId(node)) for node in nodes):
+            del self.ends[name]
+        for node in nodes:
+            await self.engines.pop(node).close()
+            self.ledgers.pop(node).close()
+            for end in self.ends.values():
+                end.lost(replica_of(NodeId(node)))
+
+    @property
+    def agree(self) -> bool:
+        return len({one.head() for one in self.ledgers.values()}) == 1
+
+
+@asynccontextmanager
+async def pbft_group(folder: Path, size: int = 4, pace: Pace = CALM) -> AsyncIterator[Group]:
+    group = Group(folder, size, pace)
+    try:
+        for node in range(size + 1):
+            group.start(node)
+        yield group
+    finally:
+        await group.stop(*group.engines)
