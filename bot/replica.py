@@ -5,6 +5,7 @@ Production, the simulation and tests use the same code; they differ in the ports
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import asdict, dataclass
+from enum import Enum, auto
 from functools import partial
 from typing import Any
 
@@ -16,6 +17,8 @@ from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.leader import Leader
 from bot.orchestrator.limits import Limits
 from bot.orchestrator.ports import Ports
+from bot.orchestrator.primary import Primary
+from bot.orchestrator.recheck import Recheck, Send
 from bot.orchestrator.reconcile_worker import Inbox
 from bot.orchestrator.recovery import received, recorded_at, recover
 from bot.orchestrator.shell import Shell
@@ -42,6 +45,14 @@ ONCE_KINDS = frozenset({codec.kind_of(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
 
 
+class Duty(Enum):
+    """What a process does while it leads. In a PBFT group the primary decides, and the executor does the rest."""
+
+    ALL = auto()
+    DECIDE = auto()
+    EXECUTE = auto()
+
+
 @dataclass(frozen=True, slots=True)
 class App:
     """The GitHub App that a replica acts as, and its GitHub server: ``pages`` is the address of the web pages."""
@@ -49,6 +60,7 @@ class App:
     id: int
     pages: str = "https://github.com"
     host: str = "github.com"
+    duty: Duty = Duty.ALL
 
 
 class Replica:
@@ -62,13 +74,28 @@ class Replica:
         self._pacer = pacer
         self.app_id = app.id
         self._context = context = Context(ports, pacer, app.pages, limits)
-        around = GatherDependencies(lambda: context.state, salt, app.host)
-        self.leader = Leader(context, around, Inbox(app.id, handles, self.received))
+        self._around = around = GatherDependencies(
+            lambda: context.state, salt, app.host, imports=app.duty is Duty.ALL
+        )
+        inbox = Inbox(app.id, handles, self.received)
+        self.leader = (
+            Primary(context, around)
+            if app.duty is Duty.DECIDE
+            else Leader(context, around, inbox, decides=app.duty is Duty.ALL)
+        )
         self.shell = Shell(context, self.leader)
 
     @property
     def state(self) -> State:
         return self._context.state
+
+    @property
+    def inbounds(self) -> Mapping[str, Inbound]:
+        """What each waiting cause received, oldest first."""
+        return self._context.inbounds
+
+    def recheck(self, send: Send) -> Recheck:
+        return Recheck(self._context, self._around, send)
 
     def received(self, cause: str) -> bool:
         """Whether the log contains the webhook or command of this ``cause``."""
@@ -114,7 +141,8 @@ class Replica:
         """Restore the state and the waiting causes from the log."""
         history = self._ports.history
         state = recover(history)
-        self._context.resume(state, {cause: received(history, cause) for cause in state.waiting})
+        causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
+        self._context.resume(state, {cause: received(history, cause) for cause in causes})
 
     async def adopt(self, policy: Policy | None) -> None:
         """Append ``policy`` to the log if it differs from the current one. Raises Misconfigured if it was emptied."""

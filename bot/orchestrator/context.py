@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
+from bot.cluster.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.cluster.port import Fence
 from bot.errors import Outage
 from bot.frozen import dataclass
@@ -205,7 +205,7 @@ class Context:
         await self.commit(codec.encode(payload, cause, texts))
 
     async def commit(self, proposal: Proposal) -> None:
-        """Return when the state includes ``proposal``."""
+        """Return when the state includes ``proposal``. With PBFT it may raise Disputed."""
         if self.fence is not None:
             proposal = Proposal(
                 proposal.kind, proposal.key, proposal.payload, proposal.texts, self.term
@@ -218,6 +218,8 @@ class Context:
                 continue
             except OutcomeUnknown:
                 index = await self._found(proposal)
+            except Disputed:
+                raise
             except Outage as error:  # without a working log nothing may be done
                 self.broke(error)
                 await self.scheduler.for_ever()

@@ -5,8 +5,10 @@ or when the decision is folded on trial, parks its cause: only an entry that is 
 """
 
 from collections import deque
-from collections.abc import Hashable
+from collections.abc import Callable, Hashable
+from typing import Protocol
 
+from bot.cluster.outcome import Disputed
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
@@ -19,16 +21,29 @@ from bot.orchestrator.read_set import keys_read
 from bot.orchestrator.response_cache import ResponseCache
 from bot.orchestrator.ruleset import RULES_VERSION, decide
 from bot.orchestrator.situation import Look, Looked, freeze
-from bot.orchestrator.survey_worker import SurveyWorker
 from bot.record import codec
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Parked
 from bot.state import evolve
+from bot.state.model import State
 from bot.state.slice import reads, slice_of
-from bot.vocabulary import Duration, Instant
+from bot.vocabulary import Duration, InstallationId, Instant
 
 AT_ONCE = Duration(0)
+TOO_LARGE = "its decision is too large for one entry"
+QUICK_DISPUTES, DISPUTE_PAUSE = 6, Duration(4)
+"""So often, a disputed cause is decided again after a pause that doubles from this one, and without a warning."""
+OUTAGE = "outage: "
+"""Begins the reason for a cause that was parked because GitHub did not answer."""
+
+
+class Surveying(Protocol):
+    """Says which causes wait for a survey, and calls ``opened`` when they may continue."""
+
+    opened: Callable[[], None]
+
+    def blocks(self, installation: InstallationId | None) -> bool: ...
 
 
 @dataclass(slots=True)
@@ -43,6 +58,7 @@ class _Work:
     since: Instant
     answers: ResponseCache = field(default_factory=ResponseCache)
     failures: int = 0
+    disputes: int = 0
     targets: int = TARGET_LIMIT
 
     async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
@@ -64,9 +80,7 @@ class _Work:
 class DecisionWorker:
     """The causes that wait for a decision, in lanes by what they concern. Only the first of each lane is handled."""
 
-    def __init__(
-        self, context: Context, around: GatherDependencies, surveying: SurveyWorker
-    ) -> None:
+    def __init__(self, context: Context, around: GatherDependencies, surveying: Surveying) -> None:
         self._context = context
         self._around = around
         self._turns = CauseQueue(context.scheduler, context.limits.gathering, surveying.blocks)
@@ -88,7 +102,7 @@ class DecisionWorker:
         if cause in self._joined or not self._waits(cause):
             return
         self._joined.add(cause)
-        lane = _lane(self._context.inbounds[cause], cause)
+        lane = lane_for(self._context.inbounds[cause], cause)
         if lane in self._lanes:
             self._lanes[lane].append(cause)
         else:
@@ -121,7 +135,10 @@ class DecisionWorker:
             async with self._turns.taken(work.inbound):
                 pause = AT_ONCE
                 while pause is AT_ONCE and self._waits(cause):
-                    pause = await self._try(work)
+                    try:
+                        pause = await self._try(work)
+                    except Disputed as dispute:
+                        pause = self._disputed(work, str(dispute))
 
     async def _try(self, work: _Work) -> Duration | None:
         """Gather, decide, agree. Returns how long to wait before the next try, ``None`` once the outcome is logged."""
@@ -135,11 +152,11 @@ class DecisionWorker:
         if waiting is not None and waiting.superseded >= context.limits.superseded:
             return await self._park(cause, f"superseded {waiting.superseded} times")
         try:
-            decided = _decided(cause, work.inbound, gathered, context)
+            decided = decision_on(cause, work.inbound, gathered, context.state, context.now)
             # folded on trial first: what cannot be folded must not reach the log
             writes = evolve.writes(context.state, decided) if decided else frozenset()
         except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on
-            return await self._park(cause, f"{type(error).__name__} while deciding")
+            return await self._park(cause, broken(error))
         if decided is None:
             work.answers = ResponseCache()  # what they say may be out of date
             return AT_ONCE
@@ -156,17 +173,27 @@ class DecisionWorker:
         if work.failures == 0:
             work.since = context.now
         if context.now - max(work.since, let_in) >= context.limits.outage:
-            return await self._park(work.cause, f"outage: {reason}")
+            return await self._park(work.cause, OUTAGE + reason)
         again = context.put_off(work.cause, reason, work.failures)
         work.failures += 1
         return Duration(again - context.now)
 
+    def _disputed(self, work: _Work, reason: str) -> Duration:
+        """The other replicas of a PBFT group got another result. Mostly they know a newer entry, which arrives soon."""
+        context = self._context
+        work.answers, work.disputes = ResponseCache(), work.disputes + 1
+        if work.disputes <= QUICK_DISPUTES:
+            return Duration(DISPUTE_PAUSE << work.disputes)
+        why = f"the other replicas refuse its decision: {reason}"
+        return Duration(
+            context.put_off(work.cause, why, work.disputes - QUICK_DISPUTES) - context.now
+        )
+
     async def _take_less(self, work: _Work, gathered: Gathered, size: int) -> Duration | None:
         """Decide again with as many named items as fit in one entry; park the cause if it is large without them."""
-        named = min(work.targets, len(gathered.wanted))
-        work.targets = named * ENTRY_LIMIT * 9 // (size * 10)
+        work.targets = fewer_targets(work.targets, gathered, size)
         if work.targets < FEWEST_TARGETS:
-            return await self._park(work.cause, "its decision is too large for one entry")
+            return await self._park(work.cause, TOO_LARGE)
         return AT_ONCE
 
     async def _park(self, cause: str, reason: str) -> Duration | None:
@@ -175,7 +202,7 @@ class DecisionWorker:
         return None
 
 
-def _lane(inbound: Inbound, cause: str) -> Hashable:
+def lane_for(inbound: Inbound, cause: str) -> Hashable:
     """The item, else the repository or installation, else the cause itself: commands on the terminal do not wait."""
     item = lane_of(inbound)
     if item is not None:
@@ -186,21 +213,33 @@ def _lane(inbound: Inbound, cause: str) -> Hashable:
     return source.repository.id if source.repository else ("installation", source.installation)
 
 
-def _decided(cause: str, inbound: Inbound, gathered: Gathered, context: Context) -> Decided | None:
+def broken(error: Exception) -> str:
+    """The reason for a cause that is parked because of a bug."""
+    return f"{type(error).__name__} while deciding"
+
+
+def fewer_targets(targets: int, gathered: Gathered, size: int) -> int:
+    """How many named items fit in one entry, if a decision with ``targets`` had ``size`` bytes."""
+    return min(targets, len(gathered.wanted)) * ENTRY_LIMIT * 9 // (size * 10)
+
+
+def decision_on(
+    cause: str, inbound: Inbound, gathered: Gathered, state: State, now: Instant
+) -> Decided | None:
     """The decision as it will be in the log; ``None`` if everything must be gathered again."""
-    if not gathered.wanted.issuperset(keys_read(inbound, context.state)):
+    if not gathered.wanted.issuperset(keys_read(inbound, state)):
         return None  # it matters elsewhere, too, since a decision that was made meanwhile
-    observed = gathered.observed(context.now)
-    known = slice_of(context.state, gathered.wanted)
+    observed = gathered.observed(now)
+    known = slice_of(state, gathered.wanted)
     situation = freeze(cause, inbound, observed, known, gathered.looked)
     if situation is None:
         return None
     decision = decide(inbound, situation)
     return Decided(
         cause,
-        reads(context.state, gathered.wanted),
+        reads(state, gathered.wanted),
         observed,
-        context.state.policy_hash,
+        state.policy_hash,
         RULES_VERSION,
         decision.facts,
         decision.actions,

@@ -62,13 +62,17 @@ class Gathered:
 
 @dataclass(slots=True)
 class GatherDependencies:
-    """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it."""
+    """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
+
+    ``rights`` are remembered only where the import runs, since that forgets them again.
+    """
 
     state: Callable[[], State]
     salt: Callable[[], bytes]
     host: str
     app: AppSeen | None = None
     rights: Rights = field(default_factory=dict)
+    imports: bool = True
 
     def forget_rights(self, repo: RepoId) -> None:
         """Forget the rights in ``repo``, which are remembered while a page of it is imported."""
@@ -95,7 +99,7 @@ async def gather(
     remembered = around.rights if is_imported(inbound) else {}
     own = place_of(inbound, state)[1]
     await _answer(asking, questions, own, remembered)
-    if is_imported(inbound):
+    if around.imports and is_imported(inbound):
         around.rights |= {(one.repo, one.user): one.permission for one in questions.permissions}
     related = await _related(asking, inbound, state)
     lacks = await _lacks(asking, own) if examined else None

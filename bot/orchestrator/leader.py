@@ -12,6 +12,7 @@ from bot.orchestrator.erase_worker import EraseWorker
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_worker import ImportWorker
+from bot.orchestrator.incoming_text import source_of
 from bot.orchestrator.reconcile_worker import Inbox, ReconcileWorker
 from bot.orchestrator.survey_worker import SurveyWorker
 from bot.orchestrator.sweeping import sweeps
@@ -19,6 +20,7 @@ from bot.record.clients import InboxRead, TokenChanged
 from bot.record.fact import WritingAllowed
 from bot.record.features import with_features
 from bot.record.group import GroupChanged
+from bot.record.inbound import InstallationChanged
 from bot.record.payload import (
     Attempting,
     Decided,
@@ -39,8 +41,32 @@ from bot.record.payload import (
 )
 
 
+class _Onlooker:
+    """Takes the place of the ``DecisionWorker``. It only starts the surveys that a decision waits for."""
+
+    def __init__(self, context: Context, _: GatherDependencies, surveying: SurveyWorker) -> None:
+        self._context, self._surveying = context, surveying
+
+    async def run(self) -> None:
+        """A survey is made at the start anyway."""
+
+    def join(self, cause: str) -> None:
+        inbound = self._context.inbounds.get(cause)
+        if (
+            inbound
+            and not isinstance(inbound, InstallationChanged)
+            and (source := source_of(inbound))
+        ):
+            self._surveying.expect(source.installation)
+
+
 class Leader:
-    def __init__(self, context: Context, around: GatherDependencies, inbox: Inbox) -> None:
+    """Without ``decides``, it leaves the decisions to others: see ``primary.py``."""
+
+    def __init__(
+        self, context: Context, around: GatherDependencies, inbox: Inbox, *, decides: bool = True
+    ) -> None:
+        self._decides = decides
         self._context = context
         self._around = around
         self._inbox = inbox
@@ -56,7 +82,9 @@ class Leader:
         context, around = self._context, self._around
         context.begin(lasting=lasting)
         self._surveying = SurveyWorker(context)
-        self._deciding = DecisionWorker(context, around, self._surveying)
+        self._deciding = (DecisionWorker if self._decides else _Onlooker)(
+            context, around, self._surveying
+        )
         self._importing = ImportWorker(context, around)
         self._acting = ActionWorker(context, around, self._importing, self._surveying.lost)
         self._reconciling = ReconcileWorker(context, self._inbox)

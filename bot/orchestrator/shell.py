@@ -10,6 +10,7 @@ import structlog
 from bot.cluster.port import Fence
 from bot.orchestrator.context import Context
 from bot.orchestrator.leader import Leader
+from bot.orchestrator.primary import Primary
 from bot.record.entry import Committed
 from bot.record.fact import OperatorAnswered
 from bot.record.message import Message
@@ -23,7 +24,7 @@ STOP_PATIENCE = 8.0
 
 
 class Shell:
-    def __init__(self, context: Context, leader: Leader) -> None:
+    def __init__(self, context: Context, leader: Leader | Primary) -> None:
         self._context = context
         self._leader = leader
         self._answers: dict[str, asyncio.Future[tuple[Message, ...]]] = {}

@@ -74,6 +74,10 @@ class SurveyWorker:
             return True
         if self._context.state.suspended(installation):
             return True
+        return self.expect(installation)
+
+    def expect(self, installation: InstallationId | None) -> bool:
+        """Request a survey if ``installation`` is unknown, and was not looked for. Returns whether it did."""
         if installation is None or installation in self._context.state.installations:
             return False
         if installation in self._checked:
