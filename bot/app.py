@@ -4,6 +4,7 @@
 """
 
 import os
+import sys
 from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
@@ -34,7 +35,6 @@ from bot.config.messaging import CREWS, IMPORTS
 from bot.config.settings import Settings
 from bot.crews.planner import Planner
 from bot.crews.port import Crews
-from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
 from bot.crews.solver_process import SolverProcess
 from bot.crews.title_matcher import TitleMatcher
@@ -64,12 +64,14 @@ from bot.orchestrator.recovery import refuse_newer, snapshot_of
 from bot.record import codec
 from bot.record.payload import Payload
 from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
-from bot.replica import ONCE_KINDS, App, Replica
+from bot.replica import ONCE_KINDS, App, Duty, Replica
 from bot.research.port import Library
 from bot.research.shell import Services
 from bot.sessions.service import Sessions
 from bot.sessions.store import Store
 from bot.state.model import State
+from bot.untrusted.service import PbftService
+from bot.untrusted.times import Times
 from bot.vocabulary import Instant
 from bot.webhooks.door import Hook
 from bot.webhooks.health import Check, Health
@@ -90,6 +92,7 @@ class Tempo:
     github: GitHubLimits = field(default_factory=GitHubLimits)
     loop: LoopLimits = field(default_factory=LoopLimits)
     jobs: Terms = Terms()
+    pbft: Times = field(default_factory=Times)
 
 
 def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
@@ -113,37 +116,44 @@ def salt() -> bytes:
     return fresh_salt(wall_clock(), os.urandom(SALT_BYTES - LEAD_BYTES))
 
 
-def _bounded(limits: LoopLimits, crews: CrewSettings | None) -> LoopLimits:
+def _bounded(limits: LoopLimits, settings: Settings) -> LoopLimits:
     """``limits`` with the budgets for language models from the settings."""
+    if settings.pbft is not None:  # else a liar could park a cause by superseding its decision
+        limits = replace(limits, superseded=sys.maxsize)
+    crews = settings.crews
     return limits if crews is None else replace(limits, run=crews.run, day=crews.day)
 
 
 def _agreement(
-    settings: Settings, ledger: Ledger, ground: Ground
-) -> tuple[GroupService | None, Agreement]:
-    if settings.group is None:
-        refuse_alone(ledger, ledger.path)
-        return None, ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
-    group = GroupService(settings.group, ledger, settings, ground.now)
-    return group, group.engine
+    settings: Settings, ledger: Ledger, tempo: Tempo, ground: Ground
+) -> tuple[GroupService | PbftService | None, Agreement]:
+    if settings.pbft is not None:
+        pbft = PbftService(settings.pbft, ledger, settings, ground.now, tempo.pbft)
+        return pbft, ground.agreement(pbft.engine)
+    if settings.group is not None:
+        group = GroupService(settings.group, ledger, settings, ground.now)
+        return group, group.engine
+    refuse_alone(ledger, ledger.path)
+    return None, ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
 
 
 class Bot:
-    """The parts of one replica, connected. ``group`` and ``member`` are ``None`` if it runs alone."""
+    """The parts of one replica, connected. In a group it has a ``member`` (Raft, etcd) or ``pbft``."""
 
     def __init__(
         self, settings: Settings, ledger: Ledger, bus: Bus, tempo: Tempo, ground: Ground
     ) -> None:
-        self.settings = settings
-        self.ledger = ledger
-        self._hook = tempo.hook
-        auth = AppAuth(
-            str(settings.app_id), load_key(settings.private_key, settings.key_variable), ground.now
-        )
+        self.settings, self.ledger, self._hook = settings, ledger, tempo.hook
+        self.group, self.agreement = _agreement(settings, ledger, tempo, ground)
+        self.member = self.group.member if isinstance(self.group, GroupService) else None
+        self.pbft = pbft = self.group if isinstance(self.group, PbftService) else None
+        self.duty = pbft.duty if pbft else Duty.ALL
+        key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
+        auth = AppAuth(str(settings.app_id), key, ground.now)
         self.github = GithubkitClient(settings.github_api_url, auth, timeout=tempo.client_timeout)
-        self.group, self.agreement = _agreement(settings, ledger, ground)
-        self.member = self.group.member if self.group else None
-        log = self.member.log if self.member else self.agreement
+        log = (
+            self.member.log if self.member else pbft.log(self.agreement) if pbft else self.agreement
+        )
         access = Access(lambda: self.state, self.github, wall_clock)
         basis = Basis(ledger, log)
         self.messaging = Messaging(settings.data_dir, bus, basis, access, tempo.jobs)
@@ -165,11 +175,11 @@ class Bot:
             self._ports = replace(self._ports, library=Library(Services(research).ask, research))
         self.planner = Planner(SolverProcess(settings.crews) if settings.crews else None)
         self.replica = Replica(
-            App(settings.app_id, settings.pages, settings.github_host),
+            App(settings.app_id, settings.pages, settings.github_host, self.duty),
             self._ports,
             salt,
             Pacer(tempo.github),
-            _bounded(tempo.loop, settings.crews),
+            _bounded(tempo.loop, settings),
         )
         self.shell = self.replica.shell
         self.calls = calls = Calls(self.replica, self._ports, salt)
@@ -177,6 +187,9 @@ class Bot:
         self._editors = SessionEndpoint(self.sessions, calls, access, self.messaging.tokens)
         self._agents = Registry(calls, access, self.messaging.tokens)
         self.staffing = Staffing(Roster(calls, access, self.desk.released), self.planner)
+        self._measure()
+
+    def _measure(self) -> None:
         self.registry = CollectorRegistry()
         self.meters = Meters(self.registry)
         self.meters.missing(lambda: len(self.state.missed))
@@ -199,6 +212,8 @@ class Bot:
     def _folded(self, before: State, after: State, payload: Payload | None) -> None:
         if self.member is not None:
             self.member.folded(before, after, payload)
+        if self.pbft is not None:
+            self.pbft.folded(before, after, payload)
         self.messaging.folded(before, after, payload)
         self.desk.folded(before, after, payload)
         self.sessions.folded(before, after, payload)
@@ -214,8 +229,10 @@ class Bot:
             raise Misconfigured(f"{self.ledger.path}: {damage(error)}") from error
 
     async def claim(self) -> None:
-        """Lead alone. The HTTP server starts only after that."""
+        """Lead alone, or as the executor. Raises Outage."""
         fence = await self.agreement.claim()
+        if self.pbft is not None:
+            await self.pbft.catch_up()
         await self.prepare()
         await self.agreement.append(tokens_to_import(self.settings.data_dir, self.ledger))
         self.messaging.tokens.read()
@@ -223,10 +240,10 @@ class Bot:
 
     async def prepare(self) -> None:
         """Append what a new policy or a new version of ecos needs."""
-        if self.group is None:
+        if self.member is None:
             await self.replica.adopt(self.settings.policy)
         else:
-            await policy.prepare(self.group.member, self.replica, self.settings.policy)
+            await policy.prepare(self.member, self.replica, self.settings.policy)
         await self.replica.upgrade(self.ledger.newest("decided"))
 
     def snapshot(self, state: State) -> Snapshot | None:
@@ -238,17 +255,23 @@ class Bot:
         """All routes, and a function that ends the requests that wait for news."""
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
         hook, group = self._hook(self.settings.app_id, secrets), self.group
-        door = self.replica.door(hook, self.meters.webhook, self.member)
+        door = self.replica.door(hook, self.meters.webhook, self.pbft or self.member)
+        if self.pbft is not None:
+            door = self.pbft.connect(self.replica, self._ports.github, door)
         leader = group.check if group else self._leader_check
         health = Health({"log": self._log_check, "leader": leader}, self.registry)
         acts = OperatorActs(self.replica, self._ports, self.settings.pages, self._report)
         operator = Operator(
             token, group.speaking(self.replica, acts.speak) if group else acts.speak
         )
-        methods = (*self.desk.handlers(), *self._agents.handlers(), *self.staffing.handlers())
-        further, close = messaging_routes(self.messaging, operator, methods)
-        mcp = McpEndpoint(self.desk.call, self.messaging.tokens, operator, self.settings.mcp)
-        further += (Route("/mcp", mcp), WebSocketRoute("/sessions/{session}", self._editors.answer))
+        if self.duty is Duty.DECIDE:  # agents and sessions are the executor's
+            further, close = messaging_routes(self.messaging, operator)
+        else:
+            methods = (*self.desk.handlers(), *self._agents.handlers(), *self.staffing.handlers())
+            further, close = messaging_routes(self.messaging, operator, methods)
+            mcp = McpEndpoint(self.desk.call, self.messaging.tokens, operator, self.settings.mcp)
+            editors = WebSocketRoute("/sessions/{session}", self._editors.answer)
+            further += (Route("/mcp", mcp), editors)
         return Front(door, Starlette(routes=routes(health, operator) + further)), close
 
     def _report(self) -> Mapping[str, Any]:

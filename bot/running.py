@@ -15,8 +15,8 @@ from bot.config.folder import address_in, make_folder, operator_token, refuse_em
 from bot.config.settings import Settings
 from bot.group import policy
 from bot.group.local import Shared
-from bot.group.member import Member
 from bot.messaging.bus.choice import open_bus
+from bot.replica import Duty
 from bot.webhooks.server import Server, listen, url_of
 
 log = structlog.get_logger()
@@ -85,18 +85,18 @@ async def running(
         keep = keep_snapshots(bot.ledger, lambda: bot.state, bot.snapshot, ending)
         keeping = asyncio.create_task(keep)
         stack.push_async_callback(_ended, bot, following, ending, keeping)
-        if group is not None:
-            of_group += (_started(stack, work) for work in _as_member(bot, group.member))
-        offering = _started(stack, bot.staffing.run(lambda: bot.shell.leading))
         front, end_requests = bot.web(
             operator_token(settings.data_dir, shared.token if shared else None)
         )
+        of_group += (_started(stack, work) for work in _as_member(bot))
+        acts = bot.duty is not Duty.DECIDE
+        offering = _started(stack, bot.staffing.run(lambda: acts and bot.shell.leading))
         server = Server(front, bot.meters.connection)
         serving = asyncio.create_task(server.serve(sockets=[listening]))
         stack.push_async_callback(_stopped, server, serving)
         if shared is not None and group is not None:
             second = Server(front, bot.meters.connection)
-            sharing = asyncio.create_task(shared.serve(second, group.member))
+            sharing = asyncio.create_task(shared.serve(second, bot.member))
             stack.push_async_callback(_stopped, second, sharing)
         stack.callback(end_requests)
         dashboard = await _dashboard(stack, bot, ground or Ground()) if settings.dashboard else None
@@ -118,9 +118,12 @@ async def _dashboard(stack: AsyncExitStack, bot: Bot, ground: Ground) -> str:
     return await stack.enter_async_context(serving)
 
 
-def _as_member(bot: Bot, member: Member) -> Iterator[Coroutine[None, None, None]]:
-    yield member.run(bot.replica, bot.prepare)
-    yield policy.keep(member, bot.replica, bot.settings.policy)
+def _as_member(bot: Bot) -> Iterator[Coroutine[None, None, None]]:
+    if bot.pbft is not None:
+        yield bot.pbft.run(bot.claim)
+    if bot.member is not None:
+        yield bot.member.run(bot.replica, bot.prepare)
+        yield policy.keep(bot.member, bot.replica, bot.settings.policy)
     if bot.sessions.gossip is not None:
         yield bot.sessions.gossip.run()
 

@@ -38,6 +38,7 @@ LATE = {
         *("agent", "check", "config", "demo", "doctor", "erase", "events", "graph", "group"),
         *("jobs", "mcp", "receive", "sandbox", "serve", "session", "setup", "simulate", "token"),
         "worker",
+        "executor",
         "brief",
         "research",
         "crewai",

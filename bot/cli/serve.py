@@ -15,7 +15,8 @@ from bot.cli.supervised import supervised
 from bot.cli.terminal import pass_settings
 from bot.cluster.collector import calm_collector
 from bot.config.folder import make_folder
-from bot.config.group import read_group_file
+from bot.config.group import GroupFile
+from bot.config.pbft import PbftFile, read_member_file
 from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
 from bot.errors import BrokenInvariant, Misconfigured, Outage
@@ -42,9 +43,21 @@ def serve_command(
     The settings come from the environment (see docs/running.md). A write to GitHub that is under way is finished first,
     within ten seconds; everything else is in the log and continues at the next start.
     """
-    settings = read_settings(environment, load_key, make_folder)
-    if group is not None:
-        settings = replace(settings, group=read_group_file(Path(group)))
+    file = None if group is None else read_member_file(Path(group))
+    if isinstance(file, PbftFile) and file.executes:
+        raise Misconfigured(
+            f"{group} is the executor's: start it with `ecos executor --group {group}`"
+        )
+    serve(environment, file, shared)
+
+
+def serve(
+    environment: Mapping[str, str], file: GroupFile | PbftFile | None, shared: tuple[int, ...]
+) -> None:
+    pbft = file if isinstance(file, PbftFile) else None
+    settings = read_settings(environment, load_key, make_folder, pbft=pbft)
+    if isinstance(file, GroupFile):
+        settings = replace(settings, group=file)
     for name, advice in misspelt(environment):
         log.warning(name, doubt=advice)
     for doubt in doubts(settings.policy) if settings.policy else ():

@@ -56,24 +56,27 @@ def etcd_endpoint(name: str, text: str) -> str:
 def read_group_file(path: Path) -> GroupFile:
     """Paths in the file start from its folder."""
     needed = ("group", "founder", "founded", "certificate", "listen")
-    rows = _rows(read_document(path), needed, ("etcd",))
-    group = _like(rows["group"], r"group-[0-9a-f]+")
-    try:
-        listen = host_and_port(str(rows["listen"].value).strip())
-    except Misconfigured as wrong:
-        raise rows["listen"].mistake(str(wrong)) from None
+    rows = rows_of(read_document(path), needed, ("etcd",))
+    group = like(rows["group"], r"group-[0-9a-f]+")
     return GroupFile(
         group,
-        ReplicaId(_like(rows["founder"], r"replica-[0-9]{1,18}")),
-        Index(int(_like(rows["founded"], r"[0-9]{1,18}"))),
+        ReplicaId(like(rows["founder"], r"replica-[0-9]{1,18}")),
+        Index(int(like(rows["founded"], r"[0-9]{1,18}"))),
         path.parent / rows["certificate"].text(),
-        listen,
+        address_in(rows["listen"]),
         _etcd(rows["etcd"], group, path) if "etcd" in rows else None,
     )
 
 
+def address_in(entry: Entry) -> tuple[str, int]:
+    try:
+        return host_and_port(str(entry.value).strip())
+    except Misconfigured as wrong:
+        raise entry.mistake(str(wrong)) from None
+
+
 def _etcd(entry: Entry, group: str, path: Path) -> EtcdAddress:
-    rows = _rows(entry, ("endpoints",), ("ca", "certificate", "key"))
+    rows = rows_of(entry, ("endpoints",), ("ca", "certificate", "key"))
     listed = rows.pop("endpoints").rows("[https://10.0.0.1:2379]")
     endpoints = tuple(etcd_endpoint(f"{path}: endpoints", one.text()) for one in listed)
     if not endpoints:
@@ -82,7 +85,7 @@ def _etcd(entry: Entry, group: str, path: Path) -> EtcdAddress:
     return EtcdAddress(endpoints, group, **files)
 
 
-def _rows(entry: Entry, needed: tuple[str, ...], optional: tuple[str, ...]) -> dict[str, Entry]:
+def rows_of(entry: Entry, needed: tuple[str, ...], optional: tuple[str, ...]) -> dict[str, Entry]:
     rows = dict(entry.named("")) if isinstance(entry.value, dict) else {}
     for key in needed:
         if key not in rows:
@@ -93,7 +96,7 @@ def _rows(entry: Entry, needed: tuple[str, ...], optional: tuple[str, ...]) -> d
     return rows
 
 
-def _like(entry: Entry, pattern: str) -> str:
+def like(entry: Entry, pattern: str) -> str:
     if not re.fullmatch(pattern, str(entry.value)):
         raise entry.mistake(f"was changed: {_AGAIN}")
     return str(entry.value)

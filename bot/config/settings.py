@@ -14,6 +14,7 @@ from bot.config.given import SECRET, webhook_secrets
 from bot.config.group import GroupFile
 from bot.config.host import host_address
 from bot.config.messaging import QUEUES, McpSettings, local_queues, read_mcp, redis_url
+from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
 from bot.config.research import read_research
 from bot.config.values import http_address, key_file, whole_number
@@ -108,7 +109,7 @@ VARIABLES: tuple[Variable, ...] = (
 class Settings:
     """Everything that a replica needs to start. ``policy`` and ``crews`` are ``None`` if it has none.
 
-    ``key_variable``: the variable that contained the private key.
+    ``key_variable``: the variable that contained the private key. A replica of a ``pbft`` group has no such key.
     """
 
     app_id: int
@@ -127,6 +128,7 @@ class Settings:
     group: GroupFile | None = None
     research: ResearchSettings | None = None
     dashboard: DashboardSettings | None = None
+    pbft: PbftFile | None = None
 
     @property
     def ledger(self) -> Path:
@@ -164,6 +166,7 @@ def read_settings(
     check_folder: Callable[[Path], object] | None = None,
     *,
     complete: bool = True,
+    pbft: PbftFile | None = None,
 ) -> Settings:
     """Check all variables. Raises Misconfigured, with a line for each that is missing or wrong.
 
@@ -173,9 +176,11 @@ def read_settings(
     text = texts_of(environment)
     number, ecosystem = text["ECOS_APP_ID"], text["ECOS_ECOSYSTEM"]
     key_variable = KEY if text[KEY] else KEY_PATH
-    faults = Faults()
+    faults, keyless = Faults(), pbft is not None and not pbft.executes
 
     def private_key() -> str:
+        if keyless:
+            return _no_key(text[KEY] or text[KEY_PATH], key_variable)
         key = _private_key(text[KEY], text[KEY_PATH])
         if check_key:
             check_key(key, key_variable)
@@ -190,6 +195,7 @@ def read_settings(
         host="",
         port=0,
         policy=faults.of(read_policy, Path(ecosystem)) if ecosystem else None,
+        pbft=pbft,
     )
     if complete:
         settings = replace(
@@ -198,7 +204,7 @@ def read_settings(
             webhook_secrets=faults.of(_secrets, environment),
             host=faults.of(host_address, "ECOS_HOST", text["ECOS_HOST"]),
             port=faults.of(whole_number, "ECOS_PORT", text["ECOS_PORT"], 0, 65_535),
-            crews=faults.of(read_crew_settings, text, environment),
+            crews=None if keyless else faults.of(read_crew_settings, text, environment),
             key_variable=key_variable,
             redis_url=faults.of(redis_url, text["ECOS_REDIS_URL"]),
             local_queues=faults.of(local_queues, text["ECOS_LOCAL_QUEUES"]),
@@ -235,6 +241,14 @@ def _private_key(text: str, path: str) -> str:
     if not path:
         raise Misconfigured(f"{KEY} is not set, nor is {KEY_PATH}: set one")
     return key_file(KEY_PATH, path, "the .pem file that GitHub made")
+
+
+def _no_key(given: str, variable: str) -> str:
+    if given:
+        raise Misconfigured(
+            f"{variable} is set, but in a PBFT group only `ecos executor` may have the App's key: unset it here"
+        )
+    return ""
 
 
 def _app_id(text: str) -> int:

@@ -15,6 +15,7 @@ from bot.orchestrator.audience import Audience
 from bot.record.snapshots import Actor
 from bot.sessions.service import Sessions
 from bot.state.model import State
+from bot.untrusted.service import PbftService
 from bot.vocabulary import Instant, IssueId, Permission, RepoId
 
 Data = dict[str, Any]
@@ -39,7 +40,7 @@ class Parts:
     sessions: Sessions
     pages: str
     messaging: Messaging | None = None
-    group: GroupService | None = None
+    group: GroupService | PbftService | None = None
     _kept: dict[object, object] = field(default_factory=dict)
 
     @property

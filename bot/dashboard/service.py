@@ -14,6 +14,7 @@ from bot.dashboard.page import Parts
 from bot.dashboard.sign_in import Provider
 from bot.dashboard.web import Dashboard
 from bot.group.local import Shared
+from bot.group.service import GroupService
 from bot.webhooks.connection import Limits, usual_limits
 from bot.webhooks.server import Server, listen, url_of
 
@@ -33,7 +34,7 @@ async def serving(
     with shared.dup() if shared else listen(own.host, own.port, f"{HOST}, {PORT}") as listening:
         answering = asyncio.create_task(
             Shared(listening, "").serve(server, parts.group.member)
-            if shared and parts.group
+            if shared and isinstance(parts.group, GroupService)
             else server.serve(sockets=[listening])
         )
         try:
@@ -48,4 +49,6 @@ def cookie_key(settings: Settings) -> bytes:
     """Whoever has only the client secret must not be able to sign cookies."""
     assert settings.dashboard is not None
     private = "".join(settings.private_key.split()).encode()
+    if settings.pbft is not None:  # a replica lacks the App's key
+        private = settings.pbft.key
     return hmac.digest(private, f"dashboard {settings.dashboard.client_secret}".encode(), "sha256")

@@ -35,7 +35,7 @@ class _Budget:
 
     def _spent(self, login: str) -> bool:
         now, group = self._parts.now(), self._parts.group
-        members = len(group.member.roster.seats) if group else 1
+        members = group.size if group else 1
         while self._calls and now - self._calls[0][0] >= 3_600_000:
             self._used[self._calls.popleft()[1]] -= 1
         return (len(self._calls) + self._used[login]) * max(members, 1) >= CALLS_AN_HOUR

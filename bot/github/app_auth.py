@@ -84,11 +84,17 @@ def given_token(value: str, variable: str) -> Token:
 
 
 class AppAuth:
-    """Makes and caches tokens. ``now`` is the wall clock; GitHub's own time is learnt when it refuses ours."""
+    """Makes and caches tokens. ``now`` is the wall clock; GitHub's own time is learnt when it refuses ours.
 
-    def __init__(self, app_id: str, key: RSAPrivateKey, now: Callable[[], Instant]) -> None:
+    A process without the App's ``key`` gives a ``relay`` in its place, which has another one make the App's calls.
+    """
+
+    def __init__(
+        self, app_id: str, key: RSAPrivateKey | Exchange, now: Callable[[], Instant]
+    ) -> None:
         self._app_id = app_id
-        self._key = key
+        self._key = key if isinstance(key, RSAPrivateKey) else None
+        self.relay: Exchange | None = None if isinstance(key, RSAPrivateKey) else key
         self._now = now
         self._skew = 0
         self._jwt: Token | None = None
@@ -97,6 +103,7 @@ class AppAuth:
 
     def jwt(self) -> Token:
         """The App's own token: RS256, signed again after some minutes."""
+        assert self._key is not None, "calls of the App go to the relay"
         now = self._now()
         if self._jwt is None or now >= self._jwt.until:
             theirs = now + self._skew

@@ -153,6 +153,8 @@ class GithubkitClient:
         if isinstance(auth, Token):
             return await self._follow(call, auth, progress)
         if call.installation is None:
+            if auth.relay is not None:
+                return await auth.relay(call)
             outcome = await self._follow(call, auth.jwt(), progress)
             if _refused(outcome) and auth.learn_clock(outcome.headers.get("date")):
                 outcome = await self._follow(call, auth.jwt(), progress)

@@ -3,6 +3,7 @@
 https://docs.github.com/rest/apps/webhooks#list-deliveries-for-an-app-webhook
 """
 
+import json
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
@@ -98,6 +99,17 @@ def read_attempts(outcome: Outcome) -> tuple[Attempt, ...] | None:
         return None
     listed = objects(good(answer, "deliveries").body, "deliveries")
     return tuple(_attempt(each) for each in listed)
+
+
+def delivery_call(attempt: AttemptId) -> Call:
+    """https://docs.github.com/rest/apps/webhooks#get-a-delivery-for-an-app-webhook."""
+    return Call(None, "GET", f"/app/hook/deliveries/{attempt}")
+
+
+def read_delivery(outcome: Outcome) -> bytes:
+    """The payload that GitHub sent, as JSON. Raises Outage if GitHub gives no usable answer."""
+    found = Fields.of(good(spoken(outcome, "a delivery"), "a delivery").body, "a delivery")
+    return json.dumps(found.object("request").object("payload").value).encode()
 
 
 def redelivery_call(attempt: AttemptId) -> Call:

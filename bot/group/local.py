@@ -73,11 +73,11 @@ class Shared:
     token: str = field(repr=False)
     dashboard: socket.socket | None = None
 
-    async def serve(self, server: Server, member: Member) -> None:
+    async def serve(self, server: Server, member: Member | None) -> None:
         """Until ``server`` is told to exit. A member that still copies the log leaves the requests to the others."""
         # A connection that stays open would bring its next request to a member that has frozen since.
         server.config.headers.append(("connection", "close"))
-        while member.starting:
+        while member is not None and member.starting:
             if server.should_exit:
                 return
             await asyncio.sleep(_LOOK)

@@ -37,7 +37,8 @@ def enrolled(
 
 def refuse_alone(history: History, path: Path) -> None:
     if (owner := history.vote().group) is not None:
+        command = "executor" if history.vote().member == "executor" else "serve"
         raise Misconfigured(
-            f"{path} belongs to {owner}: start it with `ecos serve --group FILE`; "
+            f"{path} belongs to {owner}: start it with `ecos {command} --group FILE`; "
             "to run alone, stop all members and restore a backup"
         )

@@ -50,11 +50,7 @@ class GroupService:
         me = enrolled(history, file.group, credentials.name, settings.ledger)
         roster, version = Roster(file.group, history), own_version()
         refuse_older(version, roster)
-        if file.listen == (settings.host, settings.port):
-            raise Misconfigured(
-                f"port {settings.port} is where the other members reach this one: give ECOS_PORT another one"
-            )
-        self.listening = _listen(*file.listen)
+        self.listening = listen_for_members(*file.listen, settings)
         self.mesh = Mesh(file.group, me, credentials)
         if file.etcd is None:
             membership = Membership.of(me, file.founder, file.founded)
@@ -64,6 +60,10 @@ class GroupService:
         self.member = Member(self.engine, self.mesh, roster, version)
         self.member.setup = Setup.of(settings)
         self._changes = Changes(self.member)
+
+    @property
+    def size(self) -> int:
+        return len(self.member.roster.seats)
 
     def status(self) -> GroupStatus:
         return status_of(self.member, self.mesh.problems)
@@ -120,7 +120,11 @@ class GroupService:
         return {}
 
 
-def _listen(host: str, port: int) -> socket.socket:
+def listen_for_members(host: str, port: int, settings: Settings) -> socket.socket:
+    if (host, port) == (settings.host, settings.port):
+        raise Misconfigured(
+            f"port {port} is where the other members reach this one: give ECOS_PORT another one"
+        )
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     try:
         return socket.create_server((host, port), family=family)

@@ -6,17 +6,18 @@ from dataclasses import dataclass, replace
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
+from bot.consensus.pbft.committee import quorum
 from bot.group.member import Member
 from bot.record.group import Seat
 
-UP = ("leader", "follower")
+UP = ("leader", "follower", "primary", "backup", "executor")
 LOST = " If too many disks are lost, restore a backup: docs/replicas.md."
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """``role``: leader, follower, learner (it joins) or down. ``same_state``, ``same_app``: as the member that was
-    asked; the second includes the webhook secret.
+    """``role``: one of :data:`UP`, learner (it joins) or down. ``same_state``, ``same_app``: as the member that was
+    asked; the second includes the webhook secret. ``lied``: there is proof of that.
     """
 
     name: str
@@ -28,15 +29,39 @@ class Row:
     same_state: bool | None = None
     same_app: bool | None = None
     note: str = ""
+    lied: bool = False
 
     @property
     def healthy(self) -> bool:
-        return self.role in UP and bool(self.same_app) and self.same_state is not False
+        agrees = bool(self.same_app) and self.same_state is not False
+        return self.role in UP and agrees and not self.lied
+
+
+@dataclass(frozen=True, slots=True)
+class SignedVote:
+    """In hexadecimal digits. ``signature``: Ed25519, of the bytes in ``message``, which contain ``digest``."""
+
+    digest: str
+    message: str
+    signature: str
+
+
+@dataclass(frozen=True, slots=True)
+class Lie:
+    """A replica of a PBFT group signed two ``votes`` that contradict each other. ``what``: a sentence on that."""
+
+    name: str
+    what: str
+    public_key: str
+    votes: tuple[SignedVote, SignedVote]
 
 
 @dataclass(frozen=True, slots=True)
 class GroupStatus:
-    """``asked``: whose view this is. ``acting``: the leader decides and writes. ``spare``: how many more may fail."""
+    """``asked``: whose view this is. ``acting``: the leader decides and writes. ``spare``: how many more may fail.
+
+    With PBFT, ``leader`` is the primary, and ``term`` its view.
+    """
 
     group: str
     engine: str
@@ -48,6 +73,7 @@ class GroupStatus:
     healthy: bool
     version: str | None
     members: tuple[Row, ...]
+    lies: tuple[Lie, ...] = ()
 
 
 def status_of(member: Member, problems: Mapping[str, str]) -> GroupStatus:
@@ -72,6 +98,8 @@ def status_of(member: Member, problems: Mapping[str, str]) -> GroupStatus:
 
 
 def summary(status: GroupStatus) -> str:
+    if status.engine == "pbft":
+        return _of_pbft(status)
     up = f"{sum(row.role in UP for row in status.members)} of {len(status.members)} members are up"
     if joining := sum(row.role == "learner" for row in status.members):
         up += f" ({joining} more joining)"
@@ -84,6 +112,22 @@ def summary(status: GroupStatus) -> str:
     if not status.acting:
         return f"{status.leader} leads, but decides nothing yet: {up}."
     return f"{status.leader} leads (term {status.term}). {up}; {status.spare or 'none'} of them may fail."
+
+
+def _of_pbft(status: GroupStatus) -> str:
+    executor, *replicas = status.members
+    count = sum(row.role in UP for row in replicas)
+    up, needed = f"{count} of {len(replicas)} replicas are up", quorum(len(replicas))
+    lied = "".join(f" {one.name} has lied." for one in status.lies)
+    if count < needed:
+        return f"Nothing is decided: {up}, and {needed} are needed.{lied}"
+    if status.leader is None:
+        return f"The replicas are changing their primary: {up}.{lied}"
+    if not status.acting:
+        state = "is starting" if executor.role in UP else "is down"
+        return f"The executor {state}, so no webhook is checked and nothing is written: {up}.{lied}"
+    more = f"{status.spare or 'none'} {'more ' * bool(lied)}of them may fail"
+    return f"{status.leader} is the primary (view {status.term}). {up}; {more}.{lied}"
 
 
 def _row(member: Member, seat: Seat, problems: Mapping[str, str]) -> Row:
@@ -130,5 +174,6 @@ class GroupMeters(Collector):
             ("healthy", "1 if it acts, and all members are up and agree.", status.healthy),
             ("spare", "Members that may still fail.", status.spare),
             ("term", "Rises with each new leader.", status.term),
+            ("liars", "Replicas that signed contradicting votes.", len(status.lies)),
         ):
             yield GaugeMetricFamily(f"ecos_group_{name}", meaning, value)

@@ -144,13 +144,14 @@ class Door:
             )
         guid = DeliveryId(delivery.decode())
         try:
-            return await self._bounded(self._receive(event.decode(), guid, body))
+            return await self._bounded(self.receive(event.decode(), guid, body))
         except (Outage, TimeoutError) as outage:
             key = cause_of(self.hook.app_id, guid)
             _log.warning("delivery not committed", key=key, why=type(outage).__name__)
             return AWAY
 
-    async def _receive(self, event: str, delivery: DeliveryId, body: bytes) -> Answer:
+    async def receive(self, event: str, delivery: DeliveryId, body: bytes) -> Answer:
+        """Translate and propose a delivery whose signature was checked. Raises Outage."""
         if self.lag is not None and self.lag.starting:
             await self.lag.catch_up()
         try:

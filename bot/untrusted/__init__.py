@@ -1,0 +1,1 @@
+"""ecos as a replica or the executor of a PBFT group, whose replicas do not trust each other. See docs/pbft.md."""

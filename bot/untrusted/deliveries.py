@@ -1,0 +1,120 @@
+"""Reads GitHub's own record of the webhooks that it sent. Only the App's key can do that, so the executor does.
+
+Every replica has the webhook secret, so a signature does not show that a webhook is GitHub's. This record does, and it
+does not change when a comment is edited or deleted.
+"""
+
+import asyncio
+from collections import OrderedDict
+from collections.abc import Callable
+from contextlib import suppress
+
+import structlog
+
+from bot.errors import Outage
+from bot.github.port import Call, GitHub
+from bot.github.reader import next_page
+from bot.github.reconcile import Attempt, attempts_call, delivery_call, read_attempts, read_delivery
+from bot.vocabulary import DeliveryId
+
+PAGES = 10
+"""Of the list, read at once. Older deliveries are found when ``ReconcileWorker`` has them sent again."""
+KNOWN, PAYLOADS = 20_000, 64
+"""How many deliveries are remembered, and how many payloads."""
+
+log = structlog.get_logger()
+
+
+class Deliveries:
+    """``appeared`` is called once with each delivery of the list."""
+
+    def __init__(self, github: GitHub, appeared: Callable[[Attempt], None]) -> None:
+        self._github = github
+        self._appeared = appeared
+        self._known: OrderedDict[DeliveryId, Attempt] = OrderedDict()
+        self._payloads: OrderedDict[DeliveryId, asyncio.Task[bytes | Outage]] = OrderedDict()
+        self._waiting = 0
+        self._asked, self._read = asyncio.Event(), asyncio.Event()
+        self.trouble: str | None = None
+        """Why the list could not be read the last time."""
+
+    async def find(self, delivery: DeliveryId, patience: float) -> tuple[str, bytes] | None:
+        """Event and payload; ``None`` if GitHub does not list it in time. Raises Outage.
+
+        GitHub lists a delivery only after it was answered, so this usually waits a little.
+        """
+        if delivery not in self._known:
+            await self._await(delivery, patience)
+        if (attempt := self._known.get(delivery)) is None:
+            if self.trouble is not None:
+                raise Outage(self.trouble)
+            return None
+        if delivery not in self._payloads:
+            self._payloads[delivery] = asyncio.create_task(self._payload(attempt))
+            if len(self._payloads) > PAYLOADS:
+                self._payloads.popitem(last=False)
+        payload = await asyncio.shield(self._payloads[delivery])
+        if isinstance(payload, Outage):
+            self._payloads.pop(delivery, None)
+            raise payload
+        return attempt.event, payload
+
+    async def run(self, pause: float, period: float) -> None:
+        """Read the list every ``pause`` seconds while somebody waits, and otherwise every ``period``."""
+        while True:
+            self._asked.clear()
+            await self._list()
+            self._read.set()
+            await asyncio.sleep(pause)
+            if not self._waiting:
+                with suppress(TimeoutError):
+                    await asyncio.wait_for(self._asked.wait(), period)
+
+    async def _await(self, delivery: DeliveryId, patience: float) -> None:
+        self._waiting += 1
+        self._asked.set()
+        try:
+            with suppress(TimeoutError):
+                async with asyncio.timeout(patience):
+                    while delivery not in self._known:
+                        self._read.clear()
+                        await self._read.wait()
+        finally:
+            self._waiting -= 1
+
+    async def _list(self) -> None:
+        try:
+            new = await self._new()
+        except Outage as outage:
+            if self.trouble != str(outage):
+                log.warning("webhooks cannot be checked", why=str(outage))
+            self.trouble = str(outage)
+            return
+        self.trouble = None
+        for attempt in reversed(new):
+            if attempt.delivery not in self._known:
+                self._appeared(attempt)
+            self._known[attempt.delivery] = attempt
+            if len(self._known) > KNOWN:
+                self._known.popitem(last=False)
+
+    async def _new(self) -> list[Attempt]:
+        """Newest first, up to the page that has a known attempt. Raises Outage."""
+        found: list[Attempt] = []
+        call: Call | None = attempts_call()
+        for _ in range(PAGES):
+            if call is None:
+                break
+            outcome = await self._github.send(call)
+            if (page := read_attempts(outcome)) is None:
+                raise Outage("this GitHub has no list of deliveries, and PBFT needs it: use Raft")
+            found += page
+            known = any(self._known.get(one.delivery) == one for one in page)
+            call = None if known else next_page(call, outcome)
+        return found
+
+    async def _payload(self, attempt: Attempt) -> bytes | Outage:
+        try:
+            return read_delivery(await self._github.send(delivery_call(attempt.id)))
+        except Outage as outage:
+            return outage

@@ -1,0 +1,64 @@
+"""Makes the files of a PBFT group, and ties a ledger to one of its members."""
+
+import secrets
+from collections.abc import Sequence
+from pathlib import Path
+
+import yaml
+
+from bot.cluster.history import Head, History
+from bot.cluster.mesh.certificates import Authority
+from bot.cluster.pbft.requests import replica_of
+from bot.cluster.private import write_private
+from bot.config.pbft import Party, PbftFile, group_name
+from bot.consensus.pbft.ed25519 import KEY_BYTES, public_key
+from bot.errors import Misconfigured
+from bot.group.founding import GroupFolder
+from bot.group.ownership import assign, enrolled
+from bot.record.group import Seat
+
+
+def write_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> None:
+    """``seats``: the executor, then the replicas. ``founded``: the end of the log that all start with.
+
+    The key of the certificate authority is not kept: the members never change. Raises OSError.
+    """
+    keys = [secrets.token_bytes(KEY_BYTES) for _ in seats]
+    members = [
+        Party(one.name, one.address, public_key(key)) for one, key in zip(seats, keys, strict=True)
+    ]
+    group = group_name(members, founded.index, founded.hash)
+    authority = Authority.new(group)
+    listed = [
+        {"name": one.name, "address": one.address, "public_key": one.public_key.hex()}
+        for one in members
+    ]
+    for seat, key in zip(seats, keys, strict=True):
+        write_private(folder.certificate(seat.name), authority.issue(seat.name))
+        rows = {
+            "group": group,
+            "name": seat.name,
+            "certificate": folder.certificate(seat.name).name,
+            "signing_key": key.hex(),
+            "listen": seat.address,
+            "founded": founded.index,
+            "founded_hash": founded.hash.hex(),
+            "members": listed,
+        }
+        write_private(folder.file(seat.name), yaml.safe_dump(rows, sort_keys=False))
+
+
+def enrol(history: History, file: PbftFile, path: Path) -> None:
+    """At the first start, the ledger at ``path`` must be the one that the group began with. Raises Misconfigured."""
+    if history.vote().group is None:
+        head = history.head()
+        same = (head.index, head.hash) == (file.founded, file.founded_hash)
+        if not same or history.tip().index != head.index:
+            advice = (
+                f"with a log of {file.founded} entries: put the ledger.sqlite from `ecos group init` in its place"
+                if file.founded
+                else "with an empty log: give this member a folder of its own in ECOS_DATA_DIR"
+            )
+            raise Misconfigured(f"{path} has {head.index} entries, but the group began {advice}")
+        assign(history, file.group, file.name, replica_of(file.me))
+    enrolled(history, file.group, file.name, path)

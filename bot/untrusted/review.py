@@ -1,0 +1,119 @@
+"""What a replica checks before it approves a request.
+
+A webhook must be what GitHub sent, and a decision what this replica decides too. Everything else must come from the
+executor.
+"""
+
+import asyncio
+import re
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import replace
+
+import structlog
+
+from bot.consensus.pbft.committee import EXECUTOR
+from bot.consensus.quorum import NodeId
+from bot.errors import BrokenInvariant, Outage
+from bot.github.port import Call, GitHub, Outcome
+from bot.orchestrator.recheck import OUTDATED, salts_of
+from bot.record import codec
+from bot.record.entry import Entry, Proposal
+from bot.record.payload import Decided, Parked, Payload, Received
+from bot.replica import Replica
+from bot.untrusted.gateway import Relay
+from bot.vocabulary import DeliveryId, Index, Instant, Term
+from bot.webhooks.door import Door
+from bot.webhooks.translate import Malformed, Translated, translate
+
+AT_ONCE = 64
+"""Requests of one origin that are checked at the same time. So a liar does not hold up the others."""
+NOT_SENT = "GitHub lists no such webhook"
+ALTERED = "GitHub sent another webhook under this id"
+REPEATED = "the log has this webhook already"
+EXECUTORS = "only the executor may propose this"
+_HARMLESS = (OUTDATED, REPEATED)
+"""Honest replicas propose such things all the time."""
+
+log = structlog.get_logger()
+
+
+class Review:
+    """``refused``: for each origin, how many of its requests were refused, and why the last one was."""
+
+    def __init__(self, replica: Replica, github: GitHub, door: Door, relay: Relay) -> None:
+        self._replica, self._github, self._door, self._relay = replica, github, door, relay
+        self._recheck = replica.recheck(self._send)
+        self._webhook = re.compile(rf"{replica.app_id}:([0-9A-Za-z-]{{1,100}})")
+        self._turns = defaultdict[NodeId, asyncio.Semaphore](lambda: asyncio.Semaphore(AT_ONCE))
+        self.refused: dict[NodeId, tuple[int, str]] = {}
+
+    async def check(self, origin: NodeId, batch: Sequence[Proposal], limit: float) -> str | None:
+        """Why ``batch`` must not enter the log, if so. The state must include all that the origin had."""
+        try:
+            async with asyncio.timeout(limit), self._turns[origin]:
+                refusal = await self._refusal(origin, batch)
+        except TimeoutError:
+            refusal = f"it cannot be checked within {limit:g} s"
+        except Outage as outage:
+            refusal = f"it cannot be checked: {outage}"
+        if refusal is not None and refusal not in _HARMLESS:
+            self.refused[origin] = (self.refused.get(origin, (0, ""))[0] + 1, refusal)
+            log.warning(
+                "a request is refused",
+                origin=origin,
+                key=batch[0].key if batch else "",
+                why=refusal,
+            )
+        return refusal
+
+    async def _refusal(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
+        if origin != EXECUTOR and len(batch) > 1:
+            return "a replica proposes one entry at a time"
+        for proposal in batch:
+            if (refusal := await self._wrong(origin, proposal)) is not None:
+                return refusal
+        return None
+
+    async def _wrong(self, origin: NodeId, proposal: Proposal) -> str | None:
+        match _payload(proposal):
+            case None:
+                return "this ecos cannot read it: all members need the same version"
+            case Decided() | Parked() as said:
+                return await self._recheck.refusal(proposal, said)
+            case Received() if webhook := self._webhook.fullmatch(proposal.key):
+                return await self._unsent(DeliveryId(webhook[1]), proposal)
+            case _:
+                return None if origin == EXECUTOR else EXECUTORS
+
+    async def _unsent(self, delivery: DeliveryId, proposal: Proposal) -> str | None:
+        """Translate what GitHub sent, with the same salts. Nothing may differ."""
+        if (found := await self._relay.delivery(delivery)) is None:
+            return NOT_SENT
+        if self._replica.received(proposal.key):
+            return REPEATED  # else it could bring back texts that were erased
+        texts = replace(self._door.texts, salt=salts_of(proposal))
+        try:
+            sent = translate(found[0], delivery, found[1], texts)
+        except Malformed:
+            return ALTERED
+        if not isinstance(sent, Translated):
+            return ALTERED
+        if not self._door.admits(sent.inbound):
+            return "the policy does not list the owner of this webhook"
+        return (
+            None
+            if proposal == codec.encode(Received(sent.inbound), proposal.key, sent.texts)
+            else ALTERED
+        )
+
+    async def _send(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
+        return tuple(await asyncio.gather(*map(self._github.send, calls)))
+
+
+def _payload(proposal: Proposal) -> Payload | None:
+    entry = Entry(Index(0), Term(0), proposal.kind, proposal.key, proposal.payload, Instant(0))
+    try:
+        return codec.decode(entry)
+    except BrokenInvariant:
+        return None

@@ -1,0 +1,228 @@
+"""Connects the parts of a PBFT member in a running bot, and answers ``ecos group``."""
+
+import asyncio
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from dataclasses import dataclass, replace
+
+import structlog
+
+from bot import __version__
+from bot.cluster.history import History
+from bot.cluster.mesh.certificates import Credentials
+from bot.cluster.mesh.mesh import Mesh
+from bot.cluster.outcome import Refused
+from bot.cluster.pbft.engine import Pbft
+from bot.cluster.pbft.requests import replica_of
+from bot.cluster.port import Fence, Log, Receipt
+from bot.config.pbft import PbftFile
+from bot.config.settings import Settings
+from bot.consensus.pbft.committee import Committee
+from bot.consensus.pbft.ed25519 import Ed25519
+from bot.consensus.quorum import NodeId
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.github.port import GitHub
+from bot.group.checkpoints import Checkpoints, in_thread
+from bot.group.member import ROUND
+from bot.group.reports import Report, Reports, Setup
+from bot.group.service import Speak, listen_for_members
+from bot.group.status import GroupStatus, summary
+from bot.group.versions import own_version
+from bot.record import codec
+from bot.record.entry import Committed, Proposal
+from bot.record.payload import Decided, Parked, Payload
+from bot.record.plain import to_plain
+from bot.replica import Duty, Replica
+from bot.state.model import State
+from bot.untrusted.founding import enrol
+from bot.untrusted.gateway import Gateway, Relay
+from bot.untrusted.intake import Intake, Sweeper
+from bot.untrusted.progress import Progress
+from bot.untrusted.review import Review
+from bot.untrusted.status import Seen, status_of
+from bot.untrusted.times import Times
+from bot.untrusted.watchdog import watch_primary
+from bot.vocabulary import DeliveryId, Index, Instant
+from bot.webhooks.door import Door
+from bot.webhooks.health import Check
+from bot.webhooks.operator import Act
+
+log = structlog.get_logger()
+
+
+@dataclass(frozen=True, slots=True)
+class _DecisionsOnly:
+    """Implements ``Log`` for a replica. It refuses at once what the others would refuse."""
+
+    log: Log
+
+    async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
+        if any(one.kind not in (codec.kind_of(Decided), codec.kind_of(Parked)) for one in batch):
+            raise Refused("a replica of a PBFT group takes no commands: run this at the executor")
+        return await self.log.append(batch)
+
+    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+        return self.log.tail(after)
+
+    async def confirm(self, fence: Fence) -> None:
+        await self.log.confirm(fence)
+
+
+class PbftService:
+    """Raises Misconfigured. The caller closes ``engine`` and ``listening``. Implements ``Lag``.
+
+    ``starting``: it has not caught up with the group since its start; an executor does not act yet.
+    """
+
+    def __init__(
+        self,
+        file: PbftFile,
+        history: History,
+        settings: Settings,
+        now: Callable[[], Instant],
+        times: Times,
+    ) -> None:
+        self._file, self._now, self._times = file, now, times
+        credentials = Credentials.read(file.certificate)
+        if credentials.name != file.name:
+            raise Misconfigured(
+                f"{file.certificate} is not that of {file.name}: copy {file.name}.pem again"
+            )
+        enrol(history, file, settings.ledger)
+        self.listening = listen_for_members(*file.listen, settings)
+        members = {NodeId(nth): one for nth, one in enumerate(file.members)}
+        ids = {one.name: replica_of(node) for node, one in members.items()}
+        self.mesh = Mesh(file.group, replica_of(file.me), credentials, ids)
+        self.mesh.expect({one.name: one.address for one in file.members}, ())
+        keys = Ed25519(file.key, {node: one.public_key for node, one in members.items()})
+        committee = Committee(file.group, len(members) - 1, file.me, keys)
+        self.engine = Pbft(history, committee, self.mesh, now, times.pace)
+        self.engine.check_with(self._check)
+        self.starting, self.size = True, len(members)
+        self.duty = Duty.EXECUTE if file.executes else Duty.DECIDE
+        self._progress, self._connected = Progress(), asyncio.Event()
+        self._relay = Relay(self.mesh, self._progress)
+        self.relay = None if file.executes else self._relay.as_app
+        self._reports, self._checkpoints = Reports(self.mesh), Checkpoints(in_thread)
+        self._setup, self._version = Setup.of(settings), own_version()
+
+    def log(self, agreement: Log) -> Log:
+        """For its replica."""
+        self._log = agreement
+        return agreement if self._file.executes else _DecisionsOnly(agreement)
+
+    def connect(self, replica: Replica, github: GitHub, door: Door) -> Door:
+        """Call it before :meth:`run`. Returns the door to use."""
+        door = replace(door, propose=Intake(self._log, replica).take)
+        self._replica, self._review = replica, Review(replica, github, door, self._relay)
+        self._sweeper = Sweeper(replica, github, door, self._now, self._times)
+        if self._file.executes:
+            Gateway(self.mesh, replica, github, self._progress, self._delivery)
+        self._progress.note(replica.state.applied)
+        self._connected.set()
+        return door
+
+    def folded(self, before: State, after: State, payload: Payload | None) -> None:
+        self._progress.note(after.applied)
+        self._checkpoints.folded(before, after, payload)
+
+    async def catch_up(self) -> None:
+        """Raises Outage."""
+        await self._progress.reach(await self.engine.barrier())
+
+    async def run(self, claim: Callable[[], Awaitable[None]]) -> None:
+        """Until it is cancelled. The executor calls ``claim`` to begin its term."""
+        try:
+            async with asyncio.TaskGroup() as tasks:
+                tasks.create_task(self._checkpoints.run())
+                tasks.create_task(self._start(claim))
+                while True:
+                    self._report()
+                    await asyncio.sleep(ROUND)
+        except ExceptionGroup as failed:
+            raise failed.exceptions[0] from None
+
+    def status(self) -> GroupStatus:
+        seen = Seen(self._reports.current, self.mesh.problems, self._review.refused)
+        status = status_of(self._file, self.engine.member, seen)
+        if (trouble := self._sweeper.trouble) is None:
+            return status
+        executor = replace(status.members[0], note=f"webhooks cannot be checked: {trouble}")
+        return replace(status, healthy=False, members=(executor, *status.members[1:]))
+
+    def check(self) -> Check:
+        """Whether webhooks that this member takes can be committed."""
+        status = self.status()
+        if self.starting or not status.acting:
+            return Check(ok=False, detail="the group does not work: see `ecos group status`")
+        return Check(ok=True, detail=f"view {status.term}, led by {status.leader}")
+
+    def speaking(self, _: Replica, alone: Speak) -> Speak:
+        """Adds the acts of ``ecos group`` to those of a single replica."""
+
+        async def speak(act: Act) -> Act:
+            if act.get("group") == "current":
+                await self.catch_up()
+            elif act.get("group", "status") != "status":
+                raise UserMistake(
+                    "a PBFT group has fixed members, which choose their primary: see docs/pbft.md to replace one"
+                )
+            if "group" in act:
+                return dict(to_plain(self.status()))
+            if "report" in act:
+                status = self.status()
+                own = {"group": to_plain(status), "group_summary": summary(status)}
+                return {**await alone(act), **own}
+            return await alone(act)
+
+        return speak
+
+    async def work(self) -> Act:
+        """Nothing is asked of the primary, which may lie."""
+        return {}
+
+    async def _start(self, claim: Callable[[], Awaitable[None]]) -> None:
+        told = ""
+        while self.starting:
+            try:
+                await (claim() if self._file.executes else self.catch_up())
+                self.starting = False
+            except Outage as outage:
+                if told != str(outage):
+                    told = str(outage)
+                    log.warning("waiting for the group: see `ecos group status`", why=told)
+                await asyncio.sleep(ROUND)
+        log.info("caught up with the group", entry=self._progress.applied)
+        if self._file.executes:
+            await self._sweeper.run()
+        else:
+            self.engine.on_lead(self._decide_if_primary)
+            self._decide_if_primary()
+            await watch_primary(self.engine, self._replica, self._times.overdue)
+
+    def _decide_if_primary(self) -> None:
+        shell, fence = self._replica.shell, self.engine.fence
+        shell.yield_lead()
+        if fence is not None:
+            shell.lead(fence, self.engine.status().committed)
+
+    async def _check(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
+        """A replica's own decision was made a moment ago. Its own webhook may be forged like any other."""
+        if origin == self._file.me and all(one.term is not None for one in batch):
+            return None
+        await self._connected.wait()
+        await self._progress.reach(self.engine.status().committed)
+        return await self._review.check(origin, batch, self._times.check)
+
+    async def _delivery(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
+        if self.starting:  # the policy may not be in the log yet
+            raise Outage("it is starting")
+        return await self._sweeper.find(delivery)
+
+    def _report(self) -> None:
+        applied, digests, able = (
+            self._progress.applied,
+            self._checkpoints.digests,
+            not self.starting,
+        )
+        own = Report(__version__, self._version, applied, self.starting, able, digests, self._setup)
+        self._reports.exchange(own)
