@@ -51,6 +51,12 @@ class Programme:
     port: int
     keep: str | None
     replicas: int
+    pbft: bool
+
+    @property
+    def compares(self) -> bool:
+        """Whether the story is first played on one bot without faults."""
+        return self.chaos is not None or (self.pbft and not self.has_team)
 
     @property
     def has_team(self) -> bool:
@@ -66,6 +72,7 @@ class Programme:
 @click.option(
     "--replicas", type=click.Choice((1, 3, 5)), default=1, help="Run a group, and kill its leader."
 )
+@click.option("--pbft", is_flag=True, help="Run four replicas and an executor, and let one lie.")
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="First port to try.")
 @click.option("--keep", metavar="FOLDER", help="Keep ledger and journal there.")
 def demo_command(**chosen: Any) -> int:
@@ -73,7 +80,7 @@ def demo_command(**chosen: Any) -> int:
 
     Exits with 0 only if everything is as the story expects.
     """
-    calm = chosen["chaos"] is None and chosen["replicas"] == 1
+    calm = chosen["chaos"] is None and chosen["replicas"] == 1 and not chosen["pbft"]
     level = logging.WARNING if calm else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
@@ -82,7 +89,11 @@ def demo_command(**chosen: Any) -> int:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
         )
-    if programme.replicas > 1 and (programme.sabotage or programme.chaos is not None):
+    if programme.pbft and programme.replicas > 1:
+        raise click.UsageError("--pbft always runs four replicas: leave out --replicas.")
+    if (programme.replicas > 1 or programme.pbft) and (
+        programme.sabotage or programme.chaos is not None
+    ):
         raise click.UsageError(
             "--chaos and --sabotage work with one replica; `ecos simulate` injects faults into a group."
         )
@@ -109,7 +120,7 @@ async def _give(programme: Programme) -> int:
         if programme.chaos is not None:
             scenes = tuple(in_haste(story))
             chaos = Chaos(programme.chaos, len(scenes))
-        variant = Variant(sabotage, chaos, programme.replicas, dashboard=not programme.once)
+        variant = Variant(sabotage, chaos, programme.replicas, not programme.once, programme.pbft)
         async with theatre(story, folder, programme.port, variant) as audience:
             doubted = sabotage is not None or chaos is not None
             team = Team(audience, _tell, not programme.once) if programme.has_team else None
@@ -132,10 +143,10 @@ async def _give(programme: Programme) -> int:
 
 async def _calm(
     programme: Programme, story: Story, folder: Path
-) -> tuple[Projection, tuple[str, ...]]:
-    """The result of the story without faults, and its failures; both empty unless ``--chaos`` is given."""
-    if programme.chaos is None:
-        return Projection(), ()
+) -> tuple[Projection | None, tuple[str, ...]]:
+    """The result of the story without faults, and its failures, if there is anything to compare."""
+    if not programme.compares:
+        return None, ()
     async with theatre(story, folder, programme.port) as audience:
         failures = await _play(audience, tuple(as_written(story)))
         return projection_of(audience, folder), tuple(f"the calm play: {one}" for one in failures)
@@ -152,7 +163,7 @@ async def _play(
         await audience.rest()
         if team is not None:
             await team.gather(act for scene in scenes for act in scene)
-            _arm(audience)
+            await _arm(audience)
             failures = await team.play()
             await _finish(audience)
             return failures
@@ -162,7 +173,7 @@ async def _play(
             if audience.chaos is not None:
                 audience.chaos.enter(number)
             if number == (len(scenes) + 1) // 2:
-                _arm(audience)
+                await _arm(audience)
             for act in scene:
                 await _perform(cast, act)
             await audience.rest()
@@ -178,9 +189,9 @@ async def _play(
     return ()
 
 
-def _arm(audience: Theatre) -> None:
+async def _arm(audience: Theatre) -> None:
     if audience.group is not None:
-        audience.group.armed = True
+        await audience.group.arm()
 
 
 async def _finish(audience: Theatre) -> None:

@@ -96,6 +96,9 @@ class CrashableGroup:
             click.echo(f"The leader {name} is killed.", err=True)
             self._show()
 
+    async def arm(self) -> None:
+        self.armed = True
+
     async def finish(self) -> None:
         """Kill the leader if that is still due, and wait until all are back."""
         await self._until(lambda: self.up)
@@ -123,6 +126,9 @@ class CrashableGroup:
             for what, value in content(one.run).items()
             if value != wanted[what]
         )
+
+    def figures(self) -> dict[str, object]:
+        return {"replicas": len(self.members), "kills": self.kills}
 
     async def mind(self) -> None:
         """Raise the error that ended a member, unless it was killed."""

@@ -12,8 +12,9 @@ from bot.lab.audit.auditor import Audit, audit, gather
 from bot.lab.audit.checks import pulls_of
 from bot.lab.audit.evidence import Room, Scene
 from bot.lab.audit.projection import Projection, differences, project
-from bot.lab.demo.crashable_group import CrashableGroup
-from bot.lab.demo.theatre import APP_ID, Theatre, journal_of, ledger_of
+from bot.lab.demo.crashable_bot import CrashableBot
+from bot.lab.demo.tempo import APP_ID
+from bot.lab.demo.theatre import Theatre, journal_of, ledger_of
 from bot.lab.sandbox.story import Story
 from bot.state import evolve
 from bot.state.snapshot import state_hash
@@ -117,7 +118,7 @@ def reckon(
     failures: tuple[str, ...],
     calm: Projection | None = None,
 ) -> DemoReport:
-    """Audit a run. ``failures``: those already known; ``calm``: the result without chaos, to compare with."""
+    """Audit a run. ``failures``: those already known; ``calm``: the result without chaos or a liar, to compare with."""
     whole = all(act.label is None or act.label in stage.names for act in story.acts)
     expect = story.expect if whole else ()  # an interrupted run cannot meet them
     try:
@@ -131,18 +132,19 @@ def reckon(
         failures = (*failures, "the ledger does not fold to the state that the bot is in")
     different = () if calm is None else differences(calm, wild)
     aftermath = _aftermath(stage, different)
-    failures = (*failures, *audited.failures, *(different if aftermath else ()))
+    failures = (*failures, *audited.failures, *different)
     negative = sum(one.negative for one in expect)
     group: dict[str, object] = {}
     if stage.group is not None:
         apart = stage.group.differences()
         failures = (*failures, *apart)
-        group = {"replicas": len(stage.group.members), "kills": stage.bot.kills, "agree": not apart}
+        group = stage.group.figures() | {"agree": not apart}
+        group |= {} if calm is None else {"equal": not different}
     return DemoReport(audited, folded, failures, len(expect), negative, aftermath, group)
 
 
 def _aftermath(stage: Theatre, different: tuple[str, ...]) -> Aftermath | None:
-    if stage.chaos is None or isinstance(stage.bot, CrashableGroup):
+    if stage.chaos is None or not isinstance(stage.bot, CrashableBot):
         return None
     losses = stage.bot.machine.losses if stage.bot.machine is not None else 0
     return Aftermath(stage.chaos.seed, stage.bot.kills, losses, different)

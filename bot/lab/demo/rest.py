@@ -4,6 +4,7 @@ from bot import app
 from bot.features.drafts.table import OPEN
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.demo.crashable_group import CrashableGroup
+from bot.lab.demo.pbft_group import PbftGroup
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.records import Delivery, Reaction
 from bot.lab.sandbox.world import World
@@ -11,10 +12,11 @@ from bot.record.payload import cause_of
 from bot.vocabulary import CommentId
 from bot.webhooks.translate.table import handles
 
+Bots = CrashableBot | CrashableGroup | PbftGroup
 _THUMBS = ("+1", "-1")
 
 
-def at_rest(bot: CrashableBot | CrashableGroup, box: shell.Sandbox) -> bool:
+def at_rest(bot: Bots, box: shell.Sandbox) -> bool:
     if not asleep(bot, box):
         return False
     run, state = bot.run, bot.run.bot.state
@@ -28,7 +30,7 @@ def at_rest(bot: CrashableBot | CrashableGroup, box: shell.Sandbox) -> bool:
     )
 
 
-def asleep(bot: CrashableBot | CrashableGroup, box: shell.Sandbox) -> bool:
+def asleep(bot: Bots, box: shell.Sandbox) -> bool:
     """Whether nothing is running: the remaining work waits for its time."""
     if not bot.up or box.flying:
         return False

@@ -23,17 +23,18 @@ from bot.config.policy import policy_in
 from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
 from bot.features.drafts.table import OPEN
-from bot.github.limits import Limits as GitHubLimits
-from bot.github.task import Patience
-from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS, Chaos
+from bot.lab.demo.chaos import FASTER, Chaos
 from bot.lab.demo.chaos import TEMPO as CHAOS_TEMPO
+from bot.lab.demo.clock import Clock
 from bot.lab.demo.crashable_bot import CrashableBot, never
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.dashboard import with_dashboard
 from bot.lab.demo.invitation import invitation
 from bot.lab.demo.machine import Machine
-from bot.lab.demo.rest import asleep, at_rest, missed
+from bot.lab.demo.pbft_group import PbftGroup
+from bot.lab.demo.rest import Bots, asleep, at_rest, missed
 from bot.lab.demo.sabotage import Sabotage
+from bot.lab.demo.tempo import APP_ID, SECRET, TEMPO
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.limits import Limits
@@ -43,29 +44,11 @@ from bot.lab.sandbox.story import Story, StoryAct
 from bot.lab.sandbox.world import World
 from bot.messaging.rpc.client import Address, Client
 from bot.messaging.rpc.wire import LONGEST
-from bot.orchestrator.limits import Limits as LoopLimits
 from bot.record.policy import Policy
 from bot.research.port import stand_ins_at
 from bot.running import Running
-from bot.vocabulary import DAY, Duration, Instant
+from bot.vocabulary import DAY
 
-APP_ID = 29
-SECRET = "one secret for both sides of the stage"  # noqa: S105 it never leaves this machine
-TEMPO = app.Tempo(
-    client_timeout=CLIENT_TIMEOUT,
-    hook=HOOK,
-    jobs=JOBS,
-    github=GitHubLimits().faster(FASTER),
-    loop=LoopLimits(
-        first_retry=Duration(50),
-        longest_retry=Duration(1_000),
-        roll_up_gap=Duration(3_000),
-        thumbs=Duration(300),
-        redraft=Duration(300),
-        patience=Patience(client_timeout=Duration(1_000), settle=Duration(500)),
-    ),
-)
-"""Waits of minutes become waits of a second: the sandbox never needs more."""
 GLANCE_S = 0.005
 SILENCE_S = 0.2
 """Seconds after which the sandbox ends a call that gets no answer."""
@@ -78,36 +61,13 @@ Box = Callable[[int], AbstractAsyncContextManager[shell.Sandbox]]
 """A sandbox on a port. Raises OSError where the port is taken."""
 
 
-class Clock:
-    """Stands still while anything is running, then jumps to the next act, or to when the next thing is due.
-
-    GitHub and the bot share it.
-    """
-
-    def __init__(self, starts: Instant) -> None:
-        self._at = starts
-        self._runs_since: int | None = None
-
-    def __call__(self) -> Instant:
-        passed = 0 if self._runs_since is None else _monotonic() - self._runs_since
-        return Instant(self._at + passed)
-
-    def leap(self, at: Instant) -> None:
-        """Jump to ``at``, unless that is past."""
-        self._at = Instant(self._at + max(0, at - self()))
-
-    def run(self) -> None:
-        """Follow real time from here on."""
-        self._runs_since = _monotonic()
-
-
 @dataclass(slots=True)
 class Theatre:
     """All running parts. ``names``: what the labels of the acts played so far stand for."""
 
     world: World
     box: shell.Sandbox
-    bot: CrashableBot | CrashableGroup
+    bot: Bots
     clock: Clock
     chaos: Chaos | None = None
     names: Names = field(default_factory=dict)
@@ -119,8 +79,8 @@ class Theatre:
         return self.bot.run
 
     @property
-    def group(self) -> CrashableGroup | None:
-        return self.bot if isinstance(self.bot, CrashableGroup) else None
+    def group(self) -> CrashableGroup | PbftGroup | None:
+        return None if isinstance(self.bot, CrashableBot) else self.bot
 
     def client(self, token: str) -> Client:
         """For requests to the bot, which has another port after each start."""
@@ -161,7 +121,7 @@ class Theatre:
 
     def _goes_on(self) -> bool:
         """Whether, after faults, the bot has still to find missed webhooks, or a kill is overdue, which happens now."""
-        if isinstance(self.bot, CrashableGroup):
+        if not isinstance(self.bot, CrashableBot):
             return missed(self.run.bot, self.world, APP_ID)
         if self.chaos is None or missed(self.run.bot, self.world, APP_ID):
             return self.chaos is not None
@@ -198,6 +158,7 @@ class Variant:
     chaos: Chaos | None = None
     replicas: int = 1
     dashboard: bool = False
+    pbft: bool = False
 
 
 @asynccontextmanager
@@ -234,11 +195,13 @@ async def theatre(
             ground = replace(ground, agreement=sabotage.agreement, github=sabotage.github)
         tempo, moment = (CHAOS_TEMPO, chaos.moment) if chaos else (TEMPO, never)
         machine = _machine(folder, chaos, sabotage)
-        bot = (
-            CrashableGroup(settings, tempo, ground, box, variant.replicas)
-            if variant.replicas > 1
-            else CrashableBot(settings, tempo, ground, partial(_moved, box), moment, machine)
-        )
+        bot: Bots
+        if variant.pbft:
+            bot = PbftGroup(settings, tempo, ground, box)
+        elif variant.replicas > 1:
+            bot = CrashableGroup(settings, tempo, ground, box, variant.replicas)
+        else:
+            bot = CrashableBot(settings, tempo, ground, partial(_moved, box), moment, machine)
         stack.push_async_callback(bot.end)
         await bot.begin()
         box.kill = bot.kill
@@ -290,7 +253,3 @@ async def _open_box(stack: AsyncExitStack, box: Box, port: int) -> shell.Sandbox
             if taken.errno not in (errno.EADDRINUSE, errno.EACCES):
                 raise
     raise AssertionError("any port is a port")
-
-
-def _monotonic() -> int:
-    return time.monotonic_ns() // 1_000_000

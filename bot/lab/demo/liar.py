@@ -1,0 +1,127 @@
+"""A replica of a PBFT group that lies in every way that its keys, its token and the webhook secret allow."""
+
+import asyncio
+import uuid
+from collections.abc import Sequence
+from contextlib import suppress
+
+from bot.app import Bot
+from bot.cluster.pbft.runner import TOPIC, anything
+from bot.cluster.port import Agreement, Receipt
+from bot.consensus.pbft.committee import Committee
+from bot.consensus.pbft.messages import (
+    Message,
+    Phase,
+    Prepare,
+    PrePrepare,
+    decode,
+    encode,
+    hash_of,
+    hashed,
+)
+from bot.errors import Outage
+from bot.frozen import replace
+from bot.lab.demo.between import Between
+from bot.orchestrator.incoming_text import lane_of
+from bot.record import codec
+from bot.record.action import Reply
+from bot.record.clients import Grant, TokenChanged
+from bot.record.entry import Proposal
+from bot.record.inbound import CommentWritten
+from bot.record.message import LimitReached
+from bot.record.payload import Decided, Received, cause_of
+from bot.record.text import SALT_BYTES, salted
+from bot.vocabulary import DeliveryId, ReplicaId
+
+FORGED_DECISIONS = 3
+"""As the primary it forges so many. Then it proposes different batches to different replicas."""
+COMMAND = "/ecos mute"
+"""What it puts into people's comments."""
+
+
+class Liar(Between):
+    """The log of that replica. It drops each webhook that it has answered, and proposes forgeries in its place."""
+
+    def __init__(self, real: Agreement) -> None:
+        super().__init__(real)
+        self._forged = 0
+        self._trying: set[asyncio.Task[None]] = set()
+
+    def corrupt(self, bot: Bot) -> None:
+        """From now on it also approves everything, and signs contradicting votes."""
+        assert bot.pbft is not None
+        self._bot, engine, mesh = bot, bot.pbft.engine, bot.pbft.mesh
+        engine.check_with(anything)
+        honest = mesh.tell
+
+        def tell(to: ReplicaId, topic: str, body: bytes) -> bool:
+            member = engine.member
+            if topic == TOPIC and (self._forged >= FORGED_DECISIONS or member.view > 1):
+                odd = to == "replica-4"
+                said = decode(body, list[Message])
+                body = encode([lie for one in said for lie in _told(one, member.committee, odd)])
+            return honest(to, topic, body)
+
+        mesh.tell = tell  # type: ignore[method-assign]
+        token = TokenChanged(hash_of(b"known to the liar").hex(), Grant("liar", everything=True))
+        self._try(codec.encode(token, "tokens"))
+
+    async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
+        (proposal,) = batch
+        match codec.from_bytes(proposal.kind, proposal.payload):
+            case Received(CommentWritten() as written):
+                invented = DeliveryId(str(uuid.uuid4()))
+                self._try(self._commanding(written, written.source.delivery, proposal))
+                self._try(self._commanding(written, invented, proposal))
+            case Decided() as decided:
+                return await self._real.append([self._falsified(decided, proposal)])
+            case _:
+                pass
+        return ()
+
+    def _commanding(
+        self, written: CommentWritten, delivery: DeliveryId, real: Proposal
+    ) -> Proposal:
+        text = salted(COMMAND, bytes(SALT_BYTES))
+        source, comment = (
+            replace(written.source, delivery=delivery),
+            replace(written.comment, body=text.id),
+        )
+        forged = Received(replace(written, source=source, comment=comment))
+        return codec.encode(
+            forged, cause_of(self._bot.settings.app_id, delivery), (*real.texts, text)
+        )
+
+    def _falsified(self, decided: Decided, real: Proposal) -> Proposal:
+        item = lane_of(self._bot.replica.inbounds[decided.cause])
+        if item is None or self._forged >= FORGED_DECISIONS:
+            return real
+        self._forged += 1
+        forged = replace(decided, actions=(*decided.actions, Reply(item, (LimitReached(),))))
+        return replace(real, payload=codec.to_bytes(forged))
+
+    def _try(self, proposal: Proposal) -> None:
+        async def propose() -> None:
+            with suppress(Outage):
+                await self._real.append([proposal])
+
+        task = asyncio.create_task(propose())
+        self._trying.add(task)
+        task.add_done_callback(self._trying.discard)
+
+
+def _told(message: Message, committee: Committee, odd: bool) -> list[Message]:
+    """What a member gets in place of ``message``. The ``odd`` one gets another proposal than the rest."""
+    match message:
+        case PrePrepare(vote, batch) if odd:
+            other = hashed(replace(batch, stamp=batch.stamp + 1))
+            return [
+                PrePrepare(
+                    committee.vote(Phase.PREPARE, vote.view, vote.seq, other.digest), other.batch
+                )
+            ]
+        case Prepare(vote, proposal):
+            second = committee.vote(Phase.PREPARE, vote.view, vote.seq, hash_of(vote.digest))
+            return [Prepare(second, proposal), message]
+        case _:
+            return [message]

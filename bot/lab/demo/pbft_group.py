@@ -1,0 +1,236 @@
+"""A PBFT group for the demo: four replicas in processes of their own, and the executor in this one."""
+
+import asyncio
+import sys
+from contextlib import AsyncExitStack
+from dataclasses import dataclass, replace
+from itertools import cycle
+from pathlib import Path
+
+import click
+
+from bot.app import Ground, Tempo
+from bot.cluster.history import Head
+from bot.cluster.reader import LedgerReader
+from bot.config.folder import ledger_in, make_folder
+from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
+from bot.config.settings import Settings
+from bot.errors import BrokenInvariant
+from bot.group.local import LocalGroup, local_seats
+from bot.group.status import UP, GroupStatus
+from bot.lab.demo.clock import Clock
+from bot.lab.demo.crashable_bot import CrashableBot
+from bot.lab.sandbox.shell import Sandbox
+from bot.orchestrator.incoming_text import source_of
+from bot.record.payload import cause_of
+from bot.running import Running
+from bot.untrusted.founding import write_files
+from bot.vocabulary import DeliveryId, Instant
+
+NAMES = "abcd"
+FIRST, LIAR = "a", "b"
+"""The primaries of views 0 and 1."""
+LOOK_S = 0.02
+_PACKAGES = Path(__file__).parents[3]
+
+
+@dataclass(frozen=True, slots=True)
+class _Replica:
+    process: asyncio.subprocess.Process
+    url: str
+
+
+class PbftGroup:
+    """Used like a :class:`CrashableBot`, which its executor is. GitHub's webhooks go to the replicas in turn."""
+
+    def __init__(self, settings: Settings, tempo: Tempo, ground: Ground, box: Sandbox) -> None:
+        assert isinstance(ground.now, Clock)
+        self.settings, self._clock, self._box = settings, ground.now, box
+        self._local = LocalGroup(settings.data_dir.absolute() / "replicas")
+        self._executor = CrashableBot(settings, tempo, ground)
+        self._replicas: dict[str, _Replica] = {}
+        self._logged: set[DeliveryId] = set()
+        self._told: set[str] = set()
+        self._stack = AsyncExitStack()
+
+    @property
+    def run(self) -> Running:
+        return self._executor.run
+
+    @property
+    def url(self) -> str:
+        return self._executor.url
+
+    @property
+    def kills(self) -> int:
+        return self._executor.kills
+
+    @property
+    def up(self) -> bool:
+        """Whether the replicas have nothing to do."""
+        return self._executor.up and not self._undecided() and not self._unlogged()
+
+    async def begin(self) -> None:
+        """Returns when all work. Call :meth:`end` even if it fails."""
+        local = self._local
+        for path in (local.path, local.files.path):
+            make_folder(path)
+        write_files(local.files, local_seats((EXECUTOR_NAME, *NAMES)), Head())
+        self._clock.share(local.path / "clock")
+        await asyncio.gather(*(self._start(name, "honest") for name in NAMES))
+        file = read_member_file(local.files.file(EXECUTOR_NAME))
+        assert isinstance(file, PbftFile)
+        self._executor.settings = replace(self.settings, pbft=file)
+        await self._executor.begin()
+        self._stack.push_async_callback(self._executor.end)
+        self._watching = asyncio.create_task(self._watch())
+        self._stack.callback(self._watching.cancel)
+        await self._settle()
+
+    def kill(self) -> None:
+        """Kill the executor, and start it again."""
+        self._executor.kill()
+
+    async def arm(self) -> None:
+        """Replace a replica with a liar that has its keys and its ledger, and make it the primary."""
+        click.echo(f"Replica {LIAR} is replaced by one that lies, and {FIRST} is killed.", err=True)
+        for name, character in ((LIAR, "lying"), (FIRST, "honest")):
+            process = self._replicas.pop(name).process
+            process.kill()
+            await process.wait()
+            await self._start(name, character)
+        await self._settle()
+
+    async def finish(self) -> None:
+        await self._settle()
+
+    def differences(self) -> tuple[str, ...]:
+        """A sentence for each honest replica whose log is not the executor's, and for a wrong accusation."""
+        found, own = [], self.run.bot.ledger
+        for name in NAMES.replace(LIAR, ""):
+            with LedgerReader(ledger_in(self._local.folder(name))) as theirs:
+                if [*theirs.read()] != [*own.read()]:
+                    found.append(f"the log of replica {name} differs from the executor's")
+        if (liars := self._liars()) != [LIAR]:
+            found.append(f"there is proof against {liars}, but only {LIAR} lied")
+        return tuple(found)
+
+    def figures(self) -> dict[str, object]:
+        return {
+            "replicas": len(NAMES),
+            "lied": ", ".join(self._liars()),
+            "views": self._status().term + 1,
+        }
+
+    async def mind(self) -> None:
+        """Raise the error that ended a member, unless it was killed."""
+        await self._executor.mind()
+        for name, replica in self._replicas.items():
+            if replica.process.returncode is not None:
+                raise self._ended(name)
+        if self._watching.done():
+            self._watching.result()
+
+    async def broken(self) -> None:
+        while True:
+            await self.mind()
+            await asyncio.sleep(LOOK_S)
+
+    async def end(self) -> None:
+        """The executor first: it needs a quorum to log its last writes."""
+        try:
+            await self._stack.aclose()
+        finally:
+            for replica in self._replicas.values():
+                assert replica.process.stdin is not None
+                replica.process.stdin.close()
+            await asyncio.gather(*(one.process.wait() for one in self._replicas.values()))
+
+    async def _start(self, name: str, character: str) -> None:
+        local, pipe = self._local, asyncio.subprocess.PIPE
+        where = (
+            local.files.file(name),
+            local.folder(name),
+            self._box.api_url,
+            local.path / "clock",
+        )
+        with self._log(name).open("ab") as log:
+            process = await asyncio.create_subprocess_exec(
+                *(sys.executable, "-m", "bot.lab.demo.pbft_replica", *map(str, where), character),
+                stdin=pipe,
+                stdout=pipe,
+                stderr=log,
+                cwd=_PACKAGES,
+                start_new_session=True,  # Ctrl-C is for the demo
+            )
+        assert process.stdout is not None
+        if not (url := (await process.stdout.readline()).decode().strip()):
+            raise self._ended(name)
+        self._replicas[name] = _Replica(process, url)
+
+    async def _settle(self) -> None:
+        """Wait until all are up and have the same entries."""
+        while True:
+            await self.mind()
+            if self._executor.up and (status := self._status()).acting:
+                rows, applied = status.members, self.run.bot.state.applied
+                if all(row.role in UP and row.entry == applied for row in rows):
+                    return
+            await asyncio.sleep(LOOK_S)
+
+    async def _watch(self) -> None:
+        """The story's clock stands still, but a primary that pauses before its next try needs time to pass."""
+        names, applied = cycle(NAMES), 0
+        while True:
+            if (replica := self._replicas.get(next(names))) is not None:
+                self._box.webhook_url = f"{replica.url}/webhooks"
+            if self._executor.up:
+                before, applied = applied, self.run.bot.state.applied
+                if applied == before and self._undecided():
+                    self._clock.leap(Instant(self._clock() + round(LOOK_S * 1000)))
+                self._show(self._status())
+            await asyncio.sleep(LOOK_S)
+
+    def _show(self, status: GroupStatus) -> None:
+        self._box.world.replicas = tuple(
+            (row.name, "liar" if row.lied else row.role) for row in status.members
+        )
+        lines = [f"Proved by its own signatures: {one.what}." for one in status.lies]
+        if status.leader is not None:
+            lines.append(f"Replica {status.leader} is the primary of view {status.term}.")
+        for line in lines:
+            if line not in self._told:
+                self._told.add(line)
+                click.echo(line, err=True)
+
+    def _undecided(self) -> bool:
+        state = self.run.bot.state
+        return any(
+            state.waiting[cause].parked is None
+            and not ((source := source_of(inbound)) and state.suspended(source.installation))
+            for cause, inbound in self.run.bot.replica.inbounds.items()
+        )
+
+    def _unlogged(self) -> bool:
+        """Whether a webhook was answered with 202, and is not in the executor's state yet."""
+        bot = self.run.bot
+        for guid, one in self._box.world.store.deliveries.items():
+            if guid not in self._logged and any(tried.status == 202 for tried in one.attempts):
+                entries = bot.ledger.by_key(cause_of(self.settings.app_id, guid))
+                if not entries or entries[0].entry.index > bot.state.applied:
+                    return True
+                self._logged.add(guid)
+        return False
+
+    def _status(self) -> GroupStatus:
+        assert self.run.bot.group is not None
+        return self.run.bot.group.status()
+
+    def _liars(self) -> list[str]:
+        return [one.name for one in self._status().lies]
+
+    def _log(self, name: str) -> Path:
+        return self._local.path / f"{name}.log"
+
+    def _ended(self, name: str) -> BrokenInvariant:
+        return BrokenInvariant(f"replica {name} has ended:\n{self._log(name).read_text()[-2_000:]}")

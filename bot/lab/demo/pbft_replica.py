@@ -1,0 +1,46 @@
+"""The process of one replica in the demo's PBFT group: ``ecos serve`` on the story's clock.
+
+Arguments: its file, its data folder, the sandbox's API, the clock's file, and ``honest`` or ``lying``. It prints its
+address, and ends when its standard input does.
+"""
+
+import asyncio
+import sys
+from pathlib import Path
+
+import structlog
+import uvloop
+
+from bot.app import Ground
+from bot.cluster.collector import calm_collector
+from bot.config.pbft import PbftFile, read_member_file
+from bot.config.settings import Settings
+from bot.lab.demo.clock import Clock
+from bot.lab.demo.liar import Liar
+from bot.lab.demo.tempo import APP_ID, SECRET, TEMPO
+from bot.running import running
+
+
+async def main(path: str, folder: str, api: str, clock: str, character: str) -> None:
+    file = read_member_file(Path(path))
+    assert isinstance(file, PbftFile)
+    settings = Settings(APP_ID, "", (SECRET,), api, Path(folder), "127.0.0.1", 0, pbft=file)
+    now = Clock.shared_in(Path(clock))
+    ground = Ground(now, agreement=Liar) if character == "lying" else Ground(now)
+    async with running(settings, TEMPO, ground) as run:
+        if isinstance(run.bot.agreement, Liar):
+            run.bot.agreement.corrupt(run.bot)
+        calm_collector()
+        sys.stdout.write(f"{run.url}\n")
+        sys.stdout.flush()
+        parent = asyncio.StreamReader()
+        protocol = asyncio.StreamReaderProtocol(parent)
+        await asyncio.get_running_loop().connect_read_pipe(lambda: protocol, sys.stdin)
+        ends = asyncio.create_task(parent.read()), asyncio.create_task(run.broken())
+        for ended in (await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED))[0]:
+            ended.result()
+
+
+if __name__ == "__main__":
+    structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
+    uvloop.run(main(*sys.argv[1:]))

@@ -1,0 +1,36 @@
+"""The App of the demo, and its time limits: for the bot in the demo's process, and for replicas in others."""
+
+from bot import app
+from bot.cluster.pbft.engine import Pace
+from bot.github.limits import Limits as GitHubLimits
+from bot.github.task import Patience
+from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
+from bot.orchestrator.limits import Limits as LoopLimits
+from bot.untrusted.times import Times
+from bot.vocabulary import Duration
+
+APP_ID = 29
+SECRET = "one secret for both sides of the stage"  # noqa: S105 it never leaves this machine
+TEMPO = app.Tempo(
+    client_timeout=CLIENT_TIMEOUT,
+    hook=HOOK,
+    jobs=JOBS,
+    github=GitHubLimits().faster(FASTER),
+    pbft=Times(
+        listed=5,
+        poll=0.01,
+        check=CLIENT_TIMEOUT,
+        sweep=0.15,
+        overdue=10,
+        pace=Pace(patience=CLIENT_TIMEOUT),
+    ),
+    loop=LoopLimits(
+        first_retry=Duration(50),
+        longest_retry=Duration(1_000),
+        roll_up_gap=Duration(3_000),
+        thumbs=Duration(300),
+        redraft=Duration(300),
+        patience=Patience(client_timeout=Duration(1_000), settle=Duration(500)),
+    ),
+)
+"""Waits of minutes become waits of a second: the sandbox never needs more."""
