@@ -7,9 +7,12 @@ from typing import Any
 import click
 import structlog
 
+from bot.consensus.pbft import committee
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import LARGEST, SMALLEST, drawn
-from bot.lab.simulation.run import Run
+from bot.lab.simulation.pbft import setup
+from bot.lab.simulation.pbft.run import PbftRun
+from bot.lab.simulation.run import Run, Simulation
 from bot.lab.simulation.whole import Whole
 
 
@@ -25,6 +28,18 @@ class Minutes(click.FloatRange):
         return minutes
 
 
+class Replicas(click.IntRange):
+    """PBFT needs more than the others."""
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
+        size = int(click.INT.convert(value, param, ctx))
+        least, most = committee.SMALLEST, committee.LARGEST
+        if ctx and ctx.params.get("above") == PBFT and not least <= size <= most:
+            self.fail(f"PBFT needs {least} to {most} replicas, not {size}.", param, ctx)
+        return int(super().convert(size, param, ctx))
+
+
+PBFT = "pbft"
 ABOVE: dict[str, type[Whole | Run | GossipRun]] = {
     "ecos": Whole,
     "registers": Run,
@@ -35,10 +50,10 @@ ABOVE: dict[str, type[Whole | Run | GossipRun]] = {
 @click.command("simulate")
 @click.option("--seed", type=int, required=True, help="The same seed gives the same run.")
 @click.option("--minutes", type=Minutes(0.1), default=1.0, show_default=True)
+@click.option("--replicas", type=Replicas(SMALLEST, LARGEST), help="Otherwise the seed decides.")
 @click.option(
-    "--replicas", type=click.IntRange(SMALLEST, LARGEST), help="Otherwise the seed decides."
+    "--above", type=click.Choice([*ABOVE, PBFT]), default="ecos", show_default=True, is_eager=True
 )
-@click.option("--above", type=click.Choice(list(ABOVE)), default="ecos", show_default=True)
 @click.option("--trace", is_flag=True, help="Show the whole run, not only the end of a failed one.")
 def simulate_command(
     seed: int,
@@ -52,15 +67,21 @@ def simulate_command(
 
     The replicas run all of ecos, with people on GitHub and an operator who adds, removes and upgrades members; or only
     registers, which put more load on the log. After the given minutes of virtual time the faults end, and a majority
-    must make progress. With `--above gossip` they run only gossip, and all must end with the same updates. Exit code 1:
-    a promise did not hold; the events that led to it are printed first.
+    must make progress. With `--above gossip` they run only gossip, and all must end with the same updates. With
+    `--above pbft`, 4 to 7 replicas and an executor run PBFT, and fewer than a third of the replicas lie. Exit code 1: a
+    promise did not hold; the events that led to it are printed first.
     """
     quiet = structlog.make_filtering_bound_logger(logging.CRITICAL)
     structlog.configure(
         wrapper_class=quiet
     )  # replicas log every failure, and here failures are intended
-    options = drawn(seed, replicas, round(minutes * 60))
-    verdict = ABOVE[above](options, whole=trace).verdict()
+    seconds = round(minutes * 60)
+    run: Simulation = (
+        PbftRun(setup.drawn(seed, replicas, seconds), whole=trace)
+        if above == PBFT
+        else ABOVE[above](drawn(seed, replicas, seconds), whole=trace)
+    )
+    verdict = run.verdict()
     for line in verdict.story if trace or not verdict.holds else ():
         click.echo(line)
     for line in verdict.lines(above):

@@ -27,6 +27,10 @@ class Clock:
         self._ahead += by
         return by
 
+    def set(self, ahead: int) -> None:
+        """Make the wall clock differ from true time by so many milliseconds."""
+        self._ahead = ahead
+
     def calm(self) -> None:
         """Give ticks their normal length. The wall clock stays as it is."""
         self.period = self._tick

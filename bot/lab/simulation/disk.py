@@ -43,13 +43,17 @@ class Keeping(Change):
 
 @dataclass(frozen=True, slots=True)
 class _Undo:
-    """The state before one change: ``cut`` came after ``kept`` slots, and ``settled`` of them were committed."""
+    """The state before one change: ``cut`` came after ``kept`` slots, and ``settled`` of them were committed.
+
+    ``records``: the old values of those that it wrote.
+    """
 
     vote: Vote
     kept: int
     cut: tuple[Slot, ...]
     settled: int
     kept_snapshot: Kept | None
+    records: dict[tuple[str, int], bytes | None]
 
 
 class Disk(Memory):
@@ -78,12 +82,20 @@ class Disk(Memory):
         """The vote that would be here after a crash."""
         return self._unsynced[0].vote if self._unsynced else self._vote
 
+    def lasting(self, kind: str, number: int) -> bytes | None:
+        """The record that would be here after a crash."""
+        for before in self._unsynced:
+            if (kind, number) in before.records:
+                return before.records[kind, number]
+        return self._record(kind, number)
+
     def write(self, change: Change) -> tuple[Committed, ...]:
         if self.failure is Failure.FULL:
             raise NotCommitted(self.failure)
         kept = len(self._slots) if change.cut_after is None else change.cut_after
         cut = tuple(self._slots[kept:])
-        before = _Undo(self._vote, kept, cut, len(self._settled), self.kept)
+        records = {(kind, number): self._record(kind, number) for kind, number, _ in change.records}
+        before = _Undo(self._vote, kept, cut, len(self._settled), self.kept, records)
         committed = super().write(change)
         if isinstance(change, Keeping):
             self.kept = change.kept
@@ -101,6 +113,8 @@ class Disk(Memory):
             self._vote, self.kept = before.vote, before.kept_snapshot
             self._slots[before.kept :] = before.cut
             del self._settled[before.settled :]
+            for (kind, number), value in before.records.items():
+                self._keep(kind, number, value)
         if self._unsynced[kept:]:
             self._derive()
         self._unsynced.clear()
@@ -108,6 +122,9 @@ class Disk(Memory):
     def holds(self, index: Index, term: Term) -> bool:
         """Whether this entry would be here after a crash."""
         return index <= self.synced and self._slots[index - 1].term == term
+
+    def _record(self, kind: str, number: int) -> bytes | None:
+        return self._records.get(kind, {}).get(number)
 
     def _derive(self) -> None:
         """Rebuild the indexes from the slots."""

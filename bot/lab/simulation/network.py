@@ -1,6 +1,6 @@
 """The network between members. Each link loses, repeats, delays and reorders messages at its own rates, and may be cut.
 
-Messages arrive unchanged: members trust one another.
+Messages arrive unchanged.
 """
 
 from collections import Counter

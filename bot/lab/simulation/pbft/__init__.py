@@ -1,0 +1,1 @@
+"""The ``Pbft`` engine of production under faults and with replicas that lie. Start with ``run.py``."""

@@ -1,0 +1,101 @@
+"""What a liar can make with its own key and what it has heard. No honest member may act on any of it."""
+
+from collections.abc import Iterator
+
+from bot.cluster.pbft.requests import request_of
+from bot.consensus.pbft import messages as m
+from bot.consensus.pbft.committee import Committee
+from bot.consensus.pbft.member import Member
+from bot.consensus.pbft.messages import Phase
+from bot.consensus.quorum import NodeId
+from bot.frozen import replace
+from bot.lab.simulation.dice import Dice
+from bot.lab.simulation.pbft.checker import FALSE
+from bot.lab.simulation.pbft.keys import HashKeys
+from bot.record.entry import Proposal
+
+
+class Forger:
+    def __init__(self, member: Member, dice: Dice) -> None:
+        self._member, self._dice, self._own = member, dice, member.committee
+        size = len(self._own.replicas)
+        self._keys = HashKeys(member.me, size)
+        self._foreign = Committee("another group", size, member.me, self._keys)
+
+    def request(self) -> m.Request:
+        """One that all honest checks refuse."""
+        nonce = self._dice.bits() >> 1
+        false = Proposal("note", f"{FALSE} {nonce}", b"{}")
+        return request_of([false], self._member.me, nonce, self._member.executed)
+
+    def batch(self, seq: int) -> m.Hashed:
+        return m.hashed(m.Batch(seq, self._member.clock, (self.request(),)))
+
+    def certificate(self, phase: Phase, view: int, seq: int, digest: m.Digest) -> m.Certificate:
+        """With too few signers, with one signer again and again, or in the names of others."""
+        own = self._own.vote(phase, view, seq, digest)
+        names = self._own.replicas[: self._own.quorum]
+        votes = self._dice.choice(
+            ([], [own], [own] * len(names), [self._as(one, own) for one in names])
+        )
+        signatures = tuple((one.signer, one.signature) for one in votes)
+        return m.Certificate(phase, view, seq, digest, signatures)
+
+    def transfer(self, seq: int) -> m.Transfer:
+        """A false batch, or a real one that is only prepared."""
+        made, slot = self.batch(seq), self._member.slots.get(seq)
+        if slot and slot.prepared and slot.prepared.digest in slot.batches:
+            return m.Transfer(((slot.prepared, slot.batches[slot.prepared.digest].batch),))
+        certificate = self.certificate(Phase.COMMIT, self._member.view, seq, made.digest)
+        return m.Transfer(((certificate, made.batch),))
+
+    def checkpoint(self) -> m.Certificate:
+        seq = self._member.stable.seq + self._member.options.checkpoint
+        return self.certificate(Phase.CHECKPOINT, 0, seq, self.batch(seq).digest)
+
+    def view_change(self, view: int) -> m.ViewChange:
+        """It claims that a false batch is prepared."""
+        seq = self._member.executed + 1
+        prepared = self.certificate(Phase.PREPARE, view - 1, seq, self.batch(seq).digest)
+        return m.ViewChange(view, self._member.stable, (prepared,))
+
+    def anything(self) -> list[m.Message]:
+        own, view, seq = self._own, self._member.view, self._member.executed + 1
+        made, other = self.batch(seq), self._dice.choice(own.replicas)
+        vote = own.vote(Phase.PREPARE, view, seq, made.digest)
+        match self._dice.between(0, 6):
+            case 0:
+                commit = replace(vote, phase=Phase.COMMIT)
+                return [*(self._as(one, commit) for one in own.replicas), made.batch]
+            case 1:
+                return [m.PrePrepare(self._as(own.primary(view), vote), made.batch)]
+            case 2:
+                foreign = self._foreign.vote(Phase.PREPARE, view, seq, made.digest)
+                return [m.PrePrepare(foreign, made.batch), self._foreign.sign(self.transfer(seq))]
+            case 3:
+                second = replace(vote, digest=bytes(32))
+                return [m.Proof(self._as(other, vote), self._as(other, second))]
+            case 4:
+                return [own.sign(self.transfer(seq))]
+            case 5:
+                return [replace(own.sign(self.view_change(view + 1)), signer=other)]
+            case _:
+                return [*self._new_view()]
+
+    def garbage(self, body: bytes) -> bytes:
+        """``body`` cut off, or with another byte."""
+        at = self._dice.between(0, len(body) - 1)
+        rest = body[at + 1 :] if self._dice.chance(0.7) else b""
+        return body[:at] + bytes([self._dice.between(0, 255)]) + rest
+
+    def _as(self, signer: NodeId, vote: m.Vote) -> m.Vote:
+        vote = replace(vote, signer=signer)
+        return replace(vote, signature=self._keys.sign(self._own.covered(vote)))
+
+    def _new_view(self) -> Iterator[m.Message]:
+        """For its next turn as the primary, with no view change but its own."""
+        own, view = self._own, self._member.view + 1
+        while own.primary(view) != own.me:
+            view += 1
+        change = own.sign(m.ViewChange(view, self._member.stable, ()))
+        yield own.sign(m.NewView(view, (change,) * self._dice.choice((1, own.quorum)), ()))

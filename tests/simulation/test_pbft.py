@@ -1,0 +1,75 @@
+"""PBFT keeps its promises under faults, while up to f replicas lie."""
+
+from collections import Counter
+
+import pytest
+
+from bot.cli.main import main
+from bot.cluster.history import Change
+from bot.lab.simulation.disk import Disk
+from bot.lab.simulation.host import Point
+from bot.lab.simulation.pbft.run import PbftRun
+from bot.lab.simulation.pbft.setup import Lie, drawn
+
+SECONDS = 12
+SEEDS, PART = 120, 60
+EVENTS = (
+    *(f"times that liars {one}" for one in Lie),
+    *(f"ends {one}" for one in Point),
+    *(f"answers {one}" for one in ("Disputed", "NotCommitted", "OutcomeUnknown")),
+    *(f"messages {one}" for one in ("cut", "duplicated", "lost", "reordered")),
+    *("barriers", "clock jumps back", "erased texts", "null batches", "pauses", "proofs"),
+    *("receipts", "terms", "views", "writes lost in a crash"),
+)
+"""Each part of the seeds must have them all."""
+
+
+def counts_of(seed: int, replicas: int | None = None, seconds: int = SECONDS) -> Counter[str]:
+    verdict = PbftRun(drawn(seed, replicas, seconds)).verdict()
+    assert verdict.holds, "\n".join((*verdict.story, *verdict.lines("pbft")))
+    return Counter(verdict.counts)
+
+
+@pytest.mark.parametrize("replicas", [4, 5, 6, 7])
+def test_each_size_holds(replicas: int) -> None:
+    assert counts_of(replicas, replicas, seconds=6)["receipts"] > replicas
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("first", range(1, SEEDS, PART))
+def test_seeds_hold(first: int) -> None:
+    counts = sum(map(counts_of, range(first, first + PART)), Counter[str]())
+
+    assert [one for one in EVENTS if not counts[one]] == []
+
+
+def test_the_terminal_repeats_a_run(capsys: pytest.CaptureFixture[str]) -> None:
+    words = ["simulate", "--above=pbft", "--seed=18", "--minutes=0.1", "--replicas=4", "--trace"]
+    first, second = ((main(words, {}), capsys.readouterr().out) for _ in range(2))
+
+    assert first == second
+    assert "liars     1: forge, replay" in first[1]
+    assert "executes batch 1 " in first[1]
+    assert first[1].endswith("all that was promised holds\n")
+
+
+@pytest.mark.parametrize("size", [2, 3, 8])
+def test_the_terminal_names_the_sizes(size: int, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["simulate", f"--replicas={size}", "--above=pbft", "--seed=1"], {}) == 2
+    assert f"PBFT needs 4 to 7 replicas, not {size}" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("kept", "left"), [(0, [(1, b"old")]), (1, [(1, b"new"), (2, b"new")]), (2, [(2, b"new")])]
+)
+def test_a_crash_undoes_records(kept: int, left: list[tuple[int, bytes]]) -> None:
+    disk = Disk()
+    disk.write(Change(records=[("kind", 1, b"old")]))
+    disk.sync()
+    disk.write(Change(records=[("kind", 1, b"new"), ("kind", 2, b"new")]))
+    disk.write(Change(records=[("kind", 1, None)]))
+    assert (disk.lasting("kind", 1), disk.lasting("kind", 2)) == (b"old", None)
+
+    disk.crash(kept)
+
+    assert disk.records("kind", 0, 9) == left
