@@ -17,8 +17,17 @@ MOST_DOUBLINGS = 4
 def submit(member: Member, request: Request) -> Digest:
     digest = digest_of(request)
     _take(member, digest, request)
+    member.pool.waiting[digest].own = True
     member.pool.submitted.append(request)
     return digest
+
+
+def withdraw(member: Member, digest: Digest) -> None:
+    """A replica keeps it like that of any other origin: the primary may still propose it."""
+    if not member.votes:
+        member.pool.drop(digest)
+    elif (waiting := member.pool.waiting.get(digest)) is not None:
+        waiting.own, waiting.heard = False, member.ticks
 
 
 def is_news(member: Member, said: Requests) -> bool:
@@ -64,7 +73,7 @@ def sweep(member: Member) -> None:
     """Drop what has expired, and repeat what is due. A replica passes on what it approves: the primary may lack it."""
     pool, options, now = member.pool, member.options, member.ticks
     for digest, one in [*pool.waiting.items()]:
-        own, approved = one.request.origin == member.me, pool.approves(digest, member.me)
+        own, approved = one.own, pool.approves(digest, member.me)
         if _expired(member, one.request) or (not own and now - one.heard > options.forget):
             pool.drop(digest)
             if own:
@@ -149,5 +158,5 @@ def _refused(member: Member, digest: Digest, by: NodeId, reason: str) -> None:
     if waiting is None or by in waiting.refusals:
         return
     waiting.refusals[by] = reason[:REASON]
-    if waiting.request.origin == member.me and len(waiting.refusals) == member.committee.faulty + 1:
+    if waiting.own and len(waiting.refusals) == member.committee.faulty + 1:
         member.out.disputed.append((digest, waiting.refusals.get(member.me, waiting.refusals[by])))

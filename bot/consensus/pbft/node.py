@@ -49,8 +49,8 @@ class Node:
         return approving.submit(self.member, request)
 
     def withdraw(self, digest: Digest) -> None:
-        """Stop repeating a request. It may still be executed."""
-        self.member.pool.drop(digest)
+        """Stop waiting for a request. It may still be executed."""
+        approving.withdraw(self.member, digest)
 
     def checked(self, digest: Digest, refusal: str | None) -> None:
         """The result of one of ``Ready.checks``."""

@@ -13,12 +13,16 @@ APPROVALS = 32_768
 
 @dataclass(slots=True)
 class Waiting:
-    """``heard``: the tick when its origin last sent it. ``refusals``: by replica, with their reasons."""
+    """``heard``: the tick when its origin last sent it. ``refusals``: by replica, with their reasons.
+
+    ``own``: this member has submitted it, and waits for it.
+    """
 
     request: Request
     heard: int
     again_at: int
     repeats: int = 0
+    own: bool = False
     checked: bool = False
     refusals: dict[NodeId, str] = field(default_factory=dict)
 

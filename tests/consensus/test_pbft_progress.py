@@ -1,0 +1,38 @@
+"""Ways to stall a PBFT group, or one member, that need more precise timing than the simulation's liars have."""
+
+from bot.consensus.pbft import messages as m
+from bot.consensus.pbft.messages import Phase
+from bot.consensus.pbft.options import Options
+from bot.consensus.quorum import NodeId
+from bot.frozen import replace
+from bot.lab.simulation.pbft.keys import HashKeys
+from tests.consensus.pbft_nodes import SIZE, Nodes, committee, said
+
+NEVER = 10**9
+CALM = Options(heartbeat=1, timeout=NEVER, again=NEVER, checkpoint=2, pipeline=1)
+"""No timer changes the view, and no request is sent again."""
+
+
+def everything(sender: int, to: int, message: m.Message) -> bool:
+    return True
+
+
+def no_commits(sender: int, to: int, message: m.Message) -> bool:
+    return not isinstance(message, m.Vote)
+
+
+def not_to_the_executor(sender: int, to: int, message: m.Message) -> bool:
+    return to != 0
+
+
+def test_a_replica_votes_for_a_request_that_it_has_withdrawn() -> None:
+    nodes = Nodes(CALM, liar=4)
+    nodes.passes = no_commits
+    nodes.submit(0)
+    for origin in (2, 3):
+        nodes.nodes[origin].withdraw(nodes.submit(origin))
+
+    nodes.passes = everything
+    nodes.tick(3)
+
+    assert nodes[0].executed == 2
