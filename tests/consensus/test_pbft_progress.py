@@ -36,3 +36,15 @@ def test_a_replica_votes_for_a_request_that_it_has_withdrawn() -> None:
     nodes.tick(3)
 
     assert nodes[0].executed == 2
+
+
+def test_a_replica_that_has_restarted_votes_with_f_plus_1_others() -> None:
+    nodes = Nodes(CALM, liar=4)
+    nodes.passes = lambda _, to, message: to != 2 or isinstance(message, m.Signed)
+    nodes.submit(0)
+
+    nodes.start(2)
+    nodes.passes = everything
+    nodes.tick(3)
+
+    assert nodes[0].executed == 1

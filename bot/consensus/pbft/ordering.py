@@ -111,7 +111,10 @@ def _prepare(member: Member, slot: Slot) -> None:
     if proposal is None or proposal.view != member.view or accepted_now(member, slot):
         return
     found = slot.batches.get(proposal.digest)
-    if found is not None and _is_timely(member, found.batch) and _is_approved(member, found):
+    if found is None or not _is_timely(member, found.batch):
+        return
+    # one of f + 1 prepare votes is honest, and stands for approvals that a restart has lost
+    if _is_approved(member, found) or len(slot.like(proposal)) > member.committee.faulty:
         accept(member, slot, proposal)
 
 
