@@ -59,7 +59,7 @@ class Nodes:
         return digest
 
     def tell(self, sender: int, to: int, *messages: m.Message) -> None:
-        self.nodes[to].hear(m.encode(messages))
+        self.nodes[to].hear(m.encode(messages), NodeId(sender))
 
     def tell_all(self, sender: int, *messages: m.Message) -> None:
         for to in self.nodes:

@@ -48,3 +48,20 @@ def test_a_replica_that_has_restarted_votes_with_f_plus_1_others() -> None:
     nodes.tick(3)
 
     assert nodes[0].executed == 1
+
+
+def test_a_replayed_heartbeat_does_not_keep_its_signer_behind() -> None:
+    nodes = Nodes(CALM, liar=4)
+    nodes.passes = not_to_the_executor
+    nodes.submit(1)
+    old = committee(0).sign(m.Status(0, False, 0, 0, m.GENESIS, False))
+
+    def after_the_replay(sender: int, to: int, message: m.Message) -> bool:
+        if sender == 0 and isinstance(said(message), m.Status):
+            nodes.tell(4, to, old)
+        return True
+
+    nodes.passes = after_the_replay
+    nodes.tick(3)
+
+    assert nodes[0].executed == 1

@@ -77,7 +77,8 @@ class Runner(Turns):
         self._others = [one for one in (EXECUTOR, *committee.replicas) if one != committee.me]
         super().__init__(history, pace.write)
         self._look()
-        peers.hear(TOPIC, lambda _, body: self.step(self.node.hear, body))
+        nodes = {replica_of(one): one for one in self._others}
+        peers.hear(TOPIC, lambda by, body: self.step(self.node.hear, body, nodes.get(by.replica)))
         peers.on_lost(self._lost)
 
     def ask(

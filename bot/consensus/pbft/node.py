@@ -60,12 +60,12 @@ class Node:
         """Ask for another primary."""
         views.suspect(self.member)
 
-    def hear(self, data: bytes) -> None:
-        """``data``: an encoded list of messages, from anybody."""
+    def hear(self, data: bytes, sender: NodeId | None) -> None:
+        """``data``: an encoded list of messages. ``sender``: the member whose connection it came by, if any."""
         try:
             messages: list[Message] = decode(data, list[Message])
             for message in messages:
-                self._step(message)
+                self._step(message, sender)
         except Malformed:
             self.member.dropped["bytes that are no message"] += 1
 
@@ -99,7 +99,7 @@ class Node:
         self._reported, self._hurry = (member.wants.get(member.me, 0), member.executed), False
         repair.beat(member, stalled=stalled)
 
-    def _step(self, message: Message) -> None:
+    def _step(self, message: Message, sender: NodeId | None) -> None:
         member = self.member
         match message:
             case PrePrepare(proposal, batch):
@@ -118,7 +118,9 @@ class Node:
                 statement: Statement = decode(message.body, Statement)
                 if isinstance(statement, Requests) and not approving.is_news(member, statement):
                     return
-                if not member.committee.authentic(message):
+                if message.signer != sender and not isinstance(statement, NewView):
+                    member.dropped["a statement of another member"] += 1  # it may be old
+                elif not member.committee.authentic(message):
                     member.dropped["a wrong signature"] += 1
                 elif message.signer != member.me:
                     self._said(message, statement)
