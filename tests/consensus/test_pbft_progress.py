@@ -65,3 +65,21 @@ def test_a_replayed_heartbeat_does_not_keep_its_signer_behind() -> None:
     nodes.tick(3)
 
     assert nodes[0].executed == 1
+
+
+def test_a_member_that_gets_one_batch_at_a_time_asks_for_the_rest() -> None:
+    nodes = Nodes(CALM, liar=4)
+    nodes.passes = not_to_the_executor
+    for _ in range(12):
+        nodes.submit(1)
+    missed = [one for _, to, one in nodes.sent if to == 0]
+
+    nodes.passes = everything
+    for seq in range(1, 4):
+        votes = [one for one in missed if isinstance(one, m.Vote) and one.seq == seq]
+        batch = [one for one in missed if isinstance(one, m.PrePrepare) and one.batch.seq == seq]
+        nodes.tell(4, 0, *votes, *batch)
+        nodes.settle()
+        nodes.tick()
+
+    assert nodes[0].executed == 12

@@ -79,7 +79,8 @@ class Node:
             approving.sweep(member)
         wants, executed = self._reported
         if self._hurry or member.ticks % options.heartbeat == 0:
-            self._beat(stalled=self._hurry or executed == member.executed)
+            behind = member.executed < member.stable.seq  # a liar may send it one batch at a time
+            self._beat(stalled=self._hurry or behind or executed == member.executed)
         elif wants < member.wants.get(member.me, 0):
             self._beat(stalled=False)
 
