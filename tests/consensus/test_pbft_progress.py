@@ -83,3 +83,15 @@ def test_a_member_that_gets_one_batch_at_a_time_asks_for_the_rest() -> None:
         nodes.tick()
 
     assert nodes[0].executed == 12
+
+
+def test_a_primary_that_lets_a_request_expire_is_replaced() -> None:
+    nodes = Nodes(replace(CALM, again=1, lifetime=8), liar=1)
+    nodes.submit(0)
+
+    for empty in (m.hashed(m.Batch(seq, 1)) for seq in range(1, 10)):
+        proposal = committee(1).vote(Phase.PREPARE, 0, empty.batch.seq, empty.digest)
+        nodes.tell_all(1, m.PrePrepare(proposal, empty.batch))
+        nodes.tick()
+
+    assert (nodes[0].view, nodes.disks[0].head().index) == (1, 1)

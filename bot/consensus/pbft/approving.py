@@ -150,7 +150,7 @@ def _count(member: Member, digest: Digest) -> None:
         _approve(member, digest)
         approvals += 1
     if approvals >= member.committee.quorum:
-        pool.ready[digest] = waiting.request
+        pool.ready[digest], waiting.ready_at = waiting.request, member.executed
 
 
 def _refused(member: Member, digest: Digest, by: NodeId, reason: str) -> None:

@@ -79,7 +79,8 @@ class Member:
         """Views in a row in which nothing was executed."""
         self.watched: tuple[object, int] = (None, 0)
         """What the timer runs for, and since which tick."""
-        self.primary_heard = 0
+        self.primary_heard = self.entered_at = 0
+        """The tick of the primary's last heartbeat, and the last executed seq when its view began."""
         self.dropped: Counter[str] = Counter()
         """Messages that no honest member sends, by what is wrong with them."""
         self.out = Ready()

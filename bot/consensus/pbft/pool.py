@@ -15,13 +15,14 @@ APPROVALS = 32_768
 class Waiting:
     """``heard``: the tick when its origin last sent it. ``refusals``: by replica, with their reasons.
 
-    ``own``: this member has submitted it, and waits for it.
+    ``own``: this member has submitted it, and waits for it. ``ready_at``: the last executed seq when it became ready.
     """
 
     request: Request
     heard: int
     again_at: int
     repeats: int = 0
+    ready_at: int = 0
     own: bool = False
     checked: bool = False
     refusals: dict[NodeId, str] = field(default_factory=dict)

@@ -38,7 +38,7 @@ def watch(member: Member) -> None:
     lied = member.primary in member.proofs and len(member.proofs) <= member.committee.faulty
     if member.changing:
         silent, lied = False, lied and awaited is not None
-    if late or silent or lied:
+    if late or silent or lied or _is_passed_over(member):
         suspect(member)
 
 
@@ -123,6 +123,14 @@ def _awaited(member: Member) -> object:
     return None
 
 
+def _is_passed_over(member: Member) -> bool:
+    """Whether the oldest request has waited for half its lifetime. A fast primary could let it expire before the timer."""
+    if member.changing or not member.pool.ready:
+        return False
+    since = max(member.pool.waiting[next(iter(member.pool.ready))].ready_at, member.entered_at)
+    return member.executed - since > member.options.lifetime // 2
+
+
 def _is_ahead(member: Member, view: int) -> bool:
     return view > member.view or (view == member.view and member.changing)
 
@@ -169,7 +177,7 @@ def _open(member: Member) -> None:
 def _enter(member: Member, signed: Signed, new: NewView, stable: Certificate) -> None:
     """Batches that are carried over are not checked again: a quorum has done that."""
     member.view, member.changing, member.new_view = new.view, False, signed
-    member.primary_heard = member.ticks
+    member.primary_heard, member.entered_at = member.ticks, member.executed
     executing.stabilize(member, stable)
     member.store_hard(sync=True)
     member.store(Kind.NEW_VIEW, 0, signed)
