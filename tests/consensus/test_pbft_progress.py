@@ -95,3 +95,16 @@ def test_a_primary_that_lets_a_request_expire_is_replaced() -> None:
         nodes.tick()
 
     assert (nodes[0].view, nodes.disks[0].head().index) == (1, 1)
+
+
+def test_a_request_is_not_proposed_after_its_lifetime() -> None:
+    nodes = Nodes(replace(CALM, lifetime=2), liar=4)
+    nodes.submit(0)
+    nodes.passes = no_commits
+    nodes.submit(0)
+    nodes.tell_all(4, committee(4).sign(m.Requests((nodes.request(4, base=0),))))
+
+    nodes.passes = lambda _, __, one: not isinstance(one, m.PrePrepare) or one.batch.seq < 9
+    nodes.tick(3)
+
+    assert nodes[1].executed == 2

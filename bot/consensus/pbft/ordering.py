@@ -27,7 +27,8 @@ def propose(member: Member) -> None:
         if seq > member.executed + member.options.pipeline or not member.in_window(seq):
             return
         taken = {digest for one in flying for digest in _requests_of(one)}
-        free = (one for digest, one in member.pool.ready.items() if digest not in taken)
+        oldest, ready = seq - member.options.lifetime, member.pool.ready.items()
+        free = (one for digest, one in ready if digest not in taken and one.base >= oldest)
         if not (requests := [*islice(free, member.options.batch)]):
             return
         count = approving.fitting(requests, member)
