@@ -157,6 +157,23 @@ def test_a_revoked_member_is_cut_off_and_ends(play: Play) -> None:
     play(story)
 
 
+def test_members_that_do_not_trust_each_other_keep_their_ids_and_seats(play: Play) -> None:
+    async def story(group: Meshes) -> None:
+        a, b = group.all
+        b._fixed = {"a": a.me.replica, "b": b.me.replica}
+        a.expect({}, {b.me.serial})
+        await until(lambda: "a" in b.problems)
+        assert not b._removed
+
+        a._fixed = {"raw": ReplicaId("replica-8")}
+        _, writer = await raw(group, b"1 g replica-9")
+        await until(lambda: "raw" in a.problems or a.connected)
+        writer.transport.abort()
+        assert "another id" in a.problems["raw"]
+
+    play(story)
+
+
 def test_a_frame_past_the_limit_closes_the_connection_unread(play: Play) -> None:
     async def story(group: Meshes) -> None:
         reader, writer = await raw(group)
