@@ -27,6 +27,7 @@ from benchmarks import (
     ingest,
     machine,
     messaging,
+    pbft,
     performance,
     reading,
     reply,
@@ -48,6 +49,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "messaging": messaging.run,
     "agents": agents.run,
     "group": group.run,
+    "pbft": pbft.run,
     "sessions": sessions.run,
     "teams": teams.run,
     "dashboard": dashboard.run,
@@ -58,6 +60,7 @@ SIZES = {
     "performance": replace(FULL, repetitions=1),
     "sessions": replace(FULL, repetitions=3, commands=200),
     "agents": replace(FULL, repetitions=3),
+    "pbft": replace(FULL, repetitions=3, seconds=3),
     "group": replace(FULL, repetitions=3, seconds=1.5, commands=20, tempo=0.2),
 }
 

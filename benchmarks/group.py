@@ -26,7 +26,7 @@ def run(size: Size) -> dict[str, Any]:
         for name in reversed(loaded) if repetition % 2 else loaded:
             with started(loaded[name], size.folder) as nodes:
                 for flying in loaded[name].loads:
-                    rows.add(f"{name}, {flying} in flight", _load(nodes, flying, size))
+                    rows.add(f"{name}, {flying} in flight", under_load(nodes, flying, size))
         asyncio.run(group_reply.measure(rows, size))
     for name, system in killed.items():
         with started(system, size.folder) as nodes:
@@ -64,7 +64,7 @@ def _systems() -> tuple[dict[str, System], dict[str, System]]:
     return loaded, killed
 
 
-def _load(nodes: Nodes, flying: int, size: Size) -> Measures:
+def under_load(nodes: Nodes, flying: int, size: Size) -> Measures:
     leader = nodes.leader()
     disk = machine.sync_latency(nodes.folder, size.syncs)
     nodes.ask(leader, "load", flying, 0.2)

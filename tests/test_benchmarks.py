@@ -30,6 +30,7 @@ ROWS = {
         "reply, three replicas, to the leader",
         "reply, three replicas, to a follower",
     },
+    "pbft": {f"PBFT {n}, {flying} in flight" for n in (4, 7) for flying in (1, 64)},
     "fold": {
         "facts in memory",
         "facts in memory, old states stay whole",

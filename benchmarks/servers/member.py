@@ -24,14 +24,18 @@ from bot.cluster.ledger import Ledger
 from bot.cluster.memory import Memory
 from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.mesh import Mesh
-from bot.cluster.port import Engine
+from bot.cluster.pbft.engine import Pbft
+from bot.cluster.pbft.requests import replica_of as pbft_replica
+from bot.cluster.port import Engine, Log
 from bot.cluster.raft import Membership, Pace, Raft
+from bot.consensus.pbft.committee import Committee
+from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519, public_key
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Outage
 from bot.record.codec import erased_by
 from bot.record.entry import Proposal
-from bot.vocabulary import Instant
+from bot.vocabulary import Instant, ReplicaId
 
 KIND = "received"
 KEYS = map(str, count(time.time_ns()))
@@ -46,11 +50,7 @@ class Member(Proposer):
         return None if leader is None else node_of(leader) - 1
 
     async def commit(self) -> bool:
-        try:
-            await self._engine.append([Proposal(KIND, next(KEYS), PAYLOAD)])
-        except Outage:
-            return False
-        return True
+        return await _committed(self._engine)
 
 
 class Client(Proposer):
@@ -105,6 +105,42 @@ class OnEtcd(Member):
         return await self._node.leader()
 
 
+class OfPbft(Proposer):
+    """Each proposal is a request of its own. The replicas approve it unread: a real check asks GitHub."""
+
+    def __init__(self, engine: Pbft) -> None:
+        self._engine = engine
+
+    async def leader(self) -> int | None:
+        member = self._engine.member
+        return None if member.changing else member.primary
+
+    async def commit(self) -> bool:
+        return await _committed(self._engine)
+
+
+def _pbft(ledger: Ledger, folder: Path, position: int, addresses: list[str]) -> tuple[Mesh, Pbft]:
+    """The first process is the executor."""
+    me, private = NodeId(position), [bytes([nth]) * KEY_BYTES for nth in range(len(addresses))]
+    keys = Ed25519(private[me], {NodeId(nth): public_key(one) for nth, one in enumerate(private)})
+    mesh = _mesh(pbft_replica(me), folder / f"m{position}.pem", addresses)
+    return mesh, Pbft(ledger, Committee("bench", len(addresses) - 1, me, keys), mesh, _now)
+
+
+def _mesh(me: ReplicaId, certificate: Path, addresses: list[str]) -> Mesh:
+    mesh = Mesh("bench", me, Credentials.read(certificate))
+    mesh.expect({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
+    return mesh
+
+
+async def _committed(log: Log) -> bool:
+    try:
+        await log.append([Proposal(KIND, next(KEYS), PAYLOAD)])
+    except Outage:
+        return False
+    return True
+
+
 async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None:
     calm_collector()
     if mode == "client":
@@ -117,13 +153,19 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
         await upload(Memory(), address)
         engine = Etcd(ledger, replica_of(me), address, _now)
         return await OnEtcd(engine, Client(position, ports)).serve()
-    mesh = Mesh("bench", replica_of(me), Credentials.read(folder / f"m{position}.pem"))
-    mesh.expect({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
-    voters = Majority(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
-    membership = Membership(me, Configuration(Joint(voters)), fresh=ledger.vote().member is None)
-    raft = Raft(ledger, membership, mesh, _now, Pace(seed=time.time_ns()))
+    proposer: Proposer
+    if mode == "pbft":
+        mesh, pbft = _pbft(ledger, folder, position, addresses)
+        proposer = OfPbft(pbft)
+    else:
+        mesh = _mesh(replica_of(me), folder / f"m{position}.pem", addresses)
+        voters = Majority(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
+        membership = Membership(
+            me, Configuration(Joint(voters)), fresh=ledger.vote().member is None
+        )
+        proposer = Member(Raft(ledger, membership, mesh, _now, Pace(seed=time.time_ns())))
     meshing = asyncio.create_task(mesh.run(socket.create_server(("127.0.0.1", ports[position]))))
-    await Member(raft).serve()
+    await proposer.serve()
     meshing.cancel()
     return None
 
