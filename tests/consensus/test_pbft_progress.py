@@ -108,3 +108,14 @@ def test_a_request_is_not_proposed_after_its_lifetime() -> None:
     nodes.tick(3)
 
     assert nodes[1].executed == 2
+
+
+def test_a_liar_cannot_hide_a_request_from_the_primary_by_filling_its_share() -> None:
+    nodes, liar = Nodes(replace(CALM, again=1, waiting=1), liar=4), committee(4)
+    nodes.tell(4, 1, liar.sign(m.Requests((nodes.request(4, key="false"),))))
+    request = nodes.request(4)
+    nodes.tell_all(4, liar.sign(m.Requests((request,), (m.digest_of(request),))))
+
+    nodes.tick(3)
+
+    assert nodes[0].executed == 1

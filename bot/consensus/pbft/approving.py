@@ -107,7 +107,10 @@ def fitting(requests: list[Request], member: Member) -> int:
 
 
 def _offered(member: Member, sender: NodeId, request: Request) -> None:
-    """A request comes from its origin, or f + 1 approvals show that it did."""
+    """A request comes from its origin, or f + 1 approvals show that it did.
+
+    With these it is taken also beyond the share of its origin, since others may wait for the primary to propose it.
+    """
     pool, digest, direct = member.pool, digest_of(request), sender == request.origin
     if (known := pool.waiting.get(digest)) is not None:
         if direct:
@@ -116,9 +119,8 @@ def _offered(member: Member, sender: NodeId, request: Request) -> None:
                 pool.refused.append((digest, known.refusals[member.me]))
     elif not request.complete:
         member.dropped["a request with wrong attachments"] += 1
-    elif direct or pool.approvals(digest) > member.committee.faulty:
-        over = digest in member.recent or _expired(member, request)
-        if not over and pool.has_room(request):
+    elif (direct and pool.has_room(request)) or pool.approvals(digest) > member.committee.faulty:
+        if digest not in member.recent and not _expired(member, request):
             _take(member, digest, request)
 
 
