@@ -119,3 +119,17 @@ def test_a_liar_cannot_hide_a_request_from_the_primary_by_filling_its_share() ->
     nodes.tick(3)
 
     assert nodes[0].executed == 1
+
+
+def test_a_padded_view_change_does_not_enlarge_the_new_view() -> None:
+    nodes, liar = Nodes(CALM, liar=4), NodeId(4)
+    padded = m.Signed(liar, m.encode(("ViewChange", 1, m.GENESIS, (), bytes(100_000))), b"")
+    signature = HashKeys(liar, SIZE).sign(committee(4).covered(padded))
+    nodes.tell_all(4, replace(padded, signature=signature))
+
+    for one in (1, 3):
+        nodes.nodes[one].suspect()
+    nodes.tick()
+
+    assert nodes[0].new_view is not None
+    assert len(nodes[0].new_view.body) < 1_000

@@ -24,6 +24,8 @@ from bot.consensus.pbft.storage import Kind
 from bot.consensus.quorum import NodeId
 
 MOST_DOUBLINGS = 5
+CERTIFICATE_SIZE = 1_024
+"""Bytes that a view change may have for each seq. A new view must hold those of a quorum, in one message."""
 
 
 def watch(member: Member) -> None:
@@ -74,7 +76,7 @@ def hear_change(member: Member, signed: Signed, change: ViewChange) -> None:
     if member.committee.primary(change.view) == member.me and _is_ahead(member, change.view):
         if known is not None and known[1].view >= change.view:
             return
-        if not _is_valid(member, change):
+        if not _is_valid(member, signed, change):
             member.dropped["a view change with a wrong certificate"] += 1
             return
         member.changes[signed.signer] = (signed, change)
@@ -135,11 +137,12 @@ def _is_ahead(member: Member, view: int) -> bool:
     return view > member.view or (view == member.view and member.changing)
 
 
-def _is_valid(member: Member, change: ViewChange) -> bool:
+def _is_valid(member: Member, signed: Signed, change: ViewChange) -> bool:
     certifies, low = member.committee.certifies, change.stable.seq
     seqs = {one.seq for one in change.prepared if low < one.seq <= low + member.options.window}
     return (
         len(seqs) == len(change.prepared)
+        and len(signed.body) <= CERTIFICATE_SIZE * (1 + member.options.window)
         and certifies(change.stable, Phase.CHECKPOINT)
         and all(certifies(one, Phase.PREPARE, Phase.COMMIT) for one in change.prepared)
     )
@@ -154,7 +157,7 @@ def _changes_in(member: Member, new: NewView) -> list[ViewChange] | None:
         change: Statement = decode(signed.body, Statement)
         if not isinstance(change, ViewChange) or change.view != new.view:
             return None
-        if not (committee.authentic(signed) and _is_valid(member, change)):
+        if not (committee.authentic(signed) and _is_valid(member, signed, change)):
             return None
         changes.append(change)
     return changes
