@@ -3,15 +3,16 @@
 from enum import IntEnum
 from functools import cache
 from hashlib import sha256
-from typing import Any
+from typing import Annotated, Any
 
-from msgspec import MsgspecError, msgpack
+from msgspec import Meta, MsgspecError, msgpack
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.sent import Sent
 from bot.frozen import dataclass
 
-Digest = bytes
+Digest = Annotated[bytes, Meta(min_length=32, max_length=32)]
+"""The decoder refuses another length: members keep the digests that others send."""
 
 
 @dataclass(frozen=True, slots=True)
