@@ -41,3 +41,15 @@ def test_long_digests_are_not_kept() -> None:
     nodes.tell_all(1, LIAR.sign(m.Requests(approved=(long,))))
 
     assert size_of(nodes[2]) < len(long)
+
+
+def test_a_refusal_is_sent_once_for_many_copies_of_a_request() -> None:
+    nodes = Nodes(SMALL, liar=1)
+    false = nodes.request(1, key="false")
+    nodes.tell_all(1, LIAR.sign(m.Requests((false,))))
+    nodes.sent.clear()
+
+    nodes.tell_all(1, LIAR.sign(m.Requests((false,) * 100)))
+
+    answers = [said(one) for _, _, one in nodes.sent]
+    assert {len(one.refused) for one in answers if isinstance(one, m.Requests)} == {1}

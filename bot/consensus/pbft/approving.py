@@ -57,7 +57,7 @@ def checked(member: Member, digest: Digest, refusal: str | None) -> None:
     if refusal is None:
         _approve(member, digest)
     else:
-        member.pool.refused.append((digest, refusal[:REASON]))
+        member.pool.refused[digest] = refusal[:REASON]
         _refused(member, digest, member.me, refusal)
     _count(member, digest)
 
@@ -91,9 +91,11 @@ def flush(member: Member) -> None:
     pool = member.pool
     while pool.submitted or pool.approved or pool.refused:
         count = fitting(pool.submitted, member)
-        said = Requests(tuple(pool.submitted[:count]), tuple(pool.approved), tuple(pool.refused))
+        said = Requests(
+            tuple(pool.submitted[:count]), tuple(pool.approved), tuple(pool.refused.items())
+        )
         member.out.early.append((None, member.committee.sign(said)))
-        pool.submitted, pool.approved, pool.refused = pool.submitted[count:], [], []
+        pool.submitted, pool.approved, pool.refused = pool.submitted[count:], [], {}
 
 
 def fitting(requests: list[Request], member: Member) -> int:
@@ -116,7 +118,7 @@ def _offered(member: Member, sender: NodeId, request: Request) -> None:
         if direct:
             known.heard = member.ticks
             if member.me in known.refusals:
-                pool.refused.append((digest, known.refusals[member.me]))
+                pool.refused[digest] = known.refusals[member.me]
     elif not request.complete:
         member.dropped["a request with wrong attachments"] += 1
     elif (direct and pool.has_room(request)) or pool.approvals(digest) > member.committee.faulty:

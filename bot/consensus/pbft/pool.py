@@ -40,7 +40,7 @@ class Pool:
         self.ready: OrderedDict[Digest, Request] = OrderedDict()
         self.submitted: list[Request] = []
         self.approved: list[Digest] = []
-        self.refused: list[tuple[Digest, str]] = []
+        self.refused: dict[Digest, str] = {}
         self._options = options
         self._approvals: dict[NodeId, OrderedDict[Digest, None]] = defaultdict(OrderedDict)
         self._counts: Counter[NodeId] = Counter()
