@@ -9,7 +9,7 @@ from bot.cluster.admission import admit
 from bot.cluster.history import History
 from bot.cluster.outcome import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
 from bot.cluster.pbft.journal import Journal
-from bot.cluster.pbft.requests import proposals_in, replica_of, request_of
+from bot.cluster.pbft.requests import is_sound, proposals_in, replica_of, request_of
 from bot.cluster.peers import MESSAGE_LIMIT, Peers
 from bot.cluster.port import TERM_STARTED, Fence, Receipt
 from bot.cluster.turns import Turns, Write
@@ -149,6 +149,8 @@ class Runner(Turns):
             batch = proposals_in(request)
             if request != request_of(batch, request.origin, request.nonce, request.base):
                 raise Malformed("ecos encodes it differently")
+            if not all(is_sound(text) for one in batch for text in one.texts):
+                raise Malformed("a text has a wrong id or place")
             if request.origin != EXECUTOR or batch != _CLAIM:
                 admit(batch)
         except (Malformed, Refused) as error:

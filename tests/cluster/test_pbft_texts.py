@@ -1,0 +1,26 @@
+"""What passes the check of a PBFT replica, its ledger can store."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.cluster.outcome import Disputed
+from bot.consensus.quorum import NodeId
+from bot.record.entry import Proposal
+from bot.record.text import Place, Text, salted
+from bot.vocabulary import RepoId
+from tests.cluster.pbft_group import pbft_group
+
+pytestmark = pytest.mark.anyio
+TEXT = salted("true", b"s" * 16)
+
+
+@pytest.mark.parametrize(
+    "text", [replace(TEXT, content="false"), replace(TEXT, place=Place(RepoId(2**63)))]
+)
+async def test_a_text_that_would_damage_the_ledger_is_refused(tmp_path: Path, text: Text) -> None:
+    async with pbft_group(tmp_path) as group:
+        with pytest.raises(Disputed, match="wrong id or place"):
+            await group.engines[1].append([Proposal("note", "key", b"{}", (text,))])
