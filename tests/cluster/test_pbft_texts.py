@@ -24,3 +24,16 @@ async def test_a_text_that_would_damage_the_ledger_is_refused(tmp_path: Path, te
     async with pbft_group(tmp_path) as group:
         with pytest.raises(Disputed, match="wrong id or place"):
             await group.engines[1].append([Proposal("note", "key", b"{}", (text,))])
+
+
+async def test_a_reason_may_quote_a_lone_surrogate(tmp_path: Path) -> None:
+    async def quote(origin: NodeId, batch: Sequence[Proposal]) -> str:
+        return f"nobody wrote {batch[0].texts[0].content}"
+
+    async with pbft_group(tmp_path) as group:
+        for engine in group.engines.values():
+            engine.check_with(quote)
+        odd = salted("\ud800", b"s" * 16)
+
+        with pytest.raises(Disputed, match=r"nobody wrote \?"):
+            await group.engines[1].append([Proposal("note", "key", b"{}", (odd,))])

@@ -57,8 +57,9 @@ def checked(member: Member, digest: Digest, refusal: str | None) -> None:
     if refusal is None:
         _approve(member, digest)
     else:
-        member.pool.refused[digest] = refusal[:REASON]
-        _refused(member, digest, member.me, refusal)
+        reason = refusal[:REASON].encode(errors="replace").decode()  # without lone surrogates
+        member.pool.refused[digest] = reason
+        _refused(member, digest, member.me, reason)
     _count(member, digest)
 
 
