@@ -27,7 +27,7 @@ from bot.webhooks.door import Door
 from bot.webhooks.translate import Malformed, Translated, translate
 
 AT_ONCE = 64
-"""Requests of one origin that are checked at the same time. So a liar does not hold up the others."""
+"""Webhooks of one origin that are checked at the same time, and decisions. So forgeries hold up nothing else."""
 NOT_SENT = "GitHub lists no such webhook"
 ALTERED = "GitHub sent another webhook under this id"
 REPEATED = "the log has this webhook already"
@@ -45,13 +45,15 @@ class Review:
         self._replica, self._github, self._door, self._relay = replica, github, door, relay
         self._recheck = replica.recheck(self._send)
         self._webhook = re.compile(rf"{replica.app_id}:([0-9A-Za-z-]{{1,100}})")
-        self._turns = defaultdict[NodeId, asyncio.Semaphore](lambda: asyncio.Semaphore(AT_ONCE))
+        self._turns = defaultdict[tuple[NodeId, str], asyncio.Semaphore](
+            lambda: asyncio.Semaphore(AT_ONCE)
+        )
         self.refused: dict[NodeId, tuple[int, str]] = {}
 
     async def check(self, origin: NodeId, batch: Sequence[Proposal], limit: float) -> str | None:
         """Why ``batch`` must not enter the log, if so. The state must include all that the origin had."""
         try:
-            async with asyncio.timeout(limit), self._turns[origin]:
+            async with asyncio.timeout(limit):
                 refusal = await self._refusal(origin, batch)
         except TimeoutError:
             refusal = f"it cannot be checked within {limit:g} s"
@@ -80,9 +82,11 @@ class Review:
             case None:
                 return "this ecos cannot read it: all members need the same version"
             case Decided() | Parked() as said:
-                return await self._recheck.refusal(proposal, said)
+                async with self._turns[origin, "decisions"]:
+                    return await self._recheck.refusal(proposal, said)
             case Received() if webhook := self._webhook.fullmatch(proposal.key):
-                return await self._unsent(DeliveryId(webhook[1]), proposal)
+                async with self._turns[origin, "webhooks"]:
+                    return await self._unsent(DeliveryId(webhook[1]), proposal)
             case _:
                 return None if origin == EXECUTOR else EXECUTORS
 

@@ -24,7 +24,7 @@ from bot.record.entry import Proposal
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Parked, Received, cause_of
 from bot.record.text import salted
-from bot.untrusted.review import ALTERED, EXECUTORS, NOT_SENT
+from bot.untrusted.review import ALTERED, AT_ONCE, EXECUTORS, NOT_SENT
 from bot.vocabulary import DeliveryId, InstallationId, Instant, Term
 from tests.cli.living import WAZAA
 from tests.sandbox.client import APP_ID, SECRET
@@ -87,14 +87,30 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
             1,
         ):
             assert await post(group, delivery, body) == 202
-            await group.until(partial(operator.contains, review.refused.values(), (nth, why)))
             await group.until(lambda: not group.service("c").engine.status().waiting)
-            assert not group["executor"].replica.received(cause_of(APP_ID, DeliveryId(delivery)))
+            assert not group["c"].replica.received(cause_of(APP_ID, DeliveryId(delivery)))
+            await group.until(partial(operator.contains, review.refused.values(), (nth, why)))
 
         assert ALTERED in group.service("b").status().members[3].note
         await post(group, hook.guid, hook.body)
         await group.settled(replies=1)
         assert "/ecos link" in life.comments()[0]
+
+
+async def test_forged_webhooks_that_wait_for_github_hold_up_no_command(tmp_path: Path) -> None:
+    async with parties(tmp_path) as group:
+        engine = group.service("executor").engine
+        forged = codec.encode(Received(OperatorSpoke("root", ("help",))), "")
+        waiting = [
+            asyncio.create_task(engine.append([replace(forged, key=f"{APP_ID}:{nth}")]))
+            for nth in range(AT_ONCE)
+        ]
+        await group.until(lambda: len(group.service("b").engine.member.pool.waiting) >= AT_ONCE)
+
+        group.life.say("anna", "/ecos help")
+        await group.settled(replies=1)
+
+        assert all(one.cancel() for one in waiting)
 
 
 async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path) -> None:
