@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 import click
@@ -17,11 +18,12 @@ from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
 from bot.cli.formatting import show
 from bot.cli.loopback import speak
-from bot.cli.opened import opened_ledger
+from bot.cli.opened import opened_ledger, pbft_member
 from bot.cli.service import served, told_by_the_bot, unserved
 from bot.cli.terminal import Terminal
 from bot.cluster.history import Reading
 from bot.config.clock import wall_clock
+from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import without
 from bot.orchestrator import name_lookup
@@ -32,8 +34,14 @@ from bot.state.model import State
 
 
 @click.command("doctor")
+@click.option(
+    "--group",
+    "file",
+    metavar="FILE",
+    help="Also check this member's file. A PBFT replica needs it before its first start.",
+)
 @click.pass_obj
-def doctor_command(terminal: Terminal) -> int:
+def doctor_command(terminal: Terminal, file: str | None) -> int:
     """Check the settings, the ledger, the running bot, the App on GitHub, the policy and the crews.
 
     One line each: ok, warn or wrong, and how to fix it. Exits with 1 if anything is wrong.
@@ -43,21 +51,29 @@ def doctor_command(terminal: Terminal) -> int:
         environment = terminal.settings()
     except Misconfigured as error:
         fault = wrong("settings", str(error))
-    found = list(_findings(environment, fault))
+    own = None if file is None else read_member_file(Path(file))
+    member = own.name if isinstance(own, PbftFile) else pbft_member(environment)
+    found = list(_findings(environment, fault, member))
     show(terminal.redaction("\n".join(map(str, found))))
     return 1 if any(one.verdict is Status.WRONG for one in found) else 0
 
 
-def _findings(environment: Mapping[str, str], fault: Finding | None) -> Iterator[Finding]:
-    """``fault``: why the settings file cannot be used. Most settings would only seem to be missing then."""
+def _findings(
+    environment: Mapping[str, str], fault: Finding | None, member: str | None
+) -> Iterator[Finding]:
+    """``fault``: why the settings file cannot be used. Most settings would only seem to be missing then.
+
+    ``member``: its name in a PBFT group.
+    """
+    keyless = member not in (None, EXECUTOR_NAME)
     replica = list(machine.replica(environment))
     running = all(one.verdict is Status.OK for one in replica)
-    yield from [fault] if fault else machine.settings(environment, running)
+    yield from [fault] if fault else machine.settings(environment, running, keyless=keyless)
     yield from dashboard(environment)
     state, grouped = State(), False
     try:
         with opened_ledger(environment) as history:
-            state, grouped = recover(history), history.meta("group") is not None
+            state, grouped = recover(history), history.meta("group") is not None and not member
             yield from machine.ledger(history, state)
             yield from _service(state, history, told_by_the_bot(environment))
     except (Misconfigured, Outage) as error:
@@ -67,12 +83,15 @@ def _findings(environment: Mapping[str, str], fault: Finding | None) -> Iterator
     if running:
         owners, ask = name_lookup.owners(state), partial(_ask, environment)
         try:
-            yield from registration.registration(ask, owners, wall_clock)
-            yield from gates(ask, state)
+            yield from registration.registration(ask, owners, wall_clock, keyless=keyless)
+            yield from () if keyless else gates(ask, state)
         except (Outage, UserMistake) as error:
             yield warn("GitHub", f"not all was checked: {error}")
     else:
         yield from before_start(environment)
+    if keyless:
+        yield ok("executor", "run `ecos doctor` there for webhook, installations, policy and crews")
+        return
     file = environment.get("ECOS_ECOSYSTEM", "").strip()
     yield from policy(state, file, running=running, grouped=grouped)
     yield from crews(environment, state, wall_clock())

@@ -6,6 +6,7 @@ from typing import Any
 
 import click
 
+from bot.cli.checkup.group import proof
 from bot.cli.formatting import columns, show, show_json
 from bot.cli.group_init import (
     SEAT,
@@ -17,20 +18,25 @@ from bot.cli.group_init import (
     unwritable,
 )
 from bot.cli.loopback import speak
+from bot.cli.opened import pbft_member
 from bot.cli.terminal import pass_environment
 from bot.config.group import AUTHORITY, read_group_file
+from bot.config.pbft import FIXED
 from bot.errors import Misconfigured, UserMistake
 from bot.group.founding import GroupFolder
 from bot.group.status import GroupStatus, summary
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
+from bot.untrusted.advice import after_lies
+
+_NO_TRANSFER = "the replicas of a PBFT group choose their primary: to get another one, restart it"
 
 
 @click.group("group", commands=[init_command])
 def group_command() -> None:
     """Run ecos on several machines, so that it survives the loss of one.
 
-    All but `init` ask the running member of ECOS_DATA_DIR. See docs/replicas.md.
+    All but `init` ask the running member of ECOS_DATA_DIR. See docs/replicas.md and docs/pbft.md.
     """
 
 
@@ -38,12 +44,14 @@ def group_command() -> None:
 @click.option("--json", "as_json", is_flag=True, help="One JSON object.")
 @pass_environment
 def status_command(environment: Mapping[str, str], as_json: bool) -> int:
-    """Show who leads and who is up. The exit code is 1 unless all is well."""
+    """Show who leads, who is up, and who has lied. The exit code is 1 unless all is well."""
     status = ask(environment, "status")
     if as_json:
         show_json(status)
     else:
-        show("\n".join((summary(status), "", *table(status))).rstrip())
+        lies = ("\n" + "\n  ".join(proof(one)) for one in status.lies)
+        lines = (summary(status), "", *table(status), *lies, "", after_lies(status))
+        show("\n".join(lines).rstrip())
     return 0 if status.healthy else 1
 
 
@@ -53,6 +61,7 @@ def status_command(environment: Mapping[str, str], as_json: bool) -> int:
 @pass_environment
 def add_command(environment: Mapping[str, str], member: str, folder: Path) -> None:
     """Make the files for a new member. It votes once it runs and has copied the log."""
+    refuse_pbft(environment)
     seat, files = seat_of(member), GroupFolder(folder)
     show(f"{seat.name} is added. {_tolerance(add(environment, files, seat))}")
     show(how_to_start(files, seat))
@@ -63,6 +72,7 @@ def add_command(environment: Mapping[str, str], member: str, folder: Path) -> No
 @pass_environment
 def remove_command(environment: Mapping[str, str], name: str) -> None:
     """Remove a member and revoke its certificate. If it runs, it stops."""
+    refuse_pbft(environment)
     status = ask(environment, "remove", name=name)
     show(f"{name} is removed. {_tolerance(status)}")
     show("Its machine still has the ledger and the App's key: delete them if it leaves for good.")
@@ -73,8 +83,14 @@ def remove_command(environment: Mapping[str, str], name: str) -> None:
 @pass_environment
 def transfer_command(environment: Mapping[str, str], name: str) -> None:
     """Make this member the leader."""
+    refuse_pbft(environment, _NO_TRANSFER)
     status = ask(environment, "transfer", name=name)
     show(f"{status.leader} leads.")
+
+
+def refuse_pbft(environment: Mapping[str, str], why: str = FIXED) -> None:
+    if pbft_member(environment):
+        raise UserMistake(why)
 
 
 def ask(environment: Mapping[str, str], what: str, **more: Any) -> GroupStatus:

@@ -3,8 +3,9 @@
 import asyncio
 import re
 import shlex
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import ExitStack, closing
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, closing, contextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -17,10 +18,12 @@ from bot.cli.log import copy_ledger, copy_sessions, sessions_beside
 from bot.cli.terminal import pass_environment
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
+from bot.cluster.ledger import Ledger
 from bot.cluster.reader import LedgerReader
 from bot.cluster.schema import damage
 from bot.config.folder import ledger_in, make_folder, refuse_emptied, sessions_in
 from bot.config.group import etcd_endpoint, host_and_port, member_name
+from bot.config.pbft import EXECUTOR_NAME, pbft_name
 from bot.config.settings import data_dir
 from bot.config.values import quoted
 from bot.errors import Misconfigured
@@ -29,8 +32,11 @@ from bot.group.founding import GroupFolder, found
 from bot.messaging.tokens import tokens_to_import
 from bot.orchestrator.recovery import refuse_newer
 from bot.record.group import Seat
+from bot.untrusted import advice
+from bot.untrusted import founding as untrusted
 
 SEAT = "NAME=HOST:PORT"
+NO_ETCD = "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 folder_option = click.option(
     "--folder",
@@ -38,6 +44,11 @@ folder_option = click.option(
     default="ecos-group",
     show_default=True,
     help="Where the files of the group are.",
+)
+algorithm_option = click.option(
+    "--consensus-algorithm",
+    metavar="raft|pbft",
+    help="Raft (the default) tolerates members that fail; PBFT also replicas that lie.",
 )
 
 
@@ -60,6 +71,8 @@ def etcd_options(command: Callable[..., None]) -> Callable[..., None]:
 @click.argument("members", nargs=-1, required=True, metavar=f"{SEAT}...")
 @folder_option
 @click.option("--from", "backup", type=_FILE, help="Begin with this file from `ecos backup`.")
+@algorithm_option
+@click.option("--executor", metavar="HOST:PORT", help="With pbft: where the replicas reach it.")
 @etcd_options
 @pass_environment
 def init_command(
@@ -69,15 +82,27 @@ def init_command(
 
     Run it on the machine of the first member, while ecos is stopped. The ledger in ECOS_DATA_DIR becomes that member's,
     with all that is in it. HOST:PORT is where the other members reach each one; it is not the port for webhooks.
+
+    With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the ledger. See docs/pbft.md.
     """
     seats, etcd, files = [*map(seat_of, members)], etcd_of(options), GroupFolder(folder)
-    data = data_dir(environment)
-    if entries := init(data, files, seats, etcd, options["backup"]):
+    data, pbft = data_dir(environment), algorithm_of(options) == "pbft"
+    if pbft != (options["executor"] is not None):
+        raise click.UsageError("--consensus-algorithm pbft and --executor HOST:PORT go together.")
+    if pbft:
+        executor = seat_of(f"{EXECUTOR_NAME}={options['executor']}")
+        entries = init_pbft(data, files, [executor, *seats], options["backup"])
+    else:
+        entries = init(data, files, seats, etcd, options["backup"])
+    if entries:
         show(
             f"The group begins with the {entries} entries of {options['backup'] or ledger_in(data)}."
         )
     else:
         show(f"The group begins empty: {data} (ECOS_DATA_DIR) had no ledger.")
+    if pbft:
+        show("\n".join(_pbft_steps(data, files, seats, copied=entries > 0)))
+        return
     show(f"The files of the group are in {folder}. {tolerance(len(seats), etcd=bool(etcd))}\n")
     file = shlex.quote(str(files.file(seats[0].name)))
     show(f"Start {seats[0].name} here, with the ledger in {data}:\n  ecos serve --group {file}")
@@ -97,6 +122,26 @@ def init(
     check_seats(seats, etcd=etcd is not None)
     if etcd is not None:
         asyncio.run(check(etcd))
+    with _founding(data, files, backup) as ledger:
+        entries = ledger.tip().index
+        asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data, ledger)))
+    return entries
+
+
+def init_pbft(
+    data: Path, files: GroupFolder, seats: Sequence[Seat], backup: Path | None = None
+) -> int:
+    """As :func:`init`. The first of ``seats`` is the executor."""
+    untrusted.check_replicas([seat.name for seat in seats[1:]])
+    check_seats(seats, etcd=True)  # for names and addresses; seven replicas make eight members
+    with _founding(data, files, backup) as ledger:
+        untrusted.found(ledger, files, seats, partial(copy_ledger, ledger))
+        return ledger.tip().index
+
+
+@contextmanager
+def _founding(data: Path, files: GroupFolder, backup: Path | None) -> Iterator[Ledger]:
+    """A ledger that belongs to no group. After an error, a restored one is deleted again."""
     make_folder(data)
     refuse_emptied(data)
     path = ledger_in(data)
@@ -110,14 +155,13 @@ def init(
         with closing(open_ledger(path)) as ledger:
             refuse_newer(ledger.newest_fold(), ledger.newest("decided"))
             if (owner := ledger.vote().group) is not None:
+                add = "" if pbft_name(owner) else "use `ecos group add`; or, "
                 raise Misconfigured(
-                    f"{path} belongs to {owner}: use `ecos group add`; or, for a new group, "
+                    f"{path} belongs to {owner}: {add}for a new group, "
                     "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
                 )
-            entries = ledger.tip().index
-            asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data, ledger)))
+            yield ledger
         undo.pop_all()
-        return entries
     except OSError as error:
         raise unwritable(files, error) from None
     except apsw.Error as error:
@@ -160,6 +204,21 @@ def how_to_start(files: GroupFolder, seat: Seat) -> str:
     )
 
 
+def _pbft_steps(
+    data: Path, files: GroupFolder, replicas: Sequence[Seat], *, copied: bool
+) -> Iterator[str]:
+    file, copy = shlex.quote(str(files.file(EXECUTOR_NAME))), ledger_in(files.path)
+    yield f"The files of the group are in {files.path}. {advice.tolerance(len(replicas))}\n"
+    yield f"Start the executor here, with the ledger in {data}:\n  ecos executor --group {file}"
+    yield from (how_to_start(files, seat) for seat in replicas)
+    yield "\nEach replica needs ECOS_APP_ID, ECOS_WEBHOOK_SECRET and, if you set it, ECOS_GITHUB_API_URL."
+    if copied:
+        yield f"Before its first start, it also needs a copy of {copy} in its ECOS_DATA_DIR."
+    yield "Only the executor gets the App's key. Whoever runs it is trusted."
+    yield f"After handing out the files, delete all in {files.path} but {EXECUTOR_NAME}.yml and {EXECUTOR_NAME}.pem:"
+    yield "whoever has a replica's files can vote in its name."
+
+
 def unwritable(files: GroupFolder, error: OSError) -> Misconfigured:
     return Misconfigured(f"{files.path} cannot be used ({error.strerror}): name another --folder")
 
@@ -183,6 +242,19 @@ def _restore(backup: Path, path: Path, undo: ExitStack) -> None:
 
 def _is_there(database: Path) -> bool:
     return any(Path(f"{database}{end}").exists() for end in ("", "-wal"))
+
+
+def algorithm_of(options: Mapping[str, Any]) -> str | None:
+    given: str | None = options["consensus_algorithm"]
+    if given is None:
+        return None
+    if (name := given.lower()) not in ("raft", "pbft"):
+        raise Misconfigured(
+            f"ecos has no algorithm {quoted(given)}: use --consensus-algorithm raft or pbft"
+        )
+    if name == "pbft" and (options["etcd"] is not None or options.get("state_sync") == "etcd"):
+        raise Misconfigured(NO_ETCD)
+    return name
 
 
 def etcd_of(options: Mapping[str, Any]) -> EtcdAddress | None:

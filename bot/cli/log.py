@@ -19,6 +19,7 @@ from bot.cluster.history import LogCheck
 from bot.cluster.private import make_private
 from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_to_read, sessions_in
+from bot.config.pbft import EXECUTOR_NAME, pbft_name
 from bot.config.settings import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.roster import has_joined
@@ -81,7 +82,8 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         for path in filter(os.path.lexists, (target, beside)):
             raise Misconfigured(f"{path} exists already: name a new file")
         owner = history.meta("group")
-        if owner is not None and not has_joined(history.meta("member"), history):
+        member = pbft_name(owner)
+        if owner is not None and not member and not has_joined(history.meta("member"), history):
             raise Outage(f"{owner} has not copied the log yet: back up another member")
         lost = None
         try:
@@ -101,6 +103,8 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
                 f"The log of {owner} ends in term {copy.tip().term} with entry {copy.tip().index}."
             )
         code = _tell(copy.verify())
+    if member not in (None, EXECUTOR_NAME):
+        show("A replica has no documents of eventual sessions: back up the executor for those.")
     if lost is not None:
         raise Outage(f"the ledger is saved, but not the sessions: {lost}")
     if beside.exists():

@@ -8,7 +8,9 @@ from urllib.parse import urlsplit, urlunsplit
 
 import httpx
 
+from bot.cli.opened import pbft_member
 from bot.config.folder import address_in, local_group_in, token_in
+from bot.config.pbft import EXECUTOR_NAME
 from bot.config.settings import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 
@@ -101,13 +103,20 @@ def _operator() -> str:
         return "operator"
 
 
+def _command(folder: Path) -> str:
+    if local_group_in(folder).exists():
+        return "orchestrate"
+    if name := pbft_member({"ECOS_DATA_DIR": str(folder)}):
+        return f"{'executor' if name == EXECUTOR_NAME else 'serve'} --group {name}.yml"
+    return "serve"
+
+
 def _read(path: Path, folder: Path) -> str:
     try:
         return path.read_text("ascii")
     except FileNotFoundError:
-        command = "orchestrate" if local_group_in(folder).exists() else "serve"
         raise Outage(
-            f"no bot runs in {folder} (ECOS_DATA_DIR): start it with `ecos {command}`"
+            f"no bot runs in {folder} (ECOS_DATA_DIR): start it with `ecos {_command(folder)}`"
         ) from None
     except PermissionError as error:
         raise Outage(f"{path}: {error.strerror}: only the bot's own user may speak to it") from None

@@ -1,7 +1,7 @@
 """Opens the ledger for commands that read: read-only, whether the bot runs or not, now or at an earlier time."""
 
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -14,8 +14,9 @@ from bot.cluster.memory import Memory
 from bot.cluster.reader import LedgerReader
 from bot.cluster.schema import damage
 from bot.config.folder import ledger_to_read
+from bot.config.pbft import pbft_name
 from bot.config.settings import data_dir
-from bot.errors import Misconfigured, UserMistake
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.log_text import when
@@ -69,6 +70,16 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
             yield history
         except apsw.Error as error:
             raise Misconfigured(f"{path}: {damage(error)}") from error
+
+
+def pbft_member(environment: Mapping[str, str]) -> str | None:
+    """The name of the PBFT member that owns the ledger in the data folder, if one does."""
+    path = ledger_to_read(data_dir(environment))
+    with suppress(Misconfigured, Outage, apsw.Error):
+        if _exists(path):
+            with LedgerReader(path) as history:
+                return pbft_name(history.meta("group"))
+    return None
 
 
 @contextmanager

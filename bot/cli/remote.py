@@ -5,9 +5,11 @@ from collections.abc import Mapping
 from contextlib import aclosing
 
 from bot.cli import loopback
+from bot.cli.opened import pbft_member
 from bot.config.messaging import read_remote
+from bot.config.pbft import EXECUTOR_NAME
 from bot.config.settings import texts_of
-from bot.errors import Misconfigured
+from bot.errors import Misconfigured, UserMistake
 from bot.messaging.rpc.client import Address, Client
 from bot.messaging.rpc.wire import Method, Params, Result
 
@@ -24,7 +26,10 @@ def address(environment: Mapping[str, str]) -> Address:
 
 
 def client(environment: Mapping[str, str]) -> Client:
-    return Client(address(environment), read_remote(texts_of(environment)).deadline)
+    given = read_remote(texts_of(environment))
+    if not given.url and (name := pbft_member(environment)) not in (None, EXECUTOR_NAME):
+        raise UserMistake(f"{name} is a replica of a PBFT group: run this at the executor")
+    return Client(address(environment), given.deadline)
 
 
 def patient(environment: Mapping[str, str]) -> Mapping[str, str]:

@@ -15,6 +15,9 @@ from bot.vocabulary import Index
 EXECUTOR_NAME = "executor"
 PREFIX = "pbft-"
 """Begins the name of each such group."""
+FIXED = (
+    "a PBFT group has fixed members: to change them, make a new group from a backup (docs/pbft.md)"
+)
 _KEY = "[0-9a-f]{64}"
 _KEYS = (
     "group",
@@ -65,6 +68,12 @@ def group_name(members: Sequence[Party], founded: int, founded_hash: bytes) -> s
     lines = (f"{one.name} {one.public_key.hex()}" for one in members)
     said = "\n".join((*lines, f"{founded} {founded_hash.hex()}"))
     return PREFIX + sha256(said.encode()).hexdigest()[:32]
+
+
+def pbft_name(owner: object) -> str | None:
+    """The member's name, if the ``owner`` of a ledger is in a PBFT group."""
+    name, found, _ = str(owner).partition(f" of {PREFIX}")
+    return name if found else None
 
 
 def read_member_file(path: Path) -> GroupFile | PbftFile:

@@ -1,21 +1,56 @@
 """Makes the files of a PBFT group, and ties a ledger to one of its members."""
 
 import secrets
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 import yaml
 
-from bot.cluster.history import Head, History
+from bot.cluster.history import Change, Head, History
 from bot.cluster.mesh.certificates import Authority
 from bot.cluster.pbft.requests import replica_of
 from bot.cluster.private import write_private
-from bot.config.pbft import Party, PbftFile, group_name
+from bot.config.folder import ledger_in
+from bot.config.pbft import EXECUTOR_NAME, Party, PbftFile, group_name, read_member_file
+from bot.consensus.pbft.committee import EXECUTOR, LARGEST, SMALLEST
 from bot.consensus.pbft.ed25519 import KEY_BYTES, public_key
 from bot.errors import Misconfigured
 from bot.group.founding import GroupFolder
 from bot.group.ownership import assign, enrolled
 from bot.record.group import Seat
+
+
+def check_replicas(names: Sequence[str]) -> None:
+    """Raises Misconfigured."""
+    if EXECUTOR_NAME in names:
+        raise Misconfigured(
+            f"the name {EXECUTOR_NAME} is reserved for the process with the App's key: give the replica another one"
+        )
+    if not SMALLEST <= len(names) <= LARGEST:
+        raise Misconfigured(
+            f"PBFT needs {SMALLEST} to {LARGEST} replicas besides the executor, not {len(names)}: "
+            f"give {'more' if len(names) < SMALLEST else 'fewer'} names"
+        )
+
+
+def found(
+    history: History, folder: GroupFolder, seats: Sequence[Seat], copy_to: Callable[[Path], None]
+) -> None:
+    """``history`` becomes the executor's ledger. If it has entries, ``folder`` gets a copy for the replicas.
+
+    All of them are committed: an earlier group may have acknowledged them. If this fails, ``folder`` is empty again.
+    """
+    try:
+        if last := history.tip().index:
+            history.write(Change(commit_to=last))
+            copy_to(ledger_in(folder.path))
+        write_files(folder, seats, history.head())
+        group = read_member_file(folder.file(EXECUTOR_NAME)).group
+        assign(history, group, EXECUTOR_NAME, replica_of(EXECUTOR))
+    except BaseException:
+        folder.discard(*(seat.name for seat in seats))
+        ledger_in(folder.path).unlink(missing_ok=True)
+        raise
 
 
 def write_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> None:

@@ -17,8 +17,9 @@ from bot.cluster.reader import LedgerReader
 from bot.config.clock import wall_clock
 from bot.config.crews import KEY_FILE, read_crew_settings
 from bot.config.folder import bus_in, ledger_to_read, local_group_in
-from bot.config.group import AUTHORITY, GroupFile, host_and_port, read_group_file
+from bot.config.group import AUTHORITY, GroupFile, host_and_port
 from bot.config.messaging import LOOPBACK, local_queues, read_remote
+from bot.config.pbft import EXECUTOR_NAME, PREFIX, PbftFile, read_member_file
 from bot.config.policy import read_policy
 from bot.config.settings import data_dir, misspelt, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -36,6 +37,7 @@ from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
 
+_Files = Mapping[Path, GroupFile | PbftFile]
 _UNUSED = dict.fromkeys(
     (KEY_FILE, "ECOS_LLM_RECORD", "ECOS_LLM_REPLAY", "ECOS_URL", "ECOS_TOKEN"), ""
 )
@@ -116,11 +118,11 @@ def _tokens(history: Reading, data: Path) -> tuple[Grant, ...]:
     return tuple(logged.grants() if history.by_key(KEY) else tokens_of_file(data).values())
 
 
-def _files_in(folder: Path) -> dict[Path, GroupFile]:
+def _files_in(folder: Path) -> _Files:
     """Other YAML files may be in the folder."""
     try:
         return {
-            path: read_group_file(path)
+            path: read_member_file(path)
             for path in sorted(folder.glob("*.yml"))
             if path.stem != AUTHORITY
             if re.search(rb"(?m)^(founder|listen|certificate):", path.read_bytes())
@@ -131,7 +133,7 @@ def _files_in(folder: Path) -> dict[Path, GroupFile]:
         ) from None
 
 
-def _named_files(folder: Path, roster: Roster | None) -> dict[Path, GroupFile]:
+def _named_files(folder: Path, roster: Roster | None) -> _Files:
     files = _files_in(folder)
     groups = {one.group for one in files.values()}
     if len(groups) != 1:
@@ -146,7 +148,7 @@ def _named_files(folder: Path, roster: Roster | None) -> dict[Path, GroupFile]:
     return files
 
 
-def _usual_files(data: Path, roster: Roster | None, *, ledger: bool) -> dict[Path, GroupFile]:
+def _usual_files(data: Path, roster: Roster | None, *, ledger: bool) -> _Files:
     if ledger and roster is None:
         return {}
     own = [data] if roster else []  # it has the file of one member only
@@ -157,14 +159,15 @@ def _usual_files(data: Path, roster: Roster | None, *, ledger: bool) -> dict[Pat
     return {}
 
 
-def _group(
-    files: Mapping[Path, GroupFile], roster: Roster | None, told: Mapping[str, Any]
-) -> Group | None:
+def _group(files: _Files, roster: Roster | None, told: Mapping[str, Any]) -> Group | None:
     """The ledger knows the members better than the files: those of a removed member stay."""
+    pbft = next((one for one in files.values() if isinstance(one, PbftFile)), None)
+    if pbft or (roster and roster.group.startswith(PREFIX)):
+        return _pbft_group(pbft, told if roster else {})
     hosts = {path.stem: one.listen[0] for path, one in files.items()}
     if roster and roster.seats:
         hosts = {name: host_and_port(one.address)[0] for name, one in roster.seats.items()}
-    etcd = next((one.etcd for one in files.values()), None)
+    etcd = next((one.etcd for one in files.values() if isinstance(one, GroupFile)), None)
     group = Group(
         {name: _machine(host.lower()) for name, host in hosts.items()},
         "etcd" if etcd else "raft" if files else None,
@@ -175,6 +178,19 @@ def _group(
         voting = frozenset(one.name for one in status.members if one.role in UP)
         return replace(group, engine=status.engine, voting=voting)
     return group if hosts or roster else None
+
+
+def _pbft_group(file: PbftFile | None, told: Mapping[str, Any]) -> Group:
+    """Each file lists all members, as does each running member."""
+    status = from_plain(GroupStatus, told["group"]) if "group" in told else None
+    members = status.members if status else file.members if file else ()
+    hosts = {one.name: _machine(host_and_port(one.address)[0].lower()) for one in members}
+    executor = hosts.pop(EXECUTOR_NAME, None)
+    group = Group(hosts, "pbft", executor=executor)
+    if status is None:
+        return group
+    voting = frozenset(one.name for one in status.members if one.role in UP)
+    return replace(group, voting=voting, liars=tuple(one.name for one in status.lies))
 
 
 def _machine(host: str) -> str | None:

@@ -4,8 +4,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
-from bot.group.status import GroupStatus, summary
+from bot.group.status import GroupStatus, Lie, summary
 from bot.record.plain import from_plain
+from bot.untrusted.advice import HOW_TO_VERIFY, after_lies
 
 
 def group(told: Mapping[str, Any]) -> Iterator[Finding]:
@@ -15,5 +16,20 @@ def group(told: Mapping[str, Any]) -> Iterator[Finding]:
     status = from_plain(GroupStatus, told["group"])
     yield (ok if status.healthy else warn if status.acting else wrong)("group", summary(status))
     for row in status.members:
-        if row.note:
+        if row.note and not row.lied:
             yield warn(f"group, {row.name}", f"{row.role}: {row.note}")
+    for lie in status.lies:
+        yield wrong(f"group, {lie.name}", "\n       ".join(proof(lie)))
+    if status.lies:
+        yield wrong("group, lies", after_lies(status))
+
+
+def proof(lie: Lie) -> Iterator[str]:
+    """Lines with all that it takes to verify it."""
+    yield f"{lie.what}."
+    yield HOW_TO_VERIFY
+    yield f"public key   {lie.public_key}"
+    for nth, vote in enumerate(lie.votes, 1):
+        yield f"digest {nth}     {vote.digest}"
+        yield f"message {nth}    {vote.message}"
+        yield f"signature {nth}  {vote.signature}"

@@ -18,16 +18,24 @@ _SOUND = {"ECOS_APP_ID": "1", KEY: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid settings, to test one variable at a time."""
 
 
-def settings(environment: Mapping[str, str], running: bool) -> Iterator[Finding]:
-    """One line for each setting. A running bot has its own settings, so missing ones are only a warning then."""
+def settings(
+    environment: Mapping[str, str], running: bool, *, keyless: bool = False
+) -> Iterator[Finding]:
+    """One line for each setting. A running bot has its own settings, so missing ones are only a warning then.
+
+    ``keyless``: for a PBFT replica.
+    """
     say = warn if running else wrong
     for name in (row.name for row in VARIABLES if row.name != KEY_PATH):
         if name.startswith(("ECOS_DASHBOARD_", "ECOS_CLIENT_")):
             continue  # see dashboard.py
         given = (KEY, KEY_PATH) if name == KEY else (name,)
+        has = [one for one in given if environment.get(one, "").strip()]
         fault = _fault(environment, given)
-        if fault is None:
-            has = any(environment.get(one, "").strip() for one in given)
+        if keyless and name == KEY:
+            only = "only the executor may have the App's key"
+            yield wrong(has[0], f"{only}: unset it here") if has else ok(KEY, f"not set: {only}")
+        elif fault is None:
             yield ok(name, "set" if has else "default")
         else:
             elsewhere = " (on this terminal; the running bot has its own)" if running else ""

@@ -21,23 +21,30 @@ Ask = Callable[[str, int | None], Told]
 """Lets the bot request a path from GitHub, as the App or as one of its installations."""
 
 
-def registration(ask: Ask, owners: frozenset[str], now: Callable[[], Instant]) -> Iterator[Finding]:
-    """All lines about the App. ``owners``: those whose events are handled, case-folded; if empty, all are."""
+def registration(
+    ask: Ask, owners: frozenset[str], now: Callable[[], Instant], *, keyless: bool = False
+) -> Iterator[Finding]:
+    """All lines about the App. ``owners``: those whose events are handled, case-folded; if empty, all are.
+
+    ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself.
+    """
     told = ask(APP, None)
     at = Instant(told.get("at", now()))  # the bot signs by its own clock
     try:
         app = _body(told)
     except Outage as outage:
+        where = " at the executor" if keyless else ""
         yield wrong(
-            "GitHub", f"{outage}: check ECOS_APP_ID, the private key and ECOS_GITHUB_API_URL"
+            "GitHub", f"{outage}: check ECOS_APP_ID, the private key and ECOS_GITHUB_API_URL{where}"
         )
         return
     yield ok("GitHub", f"the App is {app.text('slug')}, number {app.number('id')}")
     yield _clock(told, at)
     yield from _permissions(app.object("permissions").value)
     yield from _events(app.value.get("events") or ())
-    yield from _hook(ask(HOOK, None))
-    yield from _installations(ask, owners, app)
+    if not keyless:
+        yield from _hook(ask(HOOK, None))
+        yield from _installations(ask, owners, app)
 
 
 def _permissions(held: Mapping[str, str]) -> Iterator[Finding]:

@@ -20,6 +20,7 @@ from bot.messaging.rpc.wire import Nothing
 from bot.orchestrator.why.waits import Wait, waits
 from bot.state.owed import Refusal
 from bot.state.views import WaitingRow, parked
+from bot.untrusted.advice import HOW_TO_VERIFY, after_lies
 from bot.vocabulary import IssueId
 
 PATIENCE = 2.0
@@ -106,7 +107,12 @@ async def _replicas(_: Viewer, request: Request) -> Data:
         asdict(one) | {"repositories": len(one.repositories), "healthy": one.healthy}
         for one in status.members
     ]
-    return own | {"summary": summary(status), "group": asdict(status) | {"members": members}}
+    said = {
+        "summary": summary(status),
+        "advice": after_lies(status),
+        "how_to_verify": HOW_TO_VERIFY,
+    }
+    return own | said | {"group": asdict(status) | {"members": members}}
 
 
 PAGES = (

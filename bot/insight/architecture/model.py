@@ -13,12 +13,17 @@ from bot.vocabulary import Duration
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """``machines``: the host of each member. ``voting``: those that are up. ``None`` means unknown."""
+    """``machines``: the host of each member. ``voting``: those that are up. ``None`` means unknown.
+
+    With PBFT, ``machines`` has the replicas, and ``executor`` the executor's host. ``liars``: those with a proof.
+    """
 
     machines: Mapping[str, str | None]
     engine: str | None
     endpoints: tuple[str, ...] = ()
     voting: frozenset[str] | None = None
+    executor: str | None = None
+    liars: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +56,8 @@ class Setup:
 
     @property
     def members(self) -> int:
-        return len(self.group.machines) if self.group else 1
+        """Those that can write on GitHub, run jobs and keep sessions. With PBFT only the executor can."""
+        return len(self.group.machines) if self.group and self.group.engine != "pbft" else 1
 
     def workers(self, queue: str) -> list[str]:
         return [one.name for one in self.tokens if queue in one.queues]
@@ -69,8 +75,9 @@ _RAFT = (
 )
 SOURCES = {
     "even-members": _RAFT,
-    "shared-machine": "docs/etcd.md#which-to-choose",
+    "shared-machine": "docs/consensus.md#which-to-choose",
     "member-down": "docs/replicas.md#when-something-fails",
+    "member-lied": "docs/pbft.md",
     "one-endpoint": "docs/etcd.md#when-etcd-fails",
     "gate-without-spare": "docs/checks.md#when-ecos-is-down",
     "distrust": _RAFT,

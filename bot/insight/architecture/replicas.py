@@ -3,17 +3,21 @@
 from collections import Counter
 from collections.abc import Iterator
 from itertools import accumulate
+from math import ceil
 
+from bot.consensus.pbft.committee import faulty, quorum
 from bot.insight.architecture.model import START_THE_BOT, Finding, Group, Level, Setup, unchecked
 from bot.orchestrator import name_lookup
 from bot.orchestrator.repo_settings import level_of
 from bot.state.model import State
 from bot.vocabulary import CheckLevel
 
+_EXECUTOR = "executor"
 _NAME_THE_FILES = "Name the folder of the group's files with --group."
+_THREE_MEMBERS = "Run three members; or give the ruleset a bypass, and accept this finding."
 _ONE_PARTY = (
-    "Let one party run all members, or give each its own App and its own ecos. "
-    "ecos has no mode that tolerates a member that lies."
+    "Let one party run all members, give each its own App and its own ecos, "
+    "or use PBFT, which tolerates replicas that lie: see docs/pbft.md."
 )
 
 
@@ -31,6 +35,9 @@ def replicas(setup: Setup) -> Iterator[Finding]:
     elif group.engine is None:
         reason = "The ledger does not say whether the group uses Raft or etcd."
         yield unchecked("group", reason, _NAME_THE_FILES)
+    elif group.engine == "pbft":
+        yield from _pbft(group)
+        yield from _gates(setup.state, "Give the ruleset a bypass, and accept this finding.")
     else:
         size, etcd = setup.members, group.engine == "etcd"
         needed = 1 if etcd else size // 2 + 1
@@ -44,6 +51,37 @@ def replicas(setup: Setup) -> Iterator[Finding]:
         yield from _down(group, needed)
         if size == needed:
             yield from _gates(setup.state)
+
+
+def _pbft(group: Group) -> Iterator[Finding]:
+    if not (size := len(group.machines)):
+        yield unchecked(
+            "group", "The ledger does not list the replicas of a PBFT group.", _NAME_THE_FILES
+        )
+        return
+    reason = (
+        f"With PBFT, {size - quorum(size)} of {size} replicas may fail, and {faulty(size)} may lie "
+        f"({', '.join(group.machines)}). Nothing is written while the executor is down."
+    )
+    yield Finding("tolerance", reason, level=Level.OK)
+    yield from _machines(group, size - quorum(size))
+    if beside := [name for name, host in group.machines.items() if host == group.executor]:
+        yield Finding(
+            f"shared-machine:{_EXECUTOR}",
+            f"The executor shares its machine with {', '.join(beside)}. Whoever controls it has the App's key.",
+            "Give the executor a machine of its own: see docs/pbft.md.",
+        )
+    if group.voting is not None and _EXECUTOR not in group.voting:
+        reason = "The executor is down, so nothing is written."
+        yield Finding(f"member-down:{_EXECUTOR}", reason, "Start it.", Level.WRONG)
+    yield from _down(group, quorum(size), "Start it.")
+    for name in group.liars:
+        yield Finding(
+            f"member-lied:{name}",
+            f"{name} signed two votes that contradict each other.",
+            "Replace it. `ecos group status` shows the proof.",
+            Level.WRONG,
+        )
 
 
 def _even(size: int) -> Iterator[Finding]:
@@ -89,11 +127,11 @@ def _machines(group: Group, spare: int) -> Iterator[Finding]:
         )
 
 
-def _down(group: Group, needed: int) -> Iterator[Finding]:
+def _down(group: Group, needed: int, mend: str = "Start it, or remove it.") -> Iterator[Finding]:
     if group.voting is None:
         yield unchecked("members", "No running member said who is up.", START_THE_BOT)
         return
-    spare = len(group.voting) - needed
+    spare = len(group.voting & group.machines.keys()) - needed
     effect = (
         f"{spare or 'No'} more may fail." if spare >= 0 else "Too few are up to decide anything."
     )
@@ -101,23 +139,26 @@ def _down(group: Group, needed: int) -> Iterator[Finding]:
         yield Finding(
             f"member-down:{name}",
             f"{name} is down or still joins. {effect}",
-            "Start it, or remove it. `ecos group status` says more.",
+            f"{mend} `ecos group status` says more.",
             Level.WARN if spare >= 0 else Level.WRONG,
         )
 
 
-def _gates(state: State) -> Iterator[Finding]:
+def _gates(state: State, mend: str = _THREE_MEMBERS) -> Iterator[Finding]:
     said = state.policy.checks
     levels: set[CheckLevel | None] = {level_of(state, repo) for repo in state.repositories}
     if CheckLevel.GATE in (levels or {said.default, *dict(said.named).values()}):
         yield Finding(
             "gate-without-spare",
             "`checks: gate` is set, and one failure stops ecos. Where its check is required, nobody can merge then.",
-            "Run three members; or give the ruleset a bypass, and accept this finding.",
+            mend,
         )
 
 
 def trust(setup: Setup) -> Iterator[Finding]:
+    if setup.group is not None and setup.group.engine == "pbft":
+        yield _pbft_trust(len(setup.group.machines), setup.parties)
+        return
     risk = "Each member has the App's key and the whole log, and the others believe what it says."
     if setup.parties is not None and setup.parties > 1:
         reason = f"{setup.parties} parties that do not trust each other run ecos. {risk}"
@@ -137,6 +178,19 @@ def trust(setup: Setup) -> Iterator[Finding]:
     else:
         mend = "Say with --parties how many parties that do not trust each other run them."
         yield unchecked("parties", "No setting says who runs the members.", mend)
+
+
+def _pbft_trust(size: int, parties: int | None) -> Finding:
+    if parties is None or parties == 1 or not size or ceil(size / parties) <= faulty(size):
+        reason = "With PBFT, only the executor has the App's key. Whoever runs it is trusted."
+        return Finding("trust", reason, level=Level.OK)
+    return Finding(
+        "distrust:parties",
+        f"One of {parties} parties runs at least {ceil(size / parties)} of the {size} replicas, "
+        f"and only {faulty(size)} may lie.",
+        "Let four or more parties run the replicas, each fewer than a third of them.",
+        Level.WRONG,
+    )
 
 
 def _sides(state: State) -> list[str]:

@@ -1,0 +1,29 @@
+"""What the terminal and the dashboard tell operators about lies."""
+
+from bot.consensus.pbft.committee import faulty, quorum
+from bot.group.status import GroupStatus
+
+HOW_TO_VERIFY = "Each signature is Ed25519, of the bytes of its message. The messages differ only in their digests."
+
+
+def tolerance(replicas: int) -> str:
+    spare, liars = replicas - quorum(replicas), faulty(replicas)
+    if spare == liars:
+        return f"Of {replicas} replicas, {liars} may lie or fail."
+    return f"Of {replicas} replicas, {spare} may fail, but only {liars} may lie."
+
+
+def after_lies(status: GroupStatus) -> str:
+    """What to do. Empty if nobody has lied."""
+    if not status.lies:
+        return ""
+    if len(status.lies) > (most := faulty(len(status.members) - 1)):
+        return (
+            f"{len(status.lies)} replicas have lied, and only {most} may: the log may have forged entries. Stop the "
+            "executor, check what ecos wrote, and make a new group without them from an earlier backup (docs/pbft.md)."
+        )
+    return (
+        f"Tell whoever runs {' and '.join(one.name for one in status.lies)}: the key was stolen, ecos was changed, or "
+        "the ledger was replaced by an older one. To replace a replica, make a new group from a backup of the "
+        "executor (docs/pbft.md)."
+    )
