@@ -96,7 +96,7 @@ async def running(
         stack.push_async_callback(_stopped, server, serving)
         if shared is not None and group is not None:
             second = Server(front, bot.meters.connection)
-            sharing = asyncio.create_task(shared.serve(second, bot.member))
+            sharing = asyncio.create_task(shared.serve(second, bot.pbft or bot.member))
             stack.push_async_callback(_stopped, second, sharing)
         stack.callback(end_requests)
         dashboard = await _dashboard(stack, bot, ground or Ground()) if settings.dashboard else None

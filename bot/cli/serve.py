@@ -11,7 +11,7 @@ import structlog
 import uvloop
 
 from bot.app import Ground
-from bot.cli.supervised import supervised
+from bot.cli.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
 from bot.cluster.collector import calm_collector
 from bot.config.folder import make_folder
@@ -34,9 +34,10 @@ log = structlog.get_logger()
     help="Run as a member of a group, with its file from `ecos group init`.",
 )
 @click.option("--shared", type=int, multiple=True, hidden=True)
+@click.option("--child", is_flag=True, hidden=True)
 @pass_settings
 def serve_command(
-    environment: Mapping[str, str], group: str | None, shared: tuple[int, ...]
+    environment: Mapping[str, str], group: str | None, shared: tuple[int, ...], child: bool
 ) -> None:
     """Run the bot until SIGTERM or Ctrl-C.
 
@@ -48,6 +49,8 @@ def serve_command(
         raise Misconfigured(
             f"{group} is the executor's: start it with `ecos executor --group {group}`"
         )
+    if child:  # of `ecos orchestrate`, without its sockets and token
+        end_with_parent()
     serve(environment, file, shared)
 
 

@@ -23,11 +23,15 @@ def supervised(descriptors: Sequence[int]) -> Shared:
     for one in sockets:
         one.set_inheritable(False)
     shared = Shared(sockets[0], os.read(0, 256).decode(), *sockets[1:2])
-    Thread(target=_end_with_parent, daemon=True).start()
+    end_with_parent()
     return shared
 
 
-def _end_with_parent() -> None:
+def end_with_parent() -> None:
+    Thread(target=_wait_for_parent, daemon=True).start()
+
+
+def _wait_for_parent() -> None:
     os.read(0, 1)
     os.kill(os.getpid(), signal.SIGTERM)
     time.sleep(STOP_S)

@@ -11,8 +11,8 @@ from secrets import randbelow  # noqa: TID251 two groups should not try the same
 from bot.config.folder import LEADER
 from bot.errors import Misconfigured
 from bot.group.founding import GroupFolder
-from bot.group.member import Member
 from bot.record.group import Seat
+from bot.webhooks.door import Lag
 from bot.webhooks.server import Server
 
 LOOPBACK = "127.0.0.1"
@@ -73,7 +73,7 @@ class Shared:
     token: str = field(repr=False)
     dashboard: socket.socket | None = None
 
-    async def serve(self, server: Server, member: Member | None) -> None:
+    async def serve(self, server: Server, member: Lag | None) -> None:
         """Until ``server`` is told to exit. A member that still copies the log leaves the requests to the others."""
         # A connection that stays open would bring its next request to a member that has frozen since.
         server.config.headers.append(("connection", "close"))

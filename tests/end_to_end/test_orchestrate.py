@@ -262,7 +262,7 @@ def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture
             "--agents a,A": "has a twice",
             "--agents ../a": "is no name",
             "--agents a,b,c,d,e,f,g,h": "7 at most",
-            "--agents a --consensus-algorithm pbft": "no pbft yet",
+            "--agents a --consensus-algorithm pbft": "4 to 7 replicas",
             "--agents a --consensus-algorithm paxos": "no algorithm",
             "--agents a --state-sync etcd": "name it with --etcd",
             f"--agents a --state-sync distributed --etcd {url}": "goes with --state-sync etcd",

@@ -17,7 +17,7 @@ from bot.cli.supervised import STOP_S
 from bot.cluster.private import make_private
 from bot.config.folder import address_in, local_group_in
 from bot.config.settings import data_dir
-from bot.errors import Outage
+from bot.errors import Misconfigured, Outage
 from bot.group.local import LOOPBACK, LocalGroup, Shared
 from bot.group.status import UP, GroupStatus
 from bot.record.plain import from_plain
@@ -39,10 +39,18 @@ def logs_in(data: Path) -> Path:
 
 
 class Child:
-    """``status``: its last answer, while it answers. ``fault``: why it is not restarted."""
+    """``status``: its last answer, while it answers. ``fault``: why it is not restarted.
+
+    Without ``shared``, it gets no socket, and makes its own token.
+    """
 
     def __init__(
-        self, name: str, environment: Mapping[str, str], shared: Shared, say: Callable[[str], None]
+        self,
+        name: str,
+        environment: Mapping[str, str],
+        shared: Shared | None,
+        say: Callable[[str], None],
+        command: str = "serve",
     ) -> None:
         data = data_dir(environment)
         local = LocalGroup(local_group_in(data))
@@ -53,7 +61,7 @@ class Child:
         own = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
         self.environment = {**environment, **own}
         self._log = logs_in(data) / f"{name}.log"
-        self._shared, self._say = shared, say
+        self._shared, self._say, self._command = shared, say, command
         self._process: subprocess.Popen[bytes] | None = None
 
     @property
@@ -88,9 +96,9 @@ class Child:
 
     async def ask(self, client: httpx.AsyncClient, what: str) -> GroupStatus | None:
         """At its own address. None if it does not answer."""
-        with suppress(httpx.HTTPError, Outage, ValueError):
+        with suppress(httpx.HTTPError, Outage, Misconfigured, ValueError):
             url = f"{loopback.address(self.environment)}/operator"
-            signed = {"authorization": f"Bearer {self._shared.token}"}
+            signed = {"authorization": f"Bearer {loopback.token(self.environment)}"}
             answer = await client.post(url, json={"group": what}, headers=signed, timeout=ANSWER_S)
             return from_plain(GroupStatus, answer.raise_for_status().json())
         return None
@@ -114,9 +122,12 @@ class Child:
             path.mkdir(mode=0o700, exist_ok=True)
         address_in(self._folder).unlink(missing_ok=True)
         make_private(self._log)
-        sockets = [one.fileno() for one in (self._shared.listening, self._shared.dashboard) if one]
+        shared = self._shared
+        given = (shared.listening, shared.dashboard) if shared else ()
+        sockets = [one.fileno() for one in given if one]
         safe = () if Path.cwd() == _HERE else ("-P",)  # another `bot` may be in this folder
-        words = ("serve", f"--group={self._file}", *(f"--shared={one}" for one in sockets))
+        options = [f"--shared={one}" for one in sockets] or ["--child"]
+        words = (self._command, f"--group={self._file}", *options)
         with self._log.open("ab") as log:
             self._process = subprocess.Popen(  # noqa: S603 this same program
                 (sys.executable, *safe, "-m", "bot", *words),
@@ -130,7 +141,7 @@ class Child:
             )
         assert self._process.stdin is not None
         with suppress(BrokenPipeError):  # its exit code says why
-            self._process.stdin.write(self._shared.token.encode())
+            self._process.stdin.write(shared.token.encode() if shared else b"")
         return self._process
 
     async def _watch(self, process: "subprocess.Popen[bytes]", client: httpx.AsyncClient) -> int:

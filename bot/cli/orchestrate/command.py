@@ -4,6 +4,8 @@ import asyncio
 import time
 from collections.abc import Mapping
 from contextlib import ExitStack
+from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import Any
 
 import click
@@ -11,9 +13,10 @@ import click
 from bot.cli import group
 from bot.cli.checkup.messaging import before_start
 from bot.cli.formatting import show
-from bot.cli.group_init import etcd_of, etcd_options, tolerance
+from bot.cli.group_init import algorithm_of, algorithm_option, etcd_of, etcd_options, tolerance
 from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.child import logs_in
+from bot.cli.orchestrate.pbft import PbftSupervisor
 from bot.cli.orchestrate.supervisor import ROUND_S, Supervisor, add
 from bot.cli.terminal import Terminal
 from bot.cluster.etcd.address import EtcdAddress
@@ -21,21 +24,36 @@ from bot.config.dashboard import HOST, PORT
 from bot.config.folder import address_in, local_group_in, make_folder, operator_token
 from bot.config.group import member_name
 from bot.config.settings import data_dir, read_settings
-from bot.config.values import quoted
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.group.local import LocalGroup, Shared
+from bot.untrusted import advice
+from bot.untrusted.founding import check_replicas
 from bot.webhooks.server import listen, url_of
 
 LEAVE_S = 120
 """Seconds that ``--remove`` waits for the member to stop."""
 
 
+@dataclass(frozen=True, slots=True)
+class _Wanted:
+    """What is left out stays as it was."""
+
+    names: list[str]
+    algorithm: str | None
+    sync: str | None
+    etcd: EtcdAddress | None
+
+    @property
+    def pbft(self) -> bool:
+        return self.algorithm == "pbft"
+
+
 @click.command("orchestrate")
 @click.option(
     "--agents", metavar="NAME,...", help="The members; without it, those of the last run."
 )
-@click.option("--consensus-algorithm", metavar="raft", help="Raft is the only one.")
+@algorithm_option
 @click.option(
     "--state-sync",
     type=click.Choice(("distributed", "etcd"), case_sensitive=False),
@@ -51,7 +69,8 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     """Run a group of replicas on this machine, until SIGTERM or Ctrl-C.
 
     Each agent is an `ecos serve` process, which is restarted when it dies. It takes first the jobs of the repository
-    with its name. The settings are those of `ecos serve`. See docs/orchestrate.md.
+    with its name. With pbft, 4 to 7 agents only decide, and an `ecos executor` does the rest. The settings are
+    those of `ecos serve`. See docs/orchestrate.md.
     """
     more, fewer = options.pop("add"), options.pop("remove")
     if more or fewer:
@@ -59,21 +78,19 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
             raise click.UsageError("--add and --remove take one name, and no other option.")
         _change(terminal.environment, member_name(*more, *fewer), adds=bool(more))
         return
-    _check_algorithm(options["consensus_algorithm"])
+    algorithm = algorithm_of(options)
     names, etcd, sync = _names(options["agents"]), etcd_of(options), options["state_sync"]
     if etcd and sync == "distributed":
         raise click.UsageError("--etcd goes with --state-sync etcd.")
     try:
-        _run(terminal.settings(), names, "etcd" if etcd else sync, etcd)
+        _run(terminal.settings(), _Wanted(names, algorithm, "etcd" if etcd else sync, etcd))
     except OSError as error:
         if error.filename is None:
             raise
         raise Outage(f"{error.filename} cannot be used: {error.strerror}") from None
 
 
-def _run(
-    environment: Mapping[str, str], names: list[str], sync: str | None, etcd: EtcdAddress | None
-) -> None:
+def _run(environment: Mapping[str, str], wanted: _Wanted) -> None:
     settings = read_settings(environment, load_key)
     data = settings.data_dir
     with ExitStack() as stack:
@@ -86,32 +103,53 @@ def _run(
             raise Misconfigured(finding.words)
         local = LocalGroup(local_group_in(data))
         if local.path.exists():
-            etcd, how = folder.check_old(data, names, sync, etcd), "continued"
+            wanted, how = _continued(data, wanted), "continued"
         else:
-            folder.check_new(names, sync, etcd)
+            if wanted.pbft:
+                check_replicas(wanted.names)
+            folder.check_new(wanted.names, wanted.sync, wanted.etcd)
             if not existed:
                 make_folder(data)
                 stack.enter_context(folder.locked(data))
-            entries = folder.make(data, names, etcd)
+            entries = folder.make(data, wanted.names, wanted.etcd, pbft=wanted.pbft)
             how = f"new, with the {entries} entries of the ledger" if entries else "new"
-        members = names or local.names()
-        show(f"Group     {', '.join(members)} ({'etcd' if etcd else 'Raft'}, {how})")
-        show(f"          {tolerance(len(members), etcd=bool(etcd))}")
-        if leaving := [name for name in local.names() if name not in members]:
-            show(f"Removing  {', '.join(leaving)}: not in --agents")
+        _show_group(local, wanted, how)
         show(f"Webhooks  {url_of(listening)}/webhooks")
         if own and pages:
             show(f"Dashboard {own.url or url_of(pages)}")
         show(f"Logs      {logs_in(data)}/NAME.log\nCtrl-C stops all members.\n")
         stack.callback(address_in(data).unlink, missing_ok=True)
         shared = Shared(listening, operator_token(data), pages)
-        asyncio.run(Supervisor(environment, shared, names, etcd=bool(etcd)).run())
+        if wanted.pbft:
+            asyncio.run(PbftSupervisor(environment, shared, wanted.names).run())
+        else:
+            asyncio.run(Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run())
+
+
+def _continued(data: Path, wanted: _Wanted) -> _Wanted:
+    if file := folder.old_pbft(data, wanted.algorithm):
+        replicas = folder.check_pbft(data, file, wanted.names, wanted.sync)
+        return replace(wanted, names=replicas, algorithm="pbft")
+    return replace(wanted, etcd=folder.check_old(data, wanted.names, wanted.sync, wanted.etcd))
+
+
+def _show_group(local: LocalGroup, wanted: _Wanted, how: str) -> None:
+    members = wanted.names or local.names()
+    if wanted.pbft:
+        show(f"Group     {', '.join(members)} and an executor (PBFT, {how})")
+        show(f"          {advice.tolerance(len(members))} Only the executor gets the App's key.")
+        return
+    show(f"Group     {', '.join(members)} ({'etcd' if wanted.etcd else 'Raft'}, {how})")
+    show(f"          {tolerance(len(members), etcd=bool(wanted.etcd))}")
+    if leaving := [name for name in local.names() if name not in members]:
+        show(f"Removing  {', '.join(leaving)}: not in --agents")
 
 
 def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
     """Only the log is changed here; the supervisor starts and stops processes to match it."""
     data = data_dir(environment)
     local = LocalGroup(local_group_in(data))
+    group.refuse_pbft(environment)
     if not folder.is_locked(data):
         raise Outage(
             f"`ecos orchestrate` does not run in {data} (ECOS_DATA_DIR): start it, with all names in --agents"
@@ -126,16 +164,6 @@ def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
         time.sleep(ROUND_S)
     spare = tolerance(len(status.members), etcd=status.engine == "etcd")
     show(f"{name} is {'added, and starts' if adds else 'removed'}. {spare}")
-
-
-def _check_algorithm(name: str | None) -> None:
-    if name is None or name.lower() == "raft":
-        return
-    if name.lower() == "pbft":
-        raise Misconfigured(
-            "ecos has no pbft yet: use --consensus-algorithm raft, which tolerates crashes, but no member that lies"
-        )
-    raise Misconfigured(f"ecos has no algorithm {quoted(name)}: use --consensus-algorithm raft")
 
 
 def _names(text: str | None) -> list[str]:

@@ -11,7 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.app import open_ledger
-from bot.cli.group_init import init
+from bot.cli.group_init import NO_ETCD, init, init_pbft
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
 from bot.config.folder import (
@@ -24,7 +24,8 @@ from bot.config.folder import (
     sessions_in,
     tokens_in,
 )
-from bot.config.group import read_group_file
+from bot.config.group import host_and_port, read_group_file
+from bot.config.pbft import EXECUTOR_NAME, FIXED, PbftFile, read_member_file
 from bot.errors import Misconfigured, Outage
 from bot.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
 from bot.group.local import LocalGroup, local_seats
@@ -66,16 +67,42 @@ def check_new(names: Sequence[str], sync: str | None, etcd: EtcdAddress | None) 
         asyncio.run(check(etcd))
 
 
-def check_old(
-    data: Path, names: Sequence[str], sync: str | None, asked: EtcdAddress | None
-) -> EtcdAddress | None:
-    """Returns the group's etcd."""
+def old_pbft(data: Path, algorithm: str | None) -> PbftFile | None:
+    """The file of a member, if the group in ``data`` uses PBFT."""
     local = LocalGroup(local_group_in(data))
     if ledger_in(data).exists():
         raise Misconfigured(
             f"{data} has a ledger and a group: move {ledger_in(data)} away to continue the group, "
             f"or {local.path} to make a new one from that ledger"
         )
+    paths = filter(Path.exists, map(local.files.file, local.names()))
+    pbft = next((one for one in map(read_member_file, paths) if isinstance(one, PbftFile)), None)
+    if algorithm not in (None, used := "pbft" if pbft else "raft"):
+        raise Misconfigured(
+            f"the group in {data} has --consensus-algorithm {used}: keep that, "
+            "or restore a backup (docs/orchestrate.md)"
+        )
+    return pbft
+
+
+def check_pbft(data: Path, file: PbftFile, names: Sequence[str], sync: str | None) -> list[str]:
+    """Returns the replicas."""
+    replicas = [one.name for one in file.members[1:]]
+    if sync == "etcd":
+        raise Misconfigured(NO_ETCD)
+    if names and {*names} != {*replicas}:
+        raise Misconfigured(f"the replicas in {data} are {', '.join(replicas)}, and {FIXED}")
+    files = LocalGroup(local_group_in(data)).files.path
+    for one in file.members:
+        _check_port(one.name, host_and_port(one.address), f"change it in all of {files}/*.yml")
+    return replicas
+
+
+def check_old(
+    data: Path, names: Sequence[str], sync: str | None, asked: EtcdAddress | None
+) -> EtcdAddress | None:
+    """Returns the group's etcd."""
+    local = LocalGroup(local_group_in(data))
     paths = {name: local.files.file(name) for name in local.names()}
     files = {name: read_group_file(path) for name, path in paths.items() if path.exists()}
     if not files:
@@ -96,14 +123,15 @@ def check_old(
     _check_count(names, etcd)
     for name, file in files.items():
         if name in (names or files):
-            _check_port(name, file.listen)
+            _check_port(name, file.listen, f"leave {name} out of --agents and --add it again")
     if etcd is not None:
         _check_any(etcd)
     return etcd
 
 
-def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None) -> int:
+def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bool = False) -> int:
     """The group appears whole or not at all; only then is a ledger in ``data`` deleted. Returns its length."""
+    names = [EXECUTOR_NAME, *names] if pbft else names
     ledger, entries = ledger_in(data), 0
     new = LocalGroup(local_group_in(data).with_suffix(".new"))
     refuse_emptied(data)
@@ -119,7 +147,13 @@ def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None) -> int:
         beside = _files(events_in(data), bus_in(data), sessions_in(data), tokens_in(data))
         for path in beside:
             shutil.copy(path, new.folder(names[0]))
-        init(new.folder(names[0]), new.files, local_seats(names), etcd, ledger if entries else None)
+        first, seats, old = new.folder(names[0]), local_seats(names), ledger if entries else None
+        if not pbft:
+            init(first, new.files, seats, etcd, old)
+        elif init_pbft(first, new.files, seats, old):
+            for name in names[1:]:
+                shutil.copy(ledger_in(new.files.path), new.folder(name))
+            ledger_in(new.files.path).unlink()
         new.lead(names[0])
         _sync(*new.path.rglob("*"), new.path)
         new.path.rename(local_group_in(data))
@@ -145,13 +179,12 @@ def _check_count(names: Sequence[str], etcd: EtcdAddress | None) -> None:
         raise Misconfigured(f"--agents has {len(names)} names: give {limit} at most")
 
 
-def _check_port(name: str, address: tuple[str, int]) -> None:
+def _check_port(name: str, address: tuple[str, int], otherwise: str) -> None:
     try:
         socket.create_server(address).close()
     except OSError:
         raise Misconfigured(
-            f"port {address[1]}, where the others reach {name}, is taken: free it, "
-            f"or leave {name} out of --agents and --add it again"
+            f"port {address[1]}, where the others reach {name}, is taken: free it, or {otherwise}"
         ) from None
 
 

@@ -24,6 +24,7 @@ from bot.webhooks.server import url_of
 ROUND_S = 0.1
 LEADERLESS_S = 5.0
 """A shorter time without a leader is an election, and gets no line."""
+TOO_FEW = "too few members can start: correct that, and run this again"
 
 
 def add(environment: Mapping[str, str], local: LocalGroup, name: str) -> GroupStatus:
@@ -69,14 +70,14 @@ class Supervisor:
         except ExceptionGroup as failed:
             raise failed.exceptions[0] from None
         finally:
-            if led := self._leader():  # first, since it needs a majority to record its last writes
-                await led[0].stop()
+            if writer := self._writer():  # first, since it needs a quorum to record its last writes
+                await writer.stop()
             await asyncio.gather(*(child.stop() for child in self._children.values()))
             self._say("stopped")
 
     async def _work(self) -> None:
         async with self._client, self._tasks:
-            for name in self._local.names():
+            for name in self._members():
                 self._start(name)
             self._tasks.create_task(self._become_wanted())
             while True:
@@ -98,7 +99,7 @@ class Supervisor:
         elif time.monotonic() > self._led_at + LEADERLESS_S or len(failed) == len(self._children):
             self._tell_faults(failed)
             if len(failed) * (1 if self._etcd else 2) >= len(self._children):
-                raise Misconfigured("too few members can start: correct that, and run this again")
+                raise Misconfigured(TOO_FEW)
             needed = "etcd answers" if self._etcd else "a majority is up"
             self._say_once("lead", f"no leader: no webhook is accepted until {needed}")
 
@@ -120,8 +121,14 @@ class Supervisor:
                 await self._delete(name)
         return True
 
+    def _members(self) -> Sequence[str]:
+        return self._local.names()
+
+    def _child(self, name: str) -> Child:
+        return Child(name, self._environment, self._shared, self._say)
+
     def _start(self, name: str) -> None:
-        child = self._children[name] = Child(name, self._environment, self._shared, self._say)
+        child = self._children[name] = self._child(name)
         self._keeping[name] = self._tasks.create_task(child.keep(self._client))
 
     async def _delete(self, name: str) -> None:
@@ -158,18 +165,25 @@ class Supervisor:
             first = min(extra, key=lambda row: (row.role in UP, row.name == leader.name))
             await asyncio.to_thread(group.ask, leader.environment, "remove", name=first.name)
 
+    def _writer(self) -> Child | None:
+        return led[0] if (led := self._leader()) else None
+
     def _leader(self) -> tuple[Child, GroupStatus] | None:
         answers = ((one, one.status) for one in self._children.values() if one.status)
         leading = ((one, said) for one, said in answers if said.acting and said.leader == one.name)
         return max(leading, key=lambda pair: pair[1].term, default=None)
 
-    def _publish_address(self) -> None:
-        """For the terminal. While nobody accepts on the shared socket, a member's own address can still say why."""
-        address = url_of(self._shared.listening)
+    def _asked_directly(self) -> Child | None:
+        """While nobody accepts on the shared socket, a member's own address can still say why."""
         answering = [child for child in self._children.values() if child.status]
-        if answering and not any(child.up for child in answering):
+        return answering[0] if answering and not any(child.up for child in answering) else None
+
+    def _publish_address(self) -> None:
+        """For the terminal."""
+        address = url_of(self._shared.listening)
+        if child := self._asked_directly():
             with suppress(Outage):  # it has just stopped
-                address = loopback.address(answering[0].environment)
+                address = loopback.address(child.environment)
         if address != self._address:
             new = address_in(self._local.path)
             write_private(new, f"{address}\n")
