@@ -126,7 +126,8 @@ def _of_pbft(status: GroupStatus) -> str:
     if not status.acting:
         state = "is starting" if executor.role in UP else "is down"
         return f"The executor {state}, so no webhook is checked and nothing is written: {up}.{lied}"
-    more = f"{status.spare or 'none'} {'more ' * bool(lied)}of them may fail"
+    spare = f"{status.spare or 'no'} more" if lied else status.spare or "none"
+    more = f"{spare} of them may fail"
     return f"{status.leader} is the primary (view {status.term}). {up}; {more}.{lied}"
 
 

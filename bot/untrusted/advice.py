@@ -3,7 +3,9 @@
 from bot.consensus.pbft.committee import faulty, quorum
 from bot.group.status import GroupStatus
 
-HOW_TO_VERIFY = "Each signature is Ed25519, of the bytes of its message. The messages differ only in their digests."
+HOW_TO_VERIFY = (
+    "In hexadecimal. Each message has an Ed25519 signature, and they differ only in their digests."
+)
 
 
 def tolerance(replicas: int) -> str:
@@ -24,6 +26,6 @@ def after_lies(status: GroupStatus) -> str:
         )
     return (
         f"Tell whoever runs {' and '.join(one.name for one in status.lies)}: the key was stolen, ecos was changed, or "
-        "the ledger was replaced by an older one. To replace a replica, make a new group from a backup of the "
-        "executor (docs/pbft.md)."
+        "the ledger was lost or replaced by an older one. To replace a replica, make a new group from a backup of "
+        "the executor (docs/pbft.md)."
     )
