@@ -32,6 +32,7 @@ from bot.vocabulary import Instant
 
 OUTDATED = "it is based on a state that has changed"
 DIFFERENT = "deciding it again gives another result"
+UNCHECKED = "it cannot be checked"
 LONGEST_REASON = 500
 
 Send = Callable[[tuple[Call, ...]], Awaitable[tuple[Outcome, ...]]]
@@ -64,7 +65,7 @@ class Recheck:
         try:
             own = await self._again(said.cause, proposal, at)
         except Outage as outage:
-            return None if self._may_give_up(proposal, said) else f"it cannot be checked: {outage}"
+            return None if self._may_give_up(proposal, said) else f"{UNCHECKED}: {outage}"
         if own == proposal:
             return None
         return OUTDATED if own is None or self._is_outdated(said) else DIFFERENT

@@ -16,7 +16,7 @@ from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.quorum import NodeId
 from bot.errors import BrokenInvariant, Outage
 from bot.github.port import Call, GitHub, Outcome
-from bot.orchestrator.recheck import OUTDATED, salts_of
+from bot.orchestrator.recheck import OUTDATED, UNCHECKED, salts_of
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Decided, Parked, Payload, Received
@@ -56,11 +56,12 @@ class Review:
             async with asyncio.timeout(limit):
                 refusal = await self._refusal(origin, batch)
         except TimeoutError:
-            refusal = f"it cannot be checked within {limit:g} s"
+            refusal = f"{UNCHECKED} within {limit:g} s"
         except Outage as outage:
-            refusal = f"it cannot be checked: {outage}"
+            refusal = f"{UNCHECKED}: {outage}"
         if refusal is not None and refusal not in _HARMLESS:
-            self.refused[origin] = (self.refused.get(origin, (0, ""))[0] + 1, refusal)
+            if not refusal.startswith(UNCHECKED):  # an outage says nothing about the origin
+                self.refused[origin] = (self.refused.get(origin, (0, ""))[0] + 1, refusal)
             log.warning(
                 "a request is refused",
                 origin=origin,

@@ -99,7 +99,8 @@ class PbftService:
         self.engine.check_with(self._check)
         self.starting, self.size = True, len(members)
         self.duty = Duty.EXECUTE if file.executes else Duty.DECIDE
-        self._progress, self._connected = Progress(), asyncio.Event()
+        self._progress = Progress()
+        self._connected, self._started = asyncio.Event(), asyncio.Event()
         self._relay = Relay(self.mesh, self._progress)
         self.relay = None if file.executes else self._relay.as_app
         self._reports, self._checkpoints = Reports(self.mesh), Checkpoints(in_thread)
@@ -191,6 +192,7 @@ class PbftService:
                     told = str(outage)
                     log.warning("waiting for the group: see `ecos group status`", why=told)
                 await asyncio.sleep(ROUND)
+        self._started.set()
         log.info("caught up with the group", entry=self._progress.applied)
         if self._file.executes:
             await self._sweeper.run()
@@ -214,8 +216,7 @@ class PbftService:
         return await self._review.check(origin, batch, self._times.check)
 
     async def _delivery(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
-        if self.starting:  # the policy may not be in the log yet
-            raise Outage("it is starting")
+        await self._started.wait()  # before that, the policy may not be in the log
         return await self._sweeper.find(delivery)
 
     def _report(self) -> None:
