@@ -29,7 +29,7 @@ def said(message: m.Message) -> object:
 
 
 class Nodes:
-    """The test speaks for ``liar``, which has no node. All checks approve, except for the key ``false``.
+    """The test speaks for ``liar``, which has no node. All checks approve only the key ``key``.
 
     ``passes``: whether a message arrives, by sender and receiver. ``sent``: all messages, with these two.
     """
@@ -88,5 +88,5 @@ class Nodes:
                     if one in self.nodes and self.passes(name, one, message):
                         self.tell(name, one, message)
         for digest, request in ready.checks:
-            node.checked(digest, "it is false" if b"false" in request.body else None)
+            node.checked(digest, None if b"\xa3key" in request.body else "it is false")
         return True

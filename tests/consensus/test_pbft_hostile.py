@@ -5,6 +5,7 @@ import sys
 from types import FunctionType, ModuleType
 from typing import Any
 
+import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
@@ -13,7 +14,6 @@ from bot.consensus.pbft import pool
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
-from bot.frozen import replace
 from tests.consensus.pbft_nodes import Nodes, committee, said
 
 SMALL = Options(heartbeat=2, timeout=4, again=1, checkpoint=2, batch=4, waiting=8)
@@ -53,3 +53,96 @@ def test_a_refusal_is_sent_once_for_many_copies_of_a_request() -> None:
 
     answers = [said(one) for _, _, one in nodes.sent]
     assert {len(one.refused) for one in answers if isinstance(one, m.Requests)} == {1}
+
+
+def test_a_flood_fills_only_a_bounded_share(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(pool, "APPROVALS", 16)
+    nodes, sizes = Nodes(SMALL, liar=1), []
+    for nth in range(1, 601):
+        view, seq = 4 * nth, nth % 9 if nth % 2 else nth
+        made = m.hashed(m.Batch(seq, nth, (nodes.request(1, key="false"),)))
+        votes = [LIAR.vote(phase, view, seq, made.digest) for phase in Phase]
+        certificate = m.Certificate(Phase.COMMIT, view, nth + 1, made.digest)
+        statements: list[m.Statement] = [
+            m.Requests(made.batch.requests, (made.digest,), ((made.digest, "no"),)),
+            m.ViewChange(view + 1, m.GENESIS, ()),
+            m.Transfer(((certificate, made.batch),)),
+        ]
+        nodes.tell(1, 2, *votes, made.batch, *map(LIAR.sign, statements))
+        nodes.settle()
+        if nth % 200 == 0:
+            sizes.append(size_of(nodes[2]))
+
+    assert sizes[-1] < 1.1 * sizes[0]
+
+
+@pytest.mark.parametrize("copies", [0, 1, 3])
+def test_a_new_view_needs_the_view_changes_of_a_quorum(copies: int) -> None:
+    nodes, own = Nodes(SMALL, liar=1), LIAR.sign(m.ViewChange(4, m.GENESIS, ()))
+
+    nodes.tell_all(1, LIAR.sign(m.NewView(4, (own,) * copies, ())))
+
+    assert {nodes[one].view for one in nodes.nodes} == {0}
+
+
+def some(of: st.SearchStrategy[Any]) -> st.SearchStrategy[tuple[Any, ...]]:
+    return st.lists(of, max_size=3).map(tuple)
+
+
+NUMBERS = st.sampled_from([0, 1, 2, 3, 4, 5, -1, -(2**63), 2**63, 2**64 - 1])
+BYTES, PHASES = st.binary(max_size=4), st.sampled_from(Phase)
+DIGESTS = st.sampled_from([bytes(32), m.hash_of(b""), m.hashed(m.Batch(2)).digest])
+REQUESTS = st.builds(m.Request, NUMBERS, NUMBERS, NUMBERS, BYTES, some(DIGESTS), some(BYTES))
+BATCHES = st.builds(m.Batch, NUMBERS, NUMBERS, some(REQUESTS))
+VOTES = st.builds(LIAR.vote, PHASES, NUMBERS, NUMBERS, DIGESTS) | st.builds(
+    m.Vote, PHASES, NUMBERS, NUMBERS, DIGESTS, NUMBERS, BYTES
+)
+CERTIFICATES = st.just(m.GENESIS) | st.builds(
+    m.Certificate, PHASES, NUMBERS, NUMBERS, DIGESTS, some(st.tuples(NUMBERS, BYTES))
+)
+CHANGES = st.builds(m.ViewChange, NUMBERS, CERTIFICATES, some(CERTIFICATES))
+FLAGS = st.booleans()
+STATEMENTS = st.one_of(
+    st.builds(m.Requests, some(REQUESTS), some(DIGESTS), some(st.tuples(DIGESTS, st.just("no")))),
+    st.builds(m.Status, NUMBERS, FLAGS, NUMBERS, NUMBERS, CERTIFICATES, FLAGS, some(NUMBERS)),
+    CHANGES,
+    st.builds(m.NewView, NUMBERS, some(CHANGES.map(LIAR.sign)), some(VOTES)),
+    st.builds(m.Transfer, some(st.tuples(CERTIFICATES, BATCHES))),
+)
+
+
+def proposed(batch: m.Batch) -> m.PrePrepare:
+    return m.PrePrepare(LIAR.vote(Phase.PREPARE, 0, batch.seq, m.hashed(batch).digest), batch)
+
+
+MESSAGES = st.one_of(
+    STATEMENTS.map(LIAR.sign),
+    BATCHES.map(proposed),
+    VOTES,
+    st.builds(m.Prepare, VOTES, VOTES),
+    st.builds(m.Proof, VOTES, VOTES),
+    st.builds(m.Signed, NUMBERS, BYTES, BYTES),
+)
+BODIES = st.lists(MESSAGES, min_size=1, max_size=4).map(m.encode)
+
+
+def damaged(body: bytes, at: int, instead: bytes) -> bytes:
+    return body[: at % len(body)] + instead + body[at % len(body) + 1 :]
+
+
+@settings(derandomize=True)
+@given(st.lists(BODIES | st.builds(damaged, BODIES, st.integers(0), BYTES), max_size=4))
+@example([b"", b"\x91" * 100_000, b"\xdd\xff\xff\xff\xff", b"\x91\x91\xa1\xff"])
+def test_no_message_raises_or_stops_the_group(bodies: list[bytes]) -> None:
+    nodes = Nodes(SMALL, liar=1)
+    nodes.tell_all(1, proposed(m.Batch(1, 1)))
+
+    for body in bodies:
+        for node in nodes.nodes.values():
+            node.hear(body, NodeId(1))
+        nodes.tick()
+    nodes.submit(0)
+    nodes.tick(3 * SMALL.timeout)
+
+    assert {one.head().index for one in nodes.disks.values()} == {1}
+    assert all(set(nodes[one].proofs) <= {1} for one in nodes.nodes)

@@ -122,9 +122,10 @@ def _offered(member: Member, sender: NodeId, request: Request) -> None:
                 pool.refused[digest] = known.refusals[member.me]
     elif not request.complete:
         member.dropped["a request with wrong attachments"] += 1
+    elif digest in member.recent or _expired(member, request):
+        return
     elif (direct and pool.has_room(request)) or pool.approvals(digest) > member.committee.faulty:
-        if digest not in member.recent and not _expired(member, request):
-            _take(member, digest, request)
+        _take(member, digest, request)
 
 
 def _take(member: Member, digest: Digest, request: Request) -> None:

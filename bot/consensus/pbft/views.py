@@ -126,7 +126,7 @@ def _awaited(member: Member) -> object:
 
 
 def _is_passed_over(member: Member) -> bool:
-    """Whether the oldest request has waited for half its lifetime. A fast primary could let it expire before the timer."""
+    """Whether the oldest request has waited for half its lifetime. It could expire before the timer ends."""
     if member.changing or not member.pool.ready:
         return False
     since = max(member.pool.waiting[next(iter(member.pool.ready))].ready_at, member.entered_at)
