@@ -16,7 +16,8 @@ from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from tests.consensus.pbft_nodes import Nodes, committee, said
 
-SMALL = Options(heartbeat=2, timeout=4, again=1, checkpoint=2, batch=4, waiting=8)
+TICKS = 4
+SMALL = Options(heartbeat=2, timeout=TICKS, again=1, checkpoint=2, batch=4, waiting=8)
 LIAR = committee(1)
 """It is the first primary."""
 
@@ -142,7 +143,7 @@ def test_no_message_raises_or_stops_the_group(bodies: list[bytes]) -> None:
             node.hear(body, NodeId(1))
         nodes.tick()
     nodes.submit(0)
-    nodes.tick(3 * SMALL.timeout)
+    nodes.tick(3 * TICKS)
 
     assert {one.head().index for one in nodes.disks.values()} == {1}
     assert all(set(nodes[one].proofs) <= {1} for one in nodes.nodes)
