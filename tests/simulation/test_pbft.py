@@ -1,4 +1,4 @@
-"""PBFT keeps its promises under faults, while up to f replicas lie."""
+"""PBFT keeps its promises under faults, while up to f replicas lie, and the simulation finds planted bugs."""
 
 from collections import Counter
 
@@ -9,7 +9,9 @@ from bot.cluster.history import Change
 from bot.lab.simulation.disk import Disk
 from bot.lab.simulation.host import Point
 from bot.lab.simulation.pbft.run import PbftRun
-from bot.lab.simulation.pbft.setup import Lie, drawn
+from bot.lab.simulation.pbft.setup import Lie, Setup, drawn
+from tests.simulation import mutants_of_pbft
+from tests.simulation.mutants_of_pbft import BUGS, lying
 
 SECONDS = 12
 SEEDS, PART = 120, 60
@@ -22,25 +24,57 @@ EVENTS = (
     *("receipts", "terms", "views", "writes lost in a crash"),
 )
 """Each part of the seeds must have them all."""
+SOON = (
+    "the signatures of a certificate are not checked",
+    "a vote is not synced",
+    "a new view is not computed again",
+    "a backup prepares what it has not approved",
+)
 
 
-def counts_of(seed: int, replicas: int | None = None, seconds: int = SECONDS) -> Counter[str]:
-    verdict = PbftRun(drawn(seed, replicas, seconds)).verdict()
+def counts_of(setup: Setup) -> Counter[str]:
+    verdict = PbftRun(setup).verdict()
     assert verdict.holds, "\n".join((*verdict.story, *verdict.lines("pbft")))
     return Counter(verdict.counts)
 
 
 @pytest.mark.parametrize("replicas", [4, 5, 6, 7])
 def test_each_size_holds(replicas: int) -> None:
-    assert counts_of(replicas, replicas, seconds=6)["receipts"] > replicas
+    assert counts_of(drawn(replicas, replicas, seconds=6))["receipts"] > replicas
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("first", range(1, SEEDS, PART))
 def test_seeds_hold(first: int) -> None:
-    counts = sum(map(counts_of, range(first, first + PART)), Counter[str]())
+    setups = (drawn(seed, seconds=SECONDS) for seed in range(first, first + PART))
+    counts = sum(map(counts_of, setups), Counter[str]())
 
     assert [one for one in EVENTS if not counts[one]] == []
+
+
+def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
+    for bug in BUGS.values():
+        bug.plant(monkeypatch)
+        monkeypatch.undo()
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in BUGS]
+)
+def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    bug = BUGS[name]
+    bug.plant(monkeypatch)
+
+    verdicts = (PbftRun(lying(bug.lie, seed)).verdict() for seed in mutants_of_pbft.SEEDS)
+
+    assert any(one.check == bug.check for verdict in verdicts for one in verdict.violations)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("lie", sorted({bug.lie for bug in BUGS.values()}))
+def test_the_same_seeds_hold_without_a_bug(lie: Lie) -> None:
+    for seed in mutants_of_pbft.SEEDS:
+        counts_of(lying(lie, seed))
 
 
 def test_the_terminal_repeats_a_run(capsys: pytest.CaptureFixture[str]) -> None:

@@ -44,7 +44,7 @@ class Clients:
             self.append(process)
         if dice.chance(load.reads * seconds):
             self._start(process, self._read(process))
-        if process.node == EXECUTOR and dice.chance(seconds):
+        if process.node == EXECUTOR and dice.chance(3 * seconds):
             self._start(process, self._claim(process))
 
     def append(self, process: Process) -> None:

@@ -58,7 +58,9 @@ class Liar(Process):
         if self._member.leads and self._does(Lie.UNAPPROVED, 0.05):
             self._slip_in(forger.request())
         if self._member.leads and self._requests and self._does(Lie.REPEAT):
-            self._slip_in(self._requests[-1] if dice.chance(0.98) else dice.choice(self._requests))
+            old_request = dice.choice(self._requests)
+            if m.digest_of(old_request) in self._member.recent or dice.chance(0.02):
+                self._slip_in(old_request)
 
     def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         node, messages = self._group.nodes[to], m.decode(body, list[m.Message])
@@ -78,6 +80,9 @@ class Liar(Process):
             return
         self._old.append(body)
         for one in m.decode(body, list[m.Message]):
+            if isinstance(one, m.Signed):
+                statement: m.Statement = m.decode(one.body, m.Statement)
+                self._requests += statement.submitted if isinstance(statement, m.Requests) else ()
             if isinstance(one, m.Prepare) and self._does(Lie.EQUIVOCATE):  # it agrees with each
                 said = (one.vote.view, one.vote.seq, one.vote.digest)
                 votes = [self._own.vote(phase, *said) for phase in (Phase.PREPARE, Phase.COMMIT)]
@@ -100,8 +105,6 @@ class Liar(Process):
         for digest, request in [*member.pool.ready.items()]:
             if request.origin == self._censored and self._does(Lie.CENSOR):
                 del member.pool.ready[digest]
-        for executed in member.out.executed:
-            self._requests.extend(executed.requests.values())
 
     async def _check(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
         return "it says so" if self._does(Lie.COMPLAIN, 0.5) else None
