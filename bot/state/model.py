@@ -40,6 +40,9 @@ from bot.vocabulary import (
     TextId,
 )
 
+NEVER = Index(0)
+"""The version of a key that no entry has changed."""
+
 
 @dataclass(frozen=True, slots=True)
 class Repository:
@@ -260,7 +263,7 @@ class State:
         return state
 
     def version(self, key: str) -> Index:
-        return self.versions.get(key, Index(0))
+        return self.versions.get(key, NEVER)
 
     def suspended(self, installation: InstallationId | None) -> bool:
         """Whether GitHub refuses all requests for this installation, as far as ecos knows."""

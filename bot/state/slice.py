@@ -14,19 +14,21 @@ from bot.record.link import Link, Origin
 from bot.record.payload import Read
 from bot.state import keys, tables
 from bot.state.kept import kept
-from bot.state.model import LinkRecord, State
+from bot.state.model import NEVER, LinkRecord, State
 from bot.state.owed import Own
 from bot.state.table import Table, Value
 from bot.state.window import Window
-from bot.vocabulary import IssueId
+from bot.vocabulary import Index, IssueId
 
 Items = Mapping[IssueId, None]
+Narrow = Callable[[State, Items], object]
 ALWAYS = (keys.POLICY, keys.REPOSITORIES)
 
 
 def reads(state: State, wanted: Iterable[str]) -> tuple[Read, ...]:
     """The ``wanted`` keys with their versions, sorted: what a decision is based on."""
-    return tuple(Read(key, state.version(key)) for key in sorted(set(wanted)))
+    versions = state.versions
+    return tuple([Read(key, versions.get(key, NEVER)) for key in sorted(set(wanted))])
 
 
 def slice_of(state: State, wanted: Iterable[str]) -> State:
@@ -35,33 +37,43 @@ def slice_of(state: State, wanted: Iterable[str]) -> State:
     The policy and the repositories are always there, whole: every decision is based on :data:`ALWAYS`. ``applied`` is
     kept to number what a decision finds; no rule may read it.
     """
-    named = sorted(set(wanted))
-    items = {item: None for key in named if (item := keys.parse_item_key(key)) is not None}
-    found = Slice(lambda field: _narrowed()[field](state, items))
-    found.versions = Map({key: state.version(key) for key in named})
+    items: dict[IssueId, None] = {}
+    versions: dict[str, Index] = {}
+    for key in sorted(wanted):
+        versions[key] = state.versions.get(key, NEVER)
+        if key not in ALWAYS and (item := keys.parse_item_key(key)) is not None:
+            items[item] = None
+    found = Slice(state, items)
+    found.versions = Map(versions)
     return found
 
 
 class Slice(State):
-    """Calls ``read`` for each field when it is first needed, since most decisions need few."""
+    """The part of ``whole`` that belongs to ``items``; without them, a copy of it.
 
-    __slots__ = ("_read",)
+    Each field is made when it is first needed, since most decisions need few: see :class:`_Field`.
+    """
 
-    def __init__(self, read: Callable[[str], object]) -> None:
-        self._read = read
-
-    def __getattr__(self, name: str) -> object:
-        """Called for fields that were not read before."""
-        value = self._read(name)
-        setattr(self, name, value)
-        return value
+    def __init__(self, whole: State, items: Items | None) -> None:
+        self.whole = whole
+        self.among = items
 
     def branch(self) -> State:
-        return Slice(partial(getattr, self))
+        return Slice(self, None)
 
 
-def _at(table: Table[IssueId, Value], items: Items) -> Window[IssueId, Value]:
-    return Window(table, items.__contains__, lambda: items)
+class _Field:
+    """A field of :class:`Slice`. It has no ``__set__``, so Python asks it only until the slice has a value."""
+
+    def __init__(self, name: str, narrow: Narrow) -> None:
+        self._name = name
+        self._narrow = narrow
+
+    def __get__(self, part: Slice, owner: type) -> object:
+        whole, items = part.whole, part.among
+        value = getattr(whole, self._name) if items is None else self._narrow(whole, items)
+        setattr(part, self._name, value)
+        return value
 
 
 def _said_at(state: State, table: Table[Origin, Value], items: Items) -> Window[Origin, Value]:
@@ -99,12 +111,9 @@ def _own_at(state: State, items: Items) -> Window[tuple[IssueId, Aspect], Own]:
     )
 
 
-@cache
-def _narrowed() -> dict[str, Callable[[State, Items], object]]:
+def _narrowed() -> dict[str, Narrow]:
     """How each field of the state looks in a slice; fields that are not named here are empty there."""
-    found: dict[str, Callable[[State, Items], object]] = {
-        name: partial(_nothing, getattr(State(), name)) for name in State.__slots__
-    }
+    found: dict[str, Narrow] = {name: partial(_nothing, name) for name in State.__slots__}
     whole = ("applied", "policy", "policy_hash", "first_owner", "installations", "repositories")
     for name in (*whole, "files", "names", "former"):
         found[name] = partial(_whole, name)
@@ -116,12 +125,15 @@ def _narrowed() -> dict[str, Callable[[State, Items], object]]:
         "links": _links_at,
         "away": _away_at,
         "own": _own_at,
-        "tables": tables.seen_from,
+        "tables": tables.SeenTables,
     }
 
 
-def _nothing(empty: object, state: State, items: Items) -> object:
-    return empty
+_empty = cache(State)
+
+
+def _nothing(name: str, state: State, items: Items) -> object:
+    return getattr(_empty(), name)
 
 
 def _whole(name: str, state: State, items: Items) -> object:
@@ -129,4 +141,8 @@ def _whole(name: str, state: State, items: Items) -> object:
 
 
 def _by_item(name: str, state: State, items: Items) -> object:
-    return _at(getattr(state, name), items)
+    return Window(getattr(state, name), items.__contains__, items.keys)
+
+
+for _name, _narrow in _narrowed().items():
+    setattr(Slice, _name, _Field(_name, _narrow))

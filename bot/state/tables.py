@@ -3,15 +3,13 @@
 They are part of branches, slices, snapshots and the state hash. What belongs to an item is removed with it.
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Any, Generic
 
-from immutables import Map
-
 from bot.frozen import dataclass
 from bot.record.features import with_features
-from bot.state import keys
+from bot.state import keys, window
 from bot.state.model import State
 from bot.state.table import Key, Table, Value
 from bot.state.window import Window
@@ -38,6 +36,12 @@ class FeatureTable(Generic[Key, Value]):
         """The table in ``state``, for reading."""
         table: Table[Key, Value] = state.tables[self.name]
         return table
+
+    def changed(self, before: State, after: State) -> Sequence[Key]:
+        """The keys whose value differs between a slice and its branch. Most decisions write to no such table."""
+        if before.tables is after.tables:
+            return ()
+        return window.changed(self.of(before), self.of(after))
 
     def put(self, branch: State, key: Key, value: Value, index: Index | None) -> None:
         """Set ``key`` to ``value`` as of entry ``index``; without an index, this supersedes no decision."""
@@ -80,9 +84,43 @@ def declared() -> tuple[FeatureTable[Any, Any], ...]:
     return with_features((), "tables")
 
 
-def seen_from(state: State, items: Collection[IssueId]) -> Map[str, Table[Any, Any]]:
-    """The part of each table that belongs to ``items``, or all of a ``whole`` one."""
-    return Map({table.name: _window(table, state, items) for table in declared()})
+@cache
+def _by_name() -> dict[str, FeatureTable[Any, Any]]:
+    return {table.name: table for table in declared()}
+
+
+class SeenTables(Mapping[str, Table[Any, Any]]):
+    """The part of each table that belongs to ``items``, or all of a ``whole`` one.
+
+    A part is made when it is first read, since a decision reads few. As with a ``Map``, ``set`` returns a copy.
+    """
+
+    __slots__ = ("_items", "_parts", "_state", "_written")
+
+    def __init__(self, state: State, items: Collection[IssueId]) -> None:
+        self._state = state
+        self._items = items
+        self._parts: dict[str, Table[Any, Any]] = {}
+        self._written: dict[str, Table[Any, Any]] = {}
+
+    def __getitem__(self, name: str) -> Table[Any, Any]:
+        if name in self._written:
+            return self._written[name]
+        if name not in self._parts:
+            self._parts[name] = _window(_by_name()[name], self._state, self._items)
+        return self._parts[name]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._state.tables)
+
+    def __len__(self) -> int:
+        return len(self._state.tables)
+
+    def set(self, name: str, table: Table[Any, Any]) -> "SeenTables":
+        """The copy shares the other parts, so that a table that nobody wrote stays the same object."""
+        copy = SeenTables(self._state, self._items)
+        copy._parts, copy._written = self._parts, self._written | {name: table}
+        return copy
 
 
 def _window(
@@ -91,6 +129,8 @@ def _window(
     whole = table.of(state)
     if table.whole:
         return whole
+    if table.item is None:
+        return Window(whole, items.__contains__, lambda: table.keys_at(state, items))
     return Window(
         whole,
         lambda key: key in whole and table.item_of(key, whole[key]) in items,

@@ -4,7 +4,7 @@ Writes are stored beside the table, which stays unchanged, and return a new wind
 window never shows a key outside its part.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from enum import Enum
 from typing import Any, Final, Generic, TypeVar
 
@@ -21,6 +21,7 @@ class _Mark(Enum):
 
 _GONE: Final = _Mark.GONE
 _UNWRITTEN: Final = _Mark.UNWRITTEN
+_NOTHING: Final[Map[Any, Any]] = Map()
 
 
 class Window(Mapping[Key, Value], Generic[Key, Value]):
@@ -37,7 +38,7 @@ class Window(Mapping[Key, Value], Generic[Key, Value]):
         self._whole = whole
         self._sees = sees
         self._keys = keys
-        self._written: Map[Key, Value | _Mark] = Map()
+        self._written: Map[Key, Value | _Mark] = _NOTHING
 
     def set(self, key: Key, value: Value) -> "Window[Key, Value]":
         return self._with(key, value)
@@ -62,6 +63,9 @@ class Window(Mapping[Key, Value], Generic[Key, Value]):
             return self._whole.get(key, default) if self._sees(key) else default
         return default if found is _GONE else found
 
+    def __contains__(self, key: Any) -> bool:
+        return self.get(key, _GONE) is not _GONE
+
     def __iter__(self) -> Iterator[Key]:
         listed = dict.fromkeys(self._keys()) | dict.fromkeys(self._written)
         return (key for key in listed if key in self)
@@ -79,9 +83,9 @@ class Window(Mapping[Key, Value], Generic[Key, Value]):
         return self._written.keys()
 
 
-def changed(before: Mapping[Key, Value], after: Mapping[Key, Value]) -> Iterator[Key]:
+def changed(before: Mapping[Key, Value], after: Mapping[Key, Value]) -> Sequence[Key]:
     """The keys of a window whose value differs from that before; only written keys are compared."""
     assert isinstance(after, Window), "decisions are made on slices alone"
     if after is before:
-        return iter(())
-    return (key for key in after.written() if after.get(key) != before.get(key))
+        return ()
+    return [key for key in after.written() if after.get(key) != before.get(key)]

@@ -34,8 +34,10 @@ def declared(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     with monkeypatch.context() as patch:
         patch.setattr("bot.features.FEATURES", (*features(), feature))
         tables.declared.cache_clear()
+        tables._by_name.cache_clear()
         yield
     tables.declared.cache_clear()
+    tables._by_name.cache_clear()
 
 
 def noted() -> State:
@@ -73,6 +75,17 @@ def test_a_slice_shows_what_belongs_to_its_items() -> None:
 
     assert dict(STARS.of(part)) == {HERE: 0, THERE: 4}
     assert dict(NOTES.of(part)) == {Origin(HERE, CommentId(7)): "note 0"}
+
+
+def test_a_branch_of_a_slice_shares_what_it_does_not_write() -> None:
+    part = slice_of(noted(), [keys.item_key(HERE)])
+    branch = part.branch()
+    STARS.put(branch, HERE, 4, Index(9))
+
+    assert NOTES.of(branch) is NOTES.of(part)
+    assert (STARS.of(part)[HERE], STARS.of(branch)[HERE]) == (0, 4)
+    assert [[*one.changed(part, branch)] for one in (STARS, NOTES)] == [[HERE], []]
+    assert {*branch.tables} == {*noted().tables}
 
 
 def test_a_snapshot_holds_it_and_no_empty_one() -> None:
