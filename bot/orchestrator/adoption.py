@@ -21,6 +21,8 @@ def adopted(repo: RepoId, state: State) -> bool:
 
 def changed(before: State, after: State) -> bool:
     """Whether ecos was adopted somewhere."""
+    if before.tables is after.tables:
+        return False
     return any(table.of(before) is not table.of(after) for table in _allowed())
 
 

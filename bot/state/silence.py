@@ -3,7 +3,6 @@
 from functools import cache
 
 from bot.record.features import with_features
-from bot.state import window
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Instant, IssueId
@@ -17,10 +16,7 @@ def silent_until(item: IssueId, state: State) -> Instant:
 
 def changed(before: State, after: State) -> frozenset[IssueId]:
     """The items of a slice for which that time has changed."""
-    if after is before:
-        return frozenset()
-    tables = [(table.of(before), table.of(after)) for table in _silences()]
-    return frozenset(item for old, new in tables for item in window.changed(old, new))
+    return frozenset(item for table in _silences() for item in table.changed(before, after))
 
 
 @cache

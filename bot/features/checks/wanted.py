@@ -105,7 +105,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     """Every pull request whose check may say something else now."""
     after = changes.after
     changed = {*_changed(inbound, changes)}
-    for item in sorted(changed | beside(changed, after)):
+    for item in sorted(changed | beside(changed, after)) if changed else ():
         known, home = after.items.get(item), after.repositories.get(item.repo)
         if home is None or home.installation is None:
             continue
@@ -119,7 +119,7 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
     before, after = changed.before, changed.after
     yield from changed.again
     for table in (WAIVED, QUEUED):
-        yield from window.changed(table.of(before), table.of(after))
+        yield from table.changed(before, after)
     heads = {*window.changed(before.heads, after.heads)}
     yield from heads
     for item in heads:

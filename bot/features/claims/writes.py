@@ -67,7 +67,7 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
                 yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
         elif was and now and now.stage is Stage.DONE and now != was:
             yield Close(item, situation.now)
-    for item in sorted(window.changed(MARKS.of(changes.before), MARKS.of(changes.after))):
+    for item in sorted(MARKS.changed(changes.before, changes.after)):
         if before.get(item) == after.get(item):  # an assignment that came after its claim had ended
             late = {*marked(item, changes.after).ours} - {*marked(item, changes.before).ours}
             yield from (Assign(item, login) for login in sorted(late))

@@ -19,16 +19,24 @@ from bot.vocabulary import IssueId, TextId
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
     """Refresh each section that is affected by the changes."""
+    known, after = before.known, changes.after
+    items = sorted(window.changed(known.items, after.items))
+    rewritten = [item for item in items if _body(known, item) != _body(after, item)]
+    moving = isinstance(inbound, RepositoryChanged | InstallationChanged | ItemTransferred)
     for purpose in Purpose:
-        items = _affected(purpose, inbound, before.known, changes)
-        yield from (Refresh(item, ASPECTS[purpose]) for item in items)
+        affected = _affected(purpose, changes, rewritten)
+        if moving:
+            affected += _telling_too_much(purpose, after)
+        if moving and not isinstance(inbound, ItemTransferred):
+            affected += _sections(purpose, changes)
+        for item in affected:
+            yield Refresh(item, ASPECTS[purpose])
 
 
 def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
     """Delete the proposal of a draft that has ended, if it may show an erased note or its news waits again."""
-    old, new = OPEN.of(before.known), OPEN.of(changes.after)
-    for name in sorted(window.changed(old, new)):
-        ended = None if name in new else old.get(name)
+    for name in sorted(OPEN.changed(before.known, changes.after)):
+        ended = None if name in OPEN.of(changes.after) else OPEN.of(before.known).get(name)
         if ended is None or ended.comment is None:
             continue
         unedited = ended.is_update and ended.engine is not Engine.PERSON
@@ -37,21 +45,24 @@ def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator
             yield Withdraw(ended.item, ended.comment)
 
 
-def _affected(
-    purpose: Purpose, inbound: Inbound, known: State, changes: Changes
-) -> Iterator[IssueId]:
-    after = changes.after
-    for item in changes.again:
-        if item in SECTIONS[purpose].of(after) or (item, ASPECTS[purpose]) in after.own:
-            yield item
-    for item in sorted(window.changed(SECTIONS[purpose].of(known), SECTIONS[purpose].of(after))):
-        if _written(purpose, known, item) != _written(purpose, after, item):
-            yield item
-    yield from _roomier(purpose, known, after)
-    if isinstance(inbound, RepositoryChanged | InstallationChanged | ItemTransferred):
-        yield from _telling_too_much(purpose, after)
-    if isinstance(inbound, RepositoryChanged | InstallationChanged):
-        yield from _sections(purpose, changes)
+def _affected(purpose: Purpose, changes: Changes, rewritten: list[IssueId]) -> list[IssueId]:
+    """``rewritten``: the issues whose body changed. An approved section that did not fit may fit there now."""
+    before, after = changes.before, changes.after
+    sections, aspect = SECTIONS[purpose], ASPECTS[purpose]
+    found = [
+        one for one in changes.again if one in sections.of(after) or (one, aspect) in after.own
+    ]
+    if changed := sorted(sections.changed(before, after)):
+        found += (
+            one
+            for one in changed
+            if _written(purpose, before, one) != _written(purpose, after, one)
+        )
+    for item in rewritten:
+        own = after.own.get((item, aspect))
+        if own and SectionEnded(SectionEnd.UNPLACED) in own.details:
+            found.append(item)
+    return found
 
 
 def _telling_too_much(purpose: Purpose, state: State) -> Iterator[IssueId]:
@@ -67,17 +78,6 @@ def _written(purpose: Purpose, state: State, item: IssueId) -> object:
     """What is to be written in the section of ``item``, without who keeps it up to date, which is not shown."""
     section = SECTIONS[purpose].of(state).get(item)
     return section and (section.body, section.by_hand)
-
-
-def _roomier(purpose: Purpose, before: State, after: State) -> list[IssueId]:
-    """The issues whose approved section did not fit, and whose body changed: it may fit now."""
-    unplaced = (
-        item
-        for item in window.changed(before.items, after.items)
-        if (own := after.own.get((item, ASPECTS[purpose])))
-        and SectionEnded(SectionEnd.UNPLACED) in own.details
-    )
-    return sorted(item for item in unplaced if _body(before, item) != _body(after, item))
 
 
 def _body(state: State, item: IssueId) -> TextId | None:

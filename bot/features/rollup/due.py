@@ -17,7 +17,6 @@ from bot.record.inbound import (
     RepositoryChanged,
 )
 from bot.record.link import Link
-from bot.state import window
 from bot.state.claims import HOLDING, closed_by, taken
 from bot.state.model import State
 from bot.state.visibility import may_know
@@ -66,13 +65,13 @@ def _taken(changed: Changes) -> Iterator[IssueId]:
     before, after = changed.before, changed.after
     items = {one for pull in changed.faces for one in closed_by(pull, after)}
     for table in HOLDING:
-        items.update(window.changed(table.of(before), table.of(after)))
+        items.update(table.changed(before, after))
     return (one for one in items if taken(one, before) != taken(one, after))
 
 
 def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]:
     """The master issues that show a pull request or a default branch whose failing workflows are others than before."""
-    for item in window.changed(RUNS.of(changed.before), RUNS.of(changed.after)):
+    for item in RUNS.changed(changed.before, changed.after):
         if failing(changed.before, item) == failing(changed.after, item):
             continue
         if item.number:
