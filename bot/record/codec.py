@@ -7,6 +7,7 @@ every machine. Nothing here decides or checks rules.
 
 from collections.abc import Callable, Iterable
 from functools import cache
+from operator import attrgetter
 from typing import Any, Generic, TypeVar, Union, get_args
 
 import msgspec
@@ -40,6 +41,8 @@ _VERSION = b'{"version":'
 
 
 _TERM_STARTED = KINDS[TermStarted]
+_ERASED = KINDS[Erased]
+_NO_DETAILS = Details()
 
 
 class Tagged(msgspec.Struct, omit_defaults=True):
@@ -64,7 +67,7 @@ class _Received(msgspec.Struct, Generic[One]):
     inbound: One
 
 
-class _Decided(msgspec.Struct, Generic[One]):
+class _Decided(msgspec.Struct, Generic[One], gc=False):
     cause: str
     based_on: tuple[Read, ...]
     observed: Observed
@@ -82,7 +85,7 @@ def _spelled(value: Any) -> tuple[Tagged, ...]:
 
 def _unspelled(shape: type, value: Any) -> Details:
     assert shape is Details, f"no noun holds a {shape.__name__}"
-    return Details(*_untag_all(_decode_tagged(_encoder.encode(value)))) if value else Details()
+    return Details(*_untag_all(_decode_tagged(_encoder.encode(value)))) if value else _NO_DETAILS
 
 
 _encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_spelled)
@@ -118,7 +121,7 @@ def decode(entry: Entry) -> Payload:
 
 def erased_by(entry: Entry) -> tuple[TextId, ...]:
     """The texts that are erased once ``entry`` is committed, for the code that keeps the side table."""
-    if entry.kind != kind_of(Erased):
+    if entry.kind != _ERASED:
         return ()
     payload = decode(entry)
     assert isinstance(payload, Erased)
@@ -134,9 +137,7 @@ def to_bytes(noun: Any) -> bytes:
 
 def from_bytes(kind: str, data: bytes) -> Any:
     """The value of ``kind`` that :func:`to_bytes` encoded as ``data``."""
-    if not data.startswith(_VERSION):
-        return _read(kind, data, 1)
-    version = int(data[len(_VERSION) : data.index(b",")])
+    version = int(data[len(_VERSION) : data.index(b",")]) if data.startswith(_VERSION) else 1
     return _read(kind, data, version)
 
 
@@ -220,24 +221,19 @@ def _at_once(
 
 def _today(kind: str, noun: type) -> type:
     """Like :class:`Tagged`, for one kind, with the value decoded already."""
-    data = {Reply: _Reply, OperatorAnswered: _OperatorAnswered}.get(noun, noun)
-    return msgspec.defstruct(
-        noun.__name__, [("data", data)], tag_field="kind", tag=kind, forbid_unknown_fields=True
-    )
+    options: dict[str, Any] = {"tag_field": "kind", "tag": kind, "forbid_unknown_fields": True}
+    if noun not in _MADE:
+        return msgspec.defstruct(noun.__name__, [("data", noun)], gc=False, **options)
+    shape, made = _MADE[noun]
+    options["namespace"] = {"data": property(lambda one: made(one.wire))}
+    return msgspec.defstruct(noun.__name__, [("wire", shape)], rename={"wire": "data"}, **options)
 
 
-def _bare(one: Any) -> Any:
-    noun = one.data
-    made = _MADE.get(type(noun))
-    return noun if made is None else made(noun)
+_bare = attrgetter("data")
 
 
 def _wire(noun: Any) -> Any:
     match noun:
-        case Reply():
-            return _Reply(noun.item, _tag_all(noun.messages), noun.mistaken)
-        case OperatorAnswered():
-            return _OperatorAnswered(_tag_all(noun.messages))
         case Received():
             return _Received(tag(noun.inbound))
         case Decided():
@@ -250,16 +246,20 @@ def _wire(noun: Any) -> Any:
                 _tag_all(noun.facts),
                 _tag_all(noun.actions),
             )
+        case Reply():
+            return _Reply(noun.item, _tag_all(noun.messages), noun.mistaken)
+        case OperatorAnswered():
+            return _OperatorAnswered(_tag_all(noun.messages))
         case _:
             return noun
 
 
 def _tag_all(nouns: Iterable[Any]) -> tuple[Tagged, ...]:
-    return tuple(tag(noun) for noun in nouns)
+    return tuple(map(tag, nouns))
 
 
 def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
-    return tuple(untag(one) for one in tagged)
+    return tuple(map(untag, tagged))
 
 
 def _reply(wire: _Reply) -> Reply:
@@ -270,8 +270,11 @@ def _answered(wire: _OperatorAnswered) -> OperatorAnswered:
     return OperatorAnswered(_untag_all(wire.messages))
 
 
-_MADE: dict[type, Callable[[Any], Any]] = {_Reply: _reply, _OperatorAnswered: _answered}
-"""The functions that make a value from its format in the log, if that differs."""
+_MADE: dict[type, tuple[type, Callable[[Any], Any]]] = {
+    Reply: (_Reply, _reply),
+    OperatorAnswered: (_OperatorAnswered, _answered),
+}
+"""Values whose format in the log differs: that format, and the function that makes the value from it."""
 
 
 def _received(wire: _Received[One], noun: Callable[[One], Any]) -> Received:

@@ -57,6 +57,8 @@ class Details:
 
     def __or__(self, newer: "Details") -> "Details":
         """These details, with ``newer`` ones in place of those of the same class."""
+        if not self._all:
+            return newer
         told = {type(one) for one in newer}
         return Details(*(one for one in self._all if type(one) not in told), *newer)
 

@@ -21,8 +21,8 @@ from bot.state.model import State
 from bot.state.owed import Doom
 from bot.vocabulary import Index, IssueId
 
-_REMOVING = frozenset((EvidenceStated, ItemRemoved, RepositoryRemoved, InstallationRemoved))
-"""The facts after which texts may be gone; most are others."""
+_REMOVING = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
+"""The facts after which texts are gone, besides the statement of a deleted comment."""
 
 
 def doom(branch: State, fact: Fact, cause: str, index: Index) -> None:
@@ -30,7 +30,8 @@ def doom(branch: State, fact: Fact, cause: str, index: Index) -> None:
 
     A repository may return, so texts that arrived after the webhook about its removal are kept.
     """
-    if type(fact) not in _REMOVING:
+    deleted = type(fact) is EvidenceStated and fact.at == GONE
+    if not deleted and type(fact) not in _REMOVING:
         return
     for place, why in _gone(branch, fact):
         waiting = branch.waiting.get(cause)
@@ -100,7 +101,7 @@ def place_at(origin: Origin) -> Place:
 def _gone(state: State, fact: Fact) -> Iterator[tuple[Place, str]]:
     match fact:
         case EvidenceStated(origin):
-            if fact.at == GONE and origin.comment:
+            if origin.comment:
                 yield place_at(origin), "the comment was deleted"
         case ItemRemoved(item, None):
             yield Place(item.repo, item.number), "the item was deleted"

@@ -15,7 +15,7 @@ from bot.frozen import replace
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
 from bot.record.comment_place import comment_place
-from bot.record.entry import Committed
+from bot.record.entry import Committed, Entry
 from bot.record.group import GroupChanged
 from bot.record.inbound import FeatureInbound, ImportEnded, Inbound, OperatorSpoke, SweepDue
 from bot.record.payload import (
@@ -31,6 +31,7 @@ from bot.record.payload import (
     ParkedChoice,
     Payload,
     PolicyAdopted,
+    Read,
     Received,
     Reconciled,
     Settled,
@@ -55,8 +56,10 @@ def evolve(state: State, committed: Committed) -> State:
 
 def fold(state: State, committed: Committed, payload: Payload | None) -> State:
     """:func:`evolve` for a payload that is decoded already; ``None`` for a repeated entry, which changes nothing."""
-    branch = state.branch()
-    _write(branch, committed, payload)
+    branch, entry = state.branch(), committed.entry
+    _pass(branch, entry)
+    if payload is not None:
+        apply(branch, payload, entry.key, entry.index)
     return branch
 
 
@@ -67,39 +70,38 @@ def fold_to(entries: Iterable[Committed], upto: Index, start: State | None = Non
     """
     state = (State() if start is None else start).transient()
     for committed in entries:
-        if committed.entry.index > upto:
-            break
         entry = committed.entry
-        comment = comment_place(entry) if committed.first else None
-        if comment is not None:
-            _write(state, committed, None)
+        if entry.index > upto:
+            break
+        _pass(state, entry)
+        if not committed.first:
+            continue
+        if entry.kind == _RECEIVED and (comment := comment_place(entry)) is not None:
             erasing.doom_words(state, comment.origin, entry.key, entry.index)
             _await(state, entry.key, entry.index, comment.repo)
         else:
-            _write(state, committed, codec.decode(entry) if committed.first else None)
+            apply(state, codec.decode(entry), entry.key, entry.index)
     return state.persistent()
 
 
-def _write(branch: State, committed: Committed, payload: Payload | None) -> None:
-    entry = committed.entry
+def _pass(branch: State, entry: Entry) -> None:
+    """What every entry changes, also a repeated one."""
     if entry.index != branch.applied + 1:
         raise BrokenInvariant(f"entry {entry.index} after {branch.applied}: the log has a gap")
     branch.applied = entry.index
     branch.recorded_at = entry.recorded_at
     if entry.kind == _RECEIVED:
         deliveries.come(branch, entry.key)
-    if payload is not None:
-        apply(branch, payload, entry.key, entry.index)
 
 
 def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
     """Apply one payload to ``branch``, whose ``recorded_at`` is already that of the entry."""
     match payload:
-        case Received(inbound):
-            erasing.doom_late(branch, inbound, key, index)
-            _await(branch, key, index, _repo(inbound))
         case Decided():
             _decide(branch, payload, index)
+        case Received():
+            erasing.doom_late(branch, payload.inbound, key, index)
+            _await(branch, key, index, _repo(payload.inbound))
         case Attempting():
             outbox.begin(branch, payload, payload.at or branch.recorded_at)
         case Done():
@@ -147,8 +149,16 @@ def _await(branch: State, cause: str, index: Index, repo: RepoId | None) -> None
 
 def holds(state: State, decided: Decided) -> bool:
     """Whether nothing that ``decided`` was based on has changed since."""
+    return stand(decided.based_on, state)
+
+
+def stand(reads: Iterable[Read], state: State) -> bool:
+    """Whether each key still has the version that was read."""
     versions = state.versions
-    return all(versions.get(read.key, 0) == read.version for read in decided.based_on)
+    for read in reads:  # noqa: SIM110 twice as fast as all(), and every decision needs it
+        if versions.get(read.key, 0) != read.version:
+            return False
+    return True
 
 
 def writes(state: State, payload: Decided | Done | Failed | Settled) -> frozenset[str]:
@@ -194,7 +204,8 @@ def _carry_out(branch: State, decided: Decided, index: Index) -> None:
     for fact in decided.facts:
         erasing.doom(branch, fact, decided.cause, index)
         facts.fold(branch, fact, index, now)
-    outbox.enqueue(branch, decided, index, now)
+    if decided.actions:
+        outbox.enqueue(branch, decided, index, now)
 
 
 def _repo(inbound: Inbound) -> RepoId | None:

@@ -29,20 +29,24 @@ NO_RECORD = LinkRecord()
 def state_evidence(branch: State, origin: Origin, statement: Statement, index: Index) -> None:
     """Replace what the text at ``origin`` proves."""
     before = branch.statements.get(origin)
-    proofs: dict[Link, list[Proof]] = (
-        {evidence.link: [] for evidence in before.evidence} if before else {}
-    )
-    for evidence in statement.evidence:
-        fresh = proofs.setdefault(evidence.link, [])
-        proof = Proof(origin, evidence.words, statement.provenance, statement.at)
-        if proof not in fresh:
-            fresh.append(proof)
-    for link, fresh in proofs.items():
-        _prove(branch, link, origin, fresh, index)
+    if statement.evidence or (before is not None and before.evidence):
+        for link, fresh in _proofs(origin, before, statement).items():
+            _prove(branch, link, origin, fresh, index)
     if before is None:
         _list_origin(branch, origin)
     branch.statements = branch.statements.set(origin, statement)
     touch(branch, origin.item, index)
+
+
+def _proofs(origin: Origin, before: Statement | None, now: Statement) -> dict[Link, list[Proof]]:
+    """What ``now`` proves of each link that one of the two statements is about."""
+    proofs: dict[Link, list[Proof]] = {one.link: [] for one in before.evidence} if before else {}
+    for evidence in now.evidence:
+        fresh = proofs.setdefault(evidence.link, [])
+        proof = Proof(origin, evidence.words, now.provenance, now.at)
+        if proof not in fresh:
+            fresh.append(proof)
+    return proofs
 
 
 def place(branch: State, origin: Origin, statement: Statement) -> None:
@@ -228,7 +232,9 @@ def still(vouch: Vouch, proofs: tuple[Proof, ...]) -> Vouch | None:
 
 def proving(texts: tuple[TextId, ...], proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
     """Those of ``texts`` that are among ``proofs``."""
-    proving = {proof.words.text for proof in proofs} if texts else set()
+    if not texts:
+        return ()
+    proving = {proof.words.text for proof in proofs}
     return tuple(text for text in texts if text in proving)
 
 

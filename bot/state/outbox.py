@@ -15,7 +15,6 @@ from bot.record.action import (
     Withdraw,
     action_id,
 )
-from bot.record.detail import Details
 from bot.record.message import LimitReached
 from bot.record.payload import Attempting, Decided, Done, Failed, Settled
 from bot.state import graph, refusals
@@ -229,7 +228,7 @@ def _keep_own(branch: State, pending: Pending, done: Done, index: Index, now: In
     place = _place(refresh)
     stands = kept()[refresh.aspect].stands(done)
     before = branch.own.get(place)
-    details = (before.details if before else Details()) | done.details
+    details = before.details | done.details if before else done.details
     if stands is None and done.details:
         left = before or Own(None, None, Index(0), now)
         branch.own = branch.own.set(place, replace(left, details=details))

@@ -15,7 +15,10 @@ def last_refusal(state: State, action: Action) -> Refused | None:
 
 def keep(branch: State, action: Action, refused: Refused | None) -> None:
     """Note how GitHub refused ``action``, or that it is done."""
-    what, before = _what(action), branch.refused.get(action.item, ())
+    before = branch.refused.get(action.item, ())
+    if refused is None and not before:
+        return
+    what = _what(action)
     kept = tuple(one for one in before if one.what != what)
     if refused is not None and what is not None:
         kept = (*kept, Refusal(what, refused))
