@@ -9,6 +9,7 @@ import re
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
+from itertools import chain, islice
 from pathlib import Path
 from typing import Any, Self
 
@@ -23,9 +24,12 @@ from bot.record.entry import BATCH_LIMIT, Committed, Entry
 from bot.record.text import Place, text_id
 from bot.vocabulary import Index, Instant, StateHash, TextId
 
-_COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first, hash FROM entries
+_COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM entries
     WHERE hash IS NOT NULL AND """
-_PAGE = _COMMITTED + "idx > ? ORDER BY idx LIMIT ?"
+_PAGE = (
+    _COMMITTED + "idx > ? ORDER BY idx"
+)  # SQLite compiles a statement with "LIMIT ?" anew each time
+_HASHES = "SELECT hash FROM entries WHERE hash IS NOT NULL AND idx > ? ORDER BY idx LIMIT ?"
 _ENTRY = _COMMITTED + "idx = ?"
 _BY_KEY = _COMMITTED + "key = ? ORDER BY idx"
 _NEWEST = _COMMITTED + "kind = ? ORDER BY idx DESC LIMIT 1"
@@ -79,15 +83,28 @@ class LedgerReader:
         return row[0] if row else None
 
     def page(self, after: Index, limit: int = PAGE) -> tuple[Committed, ...]:
-        return tuple(map(_committed, self._rows(after, limit)))
+        page: list[Committed] = []
+        size = 0
+        with self._reading, closing(self._reader.execute(_PAGE, (after,))) as rows:
+            for index, term, kind, key, payload, recorded_at, first in islice(rows, limit):
+                page.append(
+                    Committed(Entry(index, term, kind, key, payload, recorded_at), first == 1)
+                )
+                size += len(payload)
+                if size >= BATCH_LIMIT:
+                    break
+        return tuple(page)
 
     def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
+        return chain.from_iterable(self._pages(after, limit))
+
+    def _pages(self, after: Index, limit: int | None) -> Iterator[tuple[Committed, ...]]:
         left = limit
         while left is None or left > 0:
             page = self.page(after, PAGE if left is None else min(PAGE, left))
             if not page:
                 return
-            yield from page
+            yield page
             after = page[-1].entry.index
             left = None if left is None else left - len(page)
 
@@ -208,22 +225,10 @@ class LedgerReader:
 
     def _everything(self) -> Iterator[tuple[Committed, bytes]]:
         after = Index(0)
-        while rows := self._rows(after, PAGE):
-            yield from ((_committed(row), row[7]) for row in rows)
-            after = rows[-1][0]
-
-    def _rows(self, after: Index, limit: int) -> list[Row]:
-        rows: list[Row] = []
-        size = 0
-        with self._reading:
-            cursor = self._reader.execute(_PAGE, (after, limit))
-            for row in cursor:
-                rows.append(row)
-                size += len(row[4])
-                if size >= BATCH_LIMIT:
-                    break
-            cursor.close()
-        return rows
+        while page := self.page(after):
+            hashes = self._all(_HASHES, (after, len(page)))
+            yield from zip(page, (digest for (digest,) in hashes), strict=True)
+            after = page[-1].entry.index
 
     def _one(self, sql: str, values: tuple[Any, ...]) -> Row | None:
         rows = self._all(sql, values)
