@@ -8,6 +8,9 @@ too. One with ``field(compare=False)`` or its own ``__init__`` needs the standar
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
+VALUES = ("bot.vocabulary", "bot.record.", "bot.state.")
+"""The frozen types of these modules are never part of a reference cycle, so the garbage collector skips them."""
+
 if TYPE_CHECKING:
     from dataclasses import dataclass as dataclass  # noqa: PLC0414 modules import these from here
     from dataclasses import field as field  # noqa: PLC0414
@@ -30,6 +33,8 @@ else:
                 return cls  # it inherits from a struct, with its options
             bases = (base for base in cls.__bases__ if base is not object)
             body = {k: v for k, v in vars(cls).items() if k not in ("__dict__", "__weakref__")}
+            if options.get("frozen") and cls.__module__.startswith(VALUES):
+                options = options | {"gc": False}
             return StructMeta(cls.__name__, (Struct, *bases), body, **options)
 
         def _described(struct: Any) -> type:

@@ -18,36 +18,36 @@ class CommentPlace:
     origin: Origin
 
 
-class _Repository(msgspec.Struct):
+class _Repository(msgspec.Struct, gc=False):
     id: RepoId
 
 
-class _Source(msgspec.Struct):
+class _Source(msgspec.Struct, gc=False):
     repository: _Repository | None
 
 
-class _Item(msgspec.Struct):
+class _Item(msgspec.Struct, gc=False):
     id: IssueId
 
 
-class _Comment(msgspec.Struct):
+class _Comment(msgspec.Struct, gc=False):
     id: CommentId
 
 
-class _CommentWritten(msgspec.Struct):
+class _CommentWritten(msgspec.Struct, gc=False):
     source: _Source
     item: _Item
     comment: _Comment
 
 
-class _Inbound(msgspec.Struct, forbid_unknown_fields=True):
+class _Inbound(msgspec.Struct, gc=False, forbid_unknown_fields=True):
     """Without a version: an entry with one may have another format."""
 
     kind: str
     data: _CommentWritten
 
 
-class _Received(msgspec.Struct):
+class _Received(msgspec.Struct, gc=False):
     inbound: _Inbound
 
 
