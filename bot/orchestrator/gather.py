@@ -27,6 +27,7 @@ from bot.vocabulary import (
     CommentId,
     InstallationId,
     Instant,
+    IssueRef,
     Permission,
     RepoId,
     UserId,
@@ -88,27 +89,31 @@ async def gather(
     """
     app = around.app or await _identify(asking, inbound, around)
     state = around.state()
-    looked = await _look(asking, inbound, state, app)
+    look = look_at(inbound, state, app)
+    looked = await asking.look(look) if look.texts else Looked({}, {}, look)
     questions = Questions(inbound, state, app, Hand(looked.contents, around.salt, targets))
     examined = False
-    for incoming in looked.look.spoken if looked.look is not None else ():
+    for incoming in look.spoken:
         heard = hear(incoming, looked)
         if heard is not None:
             questions.ask_about(heard)
             examined |= _examined(heard.reading)
-    remembered = around.rights if is_imported(inbound) else {}
     own = place_of(inbound, state)[1]
-    await _answer(asking, questions, own, remembered)
-    if around.imports and is_imported(inbound):
+    if questions.is_open():
+        await _answer(asking, questions, own, around.rights if is_imported(inbound) else {})
+    if questions.permissions and around.imports and is_imported(inbound):
         around.rights |= {(one.repo, one.user): one.permission for one in questions.permissions}
-    related = await _related(asking, inbound, state)
-    lacks = await _lacks(asking, own) if examined else None
+    found: list[Detail] = []
+    if (doubt := relation_recheck.question(inbound, state)) is not None:
+        found.append(await _related(asking, *doubt))
+    if examined and (lacks := await _lacks(asking, own)) is not None:
+        found.append(lacks)
     asked = Asked(inbound, tuple(questions.said), state, own, around.salt)
-    found: list[Detail | None] = [related, lacks]
     for need in needs():
-        details, texts = await need.ask(asked, asking)
-        found += details
-        questions.texts += texts
+        if need.ask is not None:
+            details, texts = await need.ask(asked, asking)
+            found += details
+            questions.texts += texts
     return Gathered(
         app,
         looked,
@@ -117,7 +122,7 @@ async def gather(
         frozenset(questions.wanted),
         questions.overtaken,
         tuple(questions.texts),
-        Details(*(one for one in found if one is not None)),
+        Details(*found),
     )
 
 
@@ -147,20 +152,8 @@ def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
     return min(others, default=None)
 
 
-async def _look(asking: Asking, inbound: Inbound, state: State, app: AppSeen) -> Looked:
-    """Fetch the texts that ``inbound`` brings and those that were there before, and parse the new ones."""
-    look = look_at(inbound, state, app)
-    if not look.texts:
-        return Looked({}, {}, look)
-    return await asking.look(look)
-
-
-async def _related(asking: Asking, inbound: Inbound, state: State) -> RelationSeen | None:
-    """Whether a doubtful relation exists; ``None`` where there is no doubt."""
-    asked = relation_recheck.question(inbound, state)
-    if asked is None:
-        return None
-    call, target = asked
+async def _related(asking: Asking, call: Call, target: IssueRef) -> RelationSeen:
+    """Whether a doubtful relation exists."""
 
     async def send(one: Call) -> Outcome:
         (outcome,) = await _ask(asking, (one,))

@@ -149,13 +149,10 @@ def is_imported(inbound: Inbound) -> bool:
 
 def is_late(inbound: Inbound, known: State) -> bool:
     """Whether it was listed in a repository, or for an item, that ecos lost access to before the decision."""
-    match inbound:
-        case CommentWritten(source, item, imported=True):
-            return item.id not in known.items or not _reached(source, known)
-        case ItemWritten(source, imported=True):
-            return not _reached(source, known)
-        case _:
-            return False
+    if not isinstance(inbound, (CommentWritten, ItemWritten)) or not inbound.imported:
+        return False
+    lost = isinstance(inbound, CommentWritten) and inbound.item.id not in known.items
+    return lost or not _reached(inbound.source, known)
 
 
 def _reached(source: Source, known: State) -> bool:
@@ -165,12 +162,16 @@ def _reached(source: Source, known: State) -> bool:
 
 def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, ...]:
     """The texts of ``inbound`` that may be new compared with ``known``, the item's body first."""
+    if is_late(inbound, known):
+        return ()
     return tuple(
-        replace(one, by_agent=True)
-        if one.by.bot and one.by.id != me and bot_works_in(one.by, one.origin.item.repo, known)
-        else one
-        for one in (() if is_late(inbound, known) else _spoken(inbound, known, me))
+        [_of_agent(one, known, me) if one.by.bot else one for one in _spoken(inbound, known, me)]
     )
+
+
+def _of_agent(text: IncomingText, known: State, me: UserId) -> IncomingText:
+    agent = text.by.id != me and bot_works_in(text.by, text.origin.item.repo, known)
+    return replace(text, by_agent=True) if agent else text
 
 
 def brought(inbound: Inbound, text: TextId) -> IncomingText | None:
@@ -183,13 +184,9 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
     match inbound:
         case TextDue():
             return _again(inbound, known)
-        case CommentWritten(imported=True):
-            return _comment(inbound, known, me)
-        case CommentWritten(_, item):
-            return (
-                *_body(item, item.author, known),
-                *_comment(inbound, known, me),
-            )
+        case CommentWritten():
+            body = () if inbound.imported else _body(inbound.item, inbound.item.author, known)
+            return body + _comment(inbound, known, me)
         case CommentDeleted(_, item):
             return _body(item, item.author, known)
         case ItemWritten(Source(sender=Actor(id=by)), change=ItemChange.EDITED) if by == me:

@@ -38,8 +38,7 @@ class Asked:
     salt: Callable[[], bytes]
 
 
-async def _nothing(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[Text, ...]]:
-    return (), ()
+Answers = tuple[tuple[Detail, ...], tuple[Text, ...]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,10 +50,8 @@ class Needs:
     """
 
     keys: Callable[[Inbound, State], Iterable[str]]
-    people: Callable[[Inbound, State], Iterable[Actor]] = lambda inbound, state: ()
-    ask: Callable[[Asked, Asking], Awaitable[tuple[tuple[Detail, ...], tuple[Text, ...]]]] = (
-        _nothing
-    )
+    people: Callable[[Inbound, State], Iterable[Actor]] | None = None
+    ask: Callable[[Asked, Asking], Awaitable[Answers]] | None = None
 
 
 def needs() -> tuple[Needs, ...]:

@@ -84,7 +84,8 @@ class Questions:
         self._repositories: dict[RepoName, RepositorySnapshot] = {}
         self._elsewhere: dict[tuple[Actor, RepoId], None] = {}
         for one in needs():
-            self._actors |= dict.fromkeys(one.people(inbound, state))
+            for actor in one.people(inbound, state) if one.people else ():
+                self._actors[actor] = None
         if isinstance(inbound, OperatorSpoke):
             meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
             self._hear(meant, None, None)
@@ -98,9 +99,13 @@ class Questions:
             reading.claims or reading.placed
         ) and incoming.by.login:  # a deleted account has no right
             self._actors[incoming.by] = None
-        self._name((claim.mention for claim in reading.claims), self._spoken_in)
+        self._name([claim.mention for claim in reading.claims], self._spoken_in)
         for one in reading.placed:
             self._hear(one.command, incoming.origin.item, incoming.by)
+
+    def is_open(self) -> bool:
+        """Whether there may be anything to ask: most texts name no item and contain no command."""
+        return bool(self._actors or self._refs or self._elsewhere or self.unclear_comment())
 
     def rights_elsewhere(self) -> dict[tuple[Actor, RepoId], Call]:
         """Calls for the rights of people whose command does something in another repository."""
@@ -237,10 +242,8 @@ class Questions:
         )
 
     def _changed(self, before: ItemSnapshot, own: ItemSnapshot) -> bool:
-        return any(
-            self._words(old) != self._words(new)
-            for old, new in ((before.title, own.title), (before.body, own.body))
-        )
+        words = self._words
+        return words(before.title) != words(own.title) or words(before.body) != words(own.body)
 
     def _words(self, text: TextId | None) -> str:
         return self._contents.get(text, "") if text is not None else ""

@@ -14,7 +14,7 @@ from bot.record.inbound import (
 )
 from bot.state import keys
 from bot.state.model import State
-from bot.vocabulary import InstallationId, IssueId, Relation
+from bot.vocabulary import InstallationId, IssueId, Relation, RepoId
 
 DEPENDANTS = 50
 """So many of the items that wait for a changed item are read, so that the size of a decision is limited."""
@@ -25,7 +25,8 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
     lane = lane_of(inbound)
     if lane is not None:
         yield keys.item_key(lane)
-        yield from (keys.item_key(one) for one in _dependants(lane, state)[:DEPENDANTS])
+        if lane in state.links_of:
+            yield from map(keys.item_key, _dependants(lane, state)[:DEPENDANTS])
     if isinstance(inbound, RelationChanged):
         yield keys.item_key(inbound.link.target)
     if isinstance(inbound, ItemDeleted):
@@ -40,14 +41,19 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
             yield keys.item_key(inbound.to.id)
     if isinstance(inbound, InstallationChanged):
         yield from _refused(inbound.installation, state)
-    changed = repositories_of(inbound)
-    for item, links in state.links_of.items() if changed else ():
+    if changed := repositories_of(inbound):
+        yield from _showing(changed, state)
+
+
+def _showing(changed: frozenset[RepoId], state: State) -> Iterator[str]:
+    """Where ecos may show something of these repositories."""
+    for item, links in state.links_of.items():
         if item.repo in changed:
             yield from (keys.item_key(end) for one in links for end in (one.source, one.target))
-    for (item, _), own in state.own.items() if changed else ():
+    for (item, _), own in state.own.items():
         if own.names and changed.intersection((item.repo, *own.names)):
             yield keys.item_key(item)
-    for item, spoken in state.spoken.items() if changed else ():
+    for item, spoken in state.spoken.items():
         if any(one.names and changed.intersection((item.repo, *one.names)) for one in spoken):
             yield keys.item_key(item)
 

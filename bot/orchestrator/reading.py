@@ -26,8 +26,7 @@ def read(look: Look, words: Callable[[TextId], str | None]) -> Looked:
 
 
 def fetched(look: Look, words: Callable[[TextId], str | None]) -> dict[TextId, str]:
-    found = ((text, words(text)) for text in look.texts)
-    return {text: content for text, content in found if content is not None}
+    return {text: content for text in look.texts if (content := words(text)) is not None}
 
 
 def parsed(look: Look, contents: Mapping[TextId, str]) -> Looked:

@@ -36,7 +36,7 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
         found = rule(inbound, now)
         if found.facts:
             now = now.after(found.facts)
-        if found is not NOTHING:
+        if found.facts or found.actions:
             decision += found
     if now.known is situation.known and isinstance(inbound, CommentWritten) and not inbound.edited:
         return decision  # a new comment that changes nothing needs no update on GitHub

@@ -15,9 +15,11 @@ from bot.record.inbound import Inbound
 from bot.record.mistake import MistakeKind
 from bot.record.observed import AppSeen, Observed
 from bot.record.payload import Read
+from bot.state.evolve import stand
 from bot.state.facts import fold
-from bot.state.keys import POLICY, REPOSITORIES, item_key
+from bot.state.keys import item_key
 from bot.state.model import State
+from bot.state.slice import ALWAYS, reads
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.links import Claim
 from bot.text.relations import Grammar
@@ -38,6 +40,7 @@ class Reading:
 
 SILENT = Reading()
 """The reading of a text that says nothing to ecos."""
+_NO_KEYS: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,25 +127,19 @@ class Situation:
 
 def look_at(inbound: Inbound, known: State, app: AppSeen) -> Look:
     """The texts that are needed to find out what is new in ``inbound``."""
-    return _look(inbound, known, app, incoming_texts(inbound, known, app.user))
-
-
-def _look(inbound: Inbound, known: State, app: AppSeen, spoken: tuple[IncomingText, ...]) -> Look:
-    pairs = _pairs(inbound, known, spoken)
-    read = {text for pair in pairs for text in pair if text is not None}
-    read |= {incoming.replaced for incoming in spoken if incoming.replaced is not None}
-    texts = tuple(sorted(read.union(edit_conflict.texts(inbound, known, app.user))))
-    parse = tuple(
-        (text, before)
-        for incoming in spoken
-        for text, before in ((incoming.text, _settled(incoming)), (incoming.replaced, None))
-        if text is not None and not incoming.mute
-    )
+    spoken = incoming_texts(inbound, known, app.user)
+    read = {*_titles(inbound, known), *edit_conflict.texts(inbound, known, app.user)}
+    parse: list[tuple[TextId, TextId | None]] = []
+    for incoming in spoken:
+        read.update((incoming.text, incoming.before, incoming.replaced))
+        if incoming.text is not None and not incoming.mute:
+            parse.append((incoming.text, _settled(incoming)))
+        if incoming.replaced is not None and not incoming.mute:
+            parse.append((incoming.replaced, None))
     source, lane = source_of(inbound), lane_of(inbound)
     words = grammar_of(known, app, source.repository if source else None)
-    named = () if lane is None else (POLICY, REPOSITORIES, item_key(lane))
-    grounds = tuple(Read(key, known.version(key)) for key in named)
-    return Look(texts, parse, words, spoken, grounds)
+    grounds = () if lane is None else reads(known, (*ALWAYS, item_key(lane)))
+    return Look(tuple(sorted(filter(None, read))), tuple(parse), words, spoken, grounds)
 
 
 def freeze(
@@ -150,29 +147,29 @@ def freeze(
 ) -> Situation | None:
     """The situation of ``inbound``; ``None`` if the state changed and ``looked`` does not fit: then gather again."""
     before = looked.look
-    if before is not None and before.grounds and _stand(before.grounds, known):
+    if before is not None and before.grounds and stand(before.grounds, known):
         spoken = before.spoken
     else:
         look = look_at(inbound, known, observed.app)
         if look.texts and not look.asks_as(before):
             return None  # a text or a name came, went or was hidden while the texts were read
         spoken = look.spoken
-    found = (hear(incoming, looked, observed) for incoming in spoken)
-    heard = tuple(one for one in found if one is not None)
-    same = {
-        new: old
-        for new, old in _pairs(inbound, known, spoken)
-        if new is not None
-        and old is not None
-        and new in looked.contents
-        and looked.contents[new] == looked.contents.get(old)
-    }
+    heard, same = [], _same(*_titles(inbound, known), looked.contents)
+    for incoming in spoken:
+        same |= _same(incoming.text, incoming.before, looked.contents)
+        if (one := hear(incoming, looked, observed)) is not None:
+            heard.append(one)
     lost = edit_conflict.lost(inbound, known, observed.app.user, looked.contents)
-    return Situation(cause, observed, known, heard, same, lost)
+    return Situation(cause, observed, known, tuple(heard), same, lost)
 
 
-def _stand(grounds: tuple[Read, ...], known: State) -> bool:
-    return all(known.version(read.key) == read.version for read in grounds)
+def _same(
+    new: TextId | None, old: TextId | None, contents: Mapping[TextId, str]
+) -> dict[TextId, TextId]:
+    """``new`` → ``old``, if both have the same words."""
+    if new is None or old is None or new not in contents:
+        return {}
+    return {new: old} if contents[new] == contents.get(old) else {}
 
 
 def hear(
@@ -182,7 +179,7 @@ def hear(
     contents = looked.contents
     reading = looked.readings.get(incoming.text, SILENT) if incoming.text else SILENT
     placed = _commands(incoming, reading, looked)
-    keys = frozenset(one.key for one in reading.placed)
+    keys = frozenset(one.key for one in reading.placed) if reading.placed else _NO_KEYS
     stands = is_news(incoming, contents) and (
         observed is None or _same_words(incoming, contents) or not _overtaken(incoming, observed)
     )
@@ -246,17 +243,13 @@ def _overtaken(incoming: IncomingText, observed: Observed) -> bool:
     )
 
 
-def _titles(inbound: Inbound, known: State) -> list[tuple[TextId | None, TextId | None]]:
+def _titles(inbound: Inbound, known: State) -> tuple[TextId | None, TextId | None]:
+    """The item's title and the one that was there before, unless they are one text."""
     item = item_of(inbound)
     before = known.items.get(item.id) if item else None
-    return [(item.title, before.title)] if item and before else []
-
-
-def _pairs(
-    inbound: Inbound, known: State, spoken: tuple[IncomingText, ...]
-) -> list[tuple[TextId | None, TextId | None]]:
-    """Each new text, with the one that was there before."""
-    return [(incoming.text, incoming.before) for incoming in spoken] + _titles(inbound, known)
+    if item is None or before is None or item.title == before.title:
+        return None, None
+    return item.title, before.title
 
 
 def _settled(incoming: IncomingText) -> TextId | None:

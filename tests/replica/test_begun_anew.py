@@ -11,6 +11,7 @@ from bot.orchestrator import decision_worker, situation
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided, Parked, Received
+from bot.state import evolve
 from tests.replica.village import Village
 
 HOUR = 3_600_000
@@ -78,7 +79,7 @@ def test_what_is_trusted_of_gathering_is_what_would_be_found_anew(
     def freeze(cause: Any, inbound: Any, observed: Any, known: Any, looked: Any) -> Any:
         nonlocal trusted
         before = looked.look
-        if before is not None and before.grounds and situation._stand(before.grounds, known):
+        if before is not None and before.grounds and evolve.stand(before.grounds, known):
             again = situation.look_at(inbound, known, observed.app)
             assert (again, again.spoken) == (before, before.spoken)
             trusted += 1

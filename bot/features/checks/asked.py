@@ -113,7 +113,9 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
         case _:
             pass
     lane = lane_of(inbound)
-    if lane is None:
+    if lane is None or not (
+        lane in state.links_of or lane in state.heads or lane in QUEUED.of(state)
+    ):
         return
     changed = {lane, *closing(lane, state)}
     for link in state.links_of.get(lane, ()):

@@ -54,7 +54,9 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
         case ItemWritten(source, item, imported=False):
             yield from _alive(_concerned(item, state), source.sender, state)
         case CommentWritten(source, item, imported=False) if source.sender.id != situation.me:
-            items = _concerned(item, state)
+            items = [one for one in _concerned(item, state) if one in CLAIMS.of(state)]
+            if not items:
+                return
             yield from _alive(items, source.sender, state)
             if not inbound.edited and not any(one.reading.placed for one in situation.heard):
                 yield from _addressed(items, inbound, state)

@@ -47,9 +47,8 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
     for heard in situation.heard:
         if not heard.stands:
             continue
-        evidence = tuple(
-            _evidence(_claims(heard, inbound, situation.known), heard.incoming, where, situation)
-        )
+        claims = heard.reading.claims and _claims(heard, inbound, situation.known)
+        evidence = tuple(_evidence(claims, heard.incoming, where, situation)) if claims else ()
         origin = heard.incoming.origin
         part = bool(shortfall(heard, where, situation))
         known_there = origin in situation.known.statements
