@@ -67,7 +67,7 @@ class Sessions:
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         if isinstance(payload, Erased):
             self.documents.erased(payload.texts)
-        if SESSIONS.of(before) is not SESSIONS.of(after):
+        if before.tables is not after.tables and SESSIONS.of(before) is not SESSIONS.of(after):
             self._changed.ring()
 
     async def run(self) -> None:

@@ -61,7 +61,7 @@ def transition(before: State, after: State, payload: Payload | None) -> Transiti
     """``None`` for an entry that cannot lead to events."""
     if isinstance(payload, Done) and payload.action in before.outbox:
         return Transition(before, after, payload, _links(before, after, payload))
-    if not isinstance(payload, Decided):
+    if not isinstance(payload, Decided) or not (payload.facts or payload.actions):
         return None
     if payload.cause not in before.waiting or payload.cause in after.waiting:
         return None

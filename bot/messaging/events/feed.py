@@ -65,8 +65,8 @@ class Feed:
         """Raises Outage; it can then be run again."""
         await self._resume()
         while True:
-            end = monotonic() + SLICE
-            while self.behind and monotonic() < end:
+            end, upto = monotonic() + SLICE, self.state().applied
+            while self._at.applied < upto and monotonic() < end:
                 self._advance()
             if monotonic() > self._saved_at + SAVE:
                 self.save()
@@ -100,8 +100,7 @@ class Feed:
         if isinstance(payload, InboxRead):
             self.store.see(payload.holder, (payload.index, payload.nth))
         step = transition(before, after, payload)
-        changes = [one for source in sources() for one in source.changes(step)] if step else []
-        if step and changes:
+        if step and (changes := [one for source in sources() for one in source.changes(step)]):
             # The first entry has the random id of a replica, which readers never see.
             key = self._history.page(START, 1)[0].entry.key.encode()
             made = records(step, changes, self._time(step), key, self._taken)
