@@ -49,9 +49,11 @@ class Connection(HttpToolsProtocol):
         self.since = monotonic()  # the loop's own clock gives the same time to several connections
         self.request = self.cycle
         self.header = 0
+        self.idle_since: float | None = None
         self.server_state.make_room(self)
 
     def data_received(self, data: bytes) -> None:
+        self.idle_since = None
         super().data_received(data)
         cycle = self.cycle
         if cycle and cycle.scope is self.scope and (cycle.body or not cycle.more_body):
@@ -61,6 +63,23 @@ class Connection(HttpToolsProtocol):
         self.header += len(data)
         if self.header > self.server_state.limits.header and not self.transport.is_closing():
             self.refuse("header-too-large", 431, "the header is too large")
+
+    def on_body(self, body: bytes) -> None:
+        """Spare a body that comes in one piece its copies into and out of the buffer of uvicorn."""
+        cycle = self.cycle
+        if not cycle.body:
+            cycle.body = b""  # type: ignore[assignment] # adding to it copies nothing
+        elif type(cycle.body) is not bytearray:
+            cycle.body = bytearray(cycle.body)
+        super().on_body(body)
+
+    def on_response_complete(self) -> None:
+        """In place of a timer after each answer, as uvicorn has it, ``close_slow`` closes idle connections."""
+        if self.pipeline or self.transport.is_closing():
+            super().on_response_complete()
+        else:
+            self.flow.resume_reading()
+            self.idle_since = monotonic()
 
     def send_400_response(self, msg: str) -> None:
         self.server_state.count("invalid")
@@ -105,6 +124,9 @@ class Connections(ServerState):
         """Close the connections that have waited too long. To be called often."""
         now = monotonic()
         for one in self._of_http():
+            if one.idle_since is not None and now - one.idle_since >= one.timeout_keep_alive:
+                one.idle_since = None
+                one.transport.close()
             if not one.waits or one.request is not one.cycle:
                 one.since, one.request = now, one.cycle
             elif now - one.since <= self.limits.patience:

@@ -20,6 +20,7 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Received, cause_of
 from bot.vocabulary import DeliveryId, Duration
 from bot.webhooks.connection import RETRY_AFTER
+from bot.webhooks.deadline import Deadlines
 from bot.webhooks.request_body import Hung, Memory, Refused, read_body
 from bot.webhooks.share import Share
 from bot.webhooks.signature import claimed, verified
@@ -32,8 +33,6 @@ MEMORY = Share(in_all=64 * 1000 * 1000, by_address=32 * 1000 * 1000)
 _BODY_PATIENCE = Duration(10_000)
 _COMMIT_PATIENCE = Duration(5_000)
 _REST_PATIENCE = Duration(2_000)
-
-_OVERDUE = "the commit takes too long"
 
 _EVENT = re.compile(rb"[a-z0-9_]{1,60}")
 _DELIVERY = re.compile(rb"[0-9A-Za-z-]{1,100}")
@@ -90,6 +89,10 @@ class Door:
     count: Callable[[str, str], None]
     memory: Memory = field(default_factory=lambda: Memory(MEMORY))
     lag: Lag | None = None
+    _deadlines: Deadlines = field(init=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "_deadlines", Deadlines(self.hook.commit_patience / 1000))
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         headers = dict(scope["headers"])
@@ -144,7 +147,7 @@ class Door:
             )
         guid = DeliveryId(delivery.decode())
         try:
-            return await self._bounded(self.receive(event.decode(), guid, body))
+            return await self._deadlines.limit(self.receive(event.decode(), guid, body))
         except (Outage, TimeoutError) as outage:
             key = cause_of(self.hook.app_id, guid)
             _log.warning("delivery not committed", key=key, why=type(outage).__name__)
@@ -172,21 +175,6 @@ class Door:
             return TOO_MUCH
         await self.propose(proposal)
         return COMMITTED
-
-    async def _bounded(self, commit: Awaitable[Answer]) -> Answer:
-        """As ``asyncio.timeout``, but at a sixth of its cost, since every delivery needs it."""
-        task = asyncio.current_task()
-        assert task is not None, "a server answers each request in a task"
-        limit = self.hook.commit_patience / 1000
-        timer = asyncio.get_running_loop().call_later(limit, task.cancel, _OVERDUE)
-        try:
-            return await commit
-        except asyncio.CancelledError as ended:
-            if ended.args != (_OVERDUE,) or task.uncancel():
-                raise  # the task is cancelled for another reason
-            raise TimeoutError from ended
-        finally:
-            timer.cancel()
 
 
 async def _send(send: Send, answer: Answer, *, closes: bool) -> None:

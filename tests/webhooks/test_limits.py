@@ -6,10 +6,12 @@ import resource
 import socket
 import threading
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 import httpx
 import pytest
+import uvicorn
 from prometheus_client import CollectorRegistry
 from structlog.testing import capture_logs
 
@@ -85,6 +87,23 @@ def test_a_client_that_keeps_the_server_waiting_is_cut_off(sent: bytes) -> None:
     assert b" 408 " in told
     assert told.endswith(b"\r\n\r\nthe request took too long\n")
     assert refused == ["too-slow"]
+
+
+def test_an_idle_connection_is_closed_without_a_word(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("uvicorn.Config", partial(uvicorn.Config, timeout_keep_alive=0))
+    refused: list[str] = []
+    with serving(House().front(), refused.append) as url:
+        told = answer(connect(url, (UNFINISHED + b"\r\n") * 2))
+
+    assert (told.count(b"HTTP/1.1 "), told.count(b"HTTP/1.1 200 "), refused) == (2, 2, [])
+
+
+def test_a_body_in_many_pieces_is_put_together() -> None:
+    head, body = delivery(3_000)
+    head = head.replace(b"content-length: 3000", b"transfer-encoding: chunked")
+    chunks = b"".join(b"a\r\n%s\r\n" % body[at : at + 10] for at in range(0, len(body), 10))
+    with serving(House().front()) as url:
+        assert b" 202 " in answer(connect(url, head + chunks + b"0\r\n\r\n"))
 
 
 def test_a_client_that_does_not_read_its_answer_is_cut_off() -> None:
