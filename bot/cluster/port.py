@@ -4,10 +4,10 @@ Code that uses it must not depend on which one it is.
 """
 
 from collections.abc import AsyncIterator, Callable, Sequence
-from dataclasses import dataclass
 from enum import StrEnum
 from typing import Protocol
 
+from bot.frozen import dataclass
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 

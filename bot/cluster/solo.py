@@ -94,7 +94,7 @@ class Solo:
     def _ask(
         self, writer: Writer, proposals: tuple[Proposal, ...], size: int
     ) -> "asyncio.Future[tuple[Receipt, ...]]":
-        answer: asyncio.Future[tuple[Receipt, ...]] = asyncio.get_running_loop().create_future()
+        answer: asyncio.Future[tuple[Receipt, ...]] = writer.loop.create_future()
         self._waiting += len(proposals)
         writer.ask(Asked(proposals, size, answer))
         return answer
@@ -103,14 +103,12 @@ class Solo:
         """Called once for each group: gives the callers their receipts, and the entries to those who follow the log."""
         self._tail.add(committed)
         own = committed[-sum(len(asked.proposals) for asked in group) :]
-        start = 0
+        receipts = tuple([Receipt(one.entry.index, one.entry.term) for one in own])
+        end = 0
         for asked in group:
-            end = start + len(asked.proposals)
+            start, end = end, end + len(asked.proposals)
             if not asked.answer.done():
-                asked.answer.set_result(
-                    tuple(Receipt(one.entry.index, one.entry.term) for one in own[start:end])
-                )
-            start = end
+                asked.answer.set_result(receipts[start:end])
         self._waiting -= len(own)
 
     def _when_ended(self, in_flight: Sequence[Asked], fault: Exception | None) -> None:

@@ -20,7 +20,8 @@ Settled = Sequence[tuple[Committed, bytes]]
 _ROWS = 64
 """Rows per statement. Fewer calls into SQLite are faster, since each one releases and retakes Python's GIL."""
 
-_INSERT = """INSERT INTO entries
+# With the default, ABORT, SQLite would copy each page first, to undo this statement alone.
+_INSERT = """INSERT OR ROLLBACK INTO entries
     (idx, term, kind, key, stamped_at, recorded_at, first, hash, mark, payload) VALUES {}"""
 _INSERT_TEXTS = "INSERT OR IGNORE INTO texts VALUES {}"
 _ERASE = "DELETE FROM texts WHERE id IN ({})"

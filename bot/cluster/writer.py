@@ -63,7 +63,7 @@ class Writer:
         self._queue: SimpleQueue[list[Asked] | None] = SimpleQueue()
         self._waiting: deque[Asked] = deque()
         self._stopping = False
-        self._loop = asyncio.get_running_loop()
+        self.loop = asyncio.get_running_loop()
         self._thread = threading.Thread(target=self._run, name="log-writer", daemon=True)
 
     def start(self) -> None:
@@ -72,7 +72,7 @@ class Writer:
     def ask(self, asked: Asked) -> None:
         """Collect calls while more arrive, then pass them to the thread together. Call it in the loop."""
         if not self._gathered:
-            self._loop.call_soon(self._listen)
+            self.loop.call_soon(self._listen)
         self._gathered.append(asked)
         self._quiet = 0
 
@@ -97,7 +97,7 @@ class Writer:
         if self._quiet >= QUIET or len(self._gathered) >= ENOUGH:
             self._hand_over()
         else:
-            self._loop.call_soon(self._listen)
+            self.loop.call_soon(self._listen)
 
     def _hand_over(self) -> None:
         gathered, self._gathered = self._gathered, []
@@ -110,10 +110,10 @@ class Writer:
         try:
             while group := self._take():
                 committed = self._write(group)
-                self._loop.call_soon_threadsafe(self._listener.answered, group, committed)
+                self.loop.call_soon_threadsafe(self._listener.answered, group, committed)
         except Exception as error:  # noqa: BLE001 - the thread ends here; the loop reports the error
             fault = error
-        self._loop.call_soon_threadsafe(self._listener.ended, group, fault)
+        self.loop.call_soon_threadsafe(self._listener.ended, group, fault)
 
     def _take(self) -> list[Asked]:
         """The waiting calls, up to one batch; empty when the thread should end."""

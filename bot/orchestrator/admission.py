@@ -13,7 +13,7 @@ from bot.vocabulary import InstallationId
 def admitted(inbound: Inbound, state: State) -> bool:
     """Whether the event's owner belongs to the ecosystem. While no owner is known, the first one does."""
     listed, source = name_lookup.owners(state), source_of(inbound)
-    if source is not None and _is_known(source.installation, state):
+    if source is not None and _is_known(source.installation, listed, state):
         return True
     if isinstance(inbound, InstallationChanged):
         return not listed or (
@@ -29,12 +29,13 @@ def of_the_ecosystem(
     """The installations of the ecosystem's owners, oldest first; while none is known, those of the oldest's owner."""
     by_age = sorted({one.id: one for one in installations}.values(), key=lambda one: one.id)
     first = {one.account.login.casefold() for one in by_age[:1]}
-    listed = name_lookup.owners(state) or first
+    owners = name_lookup.owners(state)
+    listed = owners or first
     return tuple(
         one
         for one in by_age
         if (one.account.login.casefold() in listed and not _is_taken(one.account, state))
-        or _is_known(one.id, state)
+        or _is_known(one.id, owners, state)
     )
 
 
@@ -47,7 +48,7 @@ def _is_taken(account: Actor, state: State) -> bool:
     )
 
 
-def _is_known(installation: InstallationId | None, state: State) -> bool:
+def _is_known(installation: InstallationId | None, owners: frozenset[str], state: State) -> bool:
     """Whether the installation is known and its owner, who may have another login today, belongs to the ecosystem."""
     known = state.installations.get(installation) if installation is not None else None
-    return known is not None and known.login.casefold() in name_lookup.owners(state)
+    return known is not None and known.login.casefold() in owners

@@ -15,6 +15,7 @@ from itertools import chain
 from bot.errors import UserMistake
 from bot.text.blocks import LINE_LIMIT, Blocks, hides_what_follows, line_at, with_plain_ends
 
+_OPENING = "<!-- ecos:"
 MARKER_LIMIT = 64
 """Markers of one body that are read, at most; no section is added to a body with more."""
 
@@ -113,7 +114,7 @@ def with_sections_of(body: str, onto: str) -> str:
 def without_sections(body: str | None) -> str:
     """What people wrote: ``body`` without any section by ecos, and without the gap that separated it."""
     body = body or ""
-    return _without(body, _sections(body))
+    return _without(body, _sections(body)) if _OPENING in body else body
 
 
 def names_in(body: str) -> tuple[str, ...]:
@@ -154,7 +155,7 @@ def _sections(body: str) -> list[_Section]:
 
 
 def _markers(body: str) -> list[_Marker]:
-    if "<!-- ecos:" not in body:
+    if _OPENING not in body:
         return []
     return [
         _Marker(*found.span(), found[1] == "section", (found[2], int(found[3]), found[4]))

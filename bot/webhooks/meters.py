@@ -3,6 +3,7 @@
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cache
 
 import structlog
 from prometheus_client import CollectorRegistry, Counter, Gauge
@@ -85,6 +86,7 @@ class Meters:
             ["event", "outcome"],
             registry=registry,
         )
+        self._webhook = cache(self._webhooks.labels)  # it checks the labels and takes a lock
         self._missing = Gauge(
             "ecos_webhooks_missing",
             "Deliveries that GitHub lists as sent and that have not come; asked for again.",
@@ -97,7 +99,7 @@ class Meters:
 
     def webhook(self, event: str, outcome: str) -> None:
         """Count one delivery. An event without translation counts as ``other``."""
-        self._webhooks.labels(event if event in EVENTS else "other", outcome).inc()
+        self._webhook(event if event in EVENTS else "other", outcome).inc()
         if outcome in LIMITED:
             self._log_limit(f"webhook {outcome}")
         elif outcome not in UNCHECKED:
