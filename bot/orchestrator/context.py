@@ -260,7 +260,8 @@ class Context:
     async def read(self, look: Look) -> Looked:
         """Fetch and parse texts of the side table, long ones off the event loop."""
         contents = fetched(look, self.words)
-        if sum(len(contents[text]) for text in unread(look, contents)) <= SHORT:
+        short = sum(map(len, contents.values())) <= SHORT
+        if short or sum(len(contents[text]) for text in unread(look, contents)) <= SHORT:
             return parsed(look, contents)
         work = partial(parsed, look, contents)
         return await asyncio.get_running_loop().run_in_executor(self._reader, work)

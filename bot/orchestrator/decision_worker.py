@@ -131,7 +131,8 @@ class DecisionWorker:
         work = _Work(self._context, cause, self._context.inbounds[cause], self._context.now)
         pause: Duration | None = AT_ONCE
         while pause is not None and self._waits(cause):
-            await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
+            if pause is not AT_ONCE:
+                await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
             async with self._turns.taken(work.inbound):
                 pause = AT_ONCE
                 while pause is AT_ONCE and self._waits(cause):
@@ -227,7 +228,7 @@ def decision_on(
     cause: str, inbound: Inbound, gathered: Gathered, state: State, now: Instant
 ) -> Decided | None:
     """The decision as it will be in the log; ``None`` if everything must be gathered again."""
-    if not gathered.wanted.issuperset(keys_read(inbound, state)):
+    if state is not gathered.state and not gathered.wanted.issuperset(keys_read(inbound, state)):
         return None  # it matters elsewhere, too, since a decision that was made meanwhile
     observed = gathered.observed(now)
     known = slice_of(state, gathered.wanted)

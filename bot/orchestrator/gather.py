@@ -38,8 +38,9 @@ Rights = dict[tuple[RepoId, UserId], Permission]
 
 @dataclass(frozen=True, slots=True)
 class Gathered:
-    """The results. ``texts``: new ones that the decision's facts will name."""
+    """The results. ``state``: the one that gathering read. ``texts``: new ones that the facts will name."""
 
+    state: State
     app: AppSeen
     looked: Looked
     permissions: tuple[PermissionSeen, ...] = ()
@@ -115,6 +116,7 @@ async def gather(
             found += details
             questions.texts += texts
     return Gathered(
+        state,
         app,
         looked,
         tuple(questions.permissions),
