@@ -19,7 +19,7 @@ from bot.orchestrator.needs import ask as _ask
 from bot.orchestrator.questions import TARGET_LIMIT, Hand, Questions
 from bot.orchestrator.situation import Looked, Reading, hear, look_at
 from bot.record.detail import Detail, Details
-from bot.record.inbound import Inbound, InstallationChanged
+from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
 from bot.record.text import Text
 from bot.state.model import State
@@ -145,9 +145,11 @@ async def _identify(asking: Asking, inbound: Inbound, around: GatherDependencies
 
 
 def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
-    """The installation to ask with: the event's own, unless it is suspended or the event suspends it; else another."""
+    """The installation to ask with: the event's own, unless it is suspended or the event ends it; else another."""
     own = place_of(inbound, state)[1]
-    said = isinstance(inbound, InstallationChanged) and inbound.suspended
+    said = isinstance(inbound, InstallationChanged) and (
+        inbound.suspended or inbound.change is InstallationChange.DELETED
+    )
     if own is not None and not said and not state.suspended(own):
         return own
     others = (one for one in state.installations if one != own and not state.suspended(one))
