@@ -112,6 +112,19 @@ async def test_an_erased_text_is_in_no_file_and_a_late_replica_does_without(tmp_
         assert [one for one in tmp_path.iterdir() if b"pasted" in one.read_bytes()] == []  # noqa: ASYNC240
 
 
+async def test_a_copy_of_a_webhook_brings_back_no_erased_text(tmp_path: Path) -> None:
+    secret = salted("a pasted password", b"s" * 16)
+    webhook = [Proposal("received", "delivery", b"{}", (secret,))]
+    async with pbft_group(tmp_path) as group:
+        first = await asyncio.gather(*(group.engines[node].append(webhook) for node in (1, 2)))
+        await group.engines[0].append([codec.encode(Erased((secret.id,), "asked"), "key")])
+
+        again = await group.engines[2].append(webhook)
+
+        assert [again, again] == first
+        assert (group.ledgers[2].head().index, group.ledgers[2].text(secret.id)) == (2, None)
+
+
 async def test_a_new_executor_ends_the_term_of_the_one_before(tmp_path: Path) -> None:
     async with pbft_group(tmp_path) as group:
         executor = group.engines[0]

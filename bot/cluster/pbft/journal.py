@@ -16,8 +16,12 @@ from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_of
 from bot.consensus.pbft.storage import Executed, Kind, Ready
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
+from bot.record import codec
+from bot.record.entry import Proposal
+from bot.record.payload import Received
 from bot.vocabulary import Index, Instant, Term
 
+_RECEIVED = codec.kind_of(Received)
 _Stored = tuple[int, int, Batch]
 """The entries of a batch are after the first index, up to the second. The batch has no attachments."""
 Placed = dict[Digest, tuple[Receipt, ...] | None]
@@ -59,26 +63,45 @@ class Journal:
         """The write for ``ready``, and the results of this member's own requests."""
         slots: list[Slot] = []
         placed: Placed = {}
+        received: dict[str, Receipt] = {}
         records = [(*key, value) for key, value in ready.records.items()]
         start = self._history.tip().index
         for one in ready.executed:
             after = start + len(slots)
-            self._add(one, slots, placed)
+            self._add(one, slots, placed, received)
             bare = tuple([replace(each, attachments=()) for each in one.batch.requests])
             stored = (after, start + len(slots), replace(one.batch, requests=bare))
             records.append((Kind.BATCH.value, one.batch.seq, encode(stored)))
         end = slots[-1].index if slots else None
         return Change(slots=slots, commit_to=end, sync=ready.sync, records=records), placed
 
-    def _add(self, executed: Executed, slots: list[Slot], placed: Placed) -> None:
+    def _add(
+        self, executed: Executed, slots: list[Slot], placed: Placed, received: dict[str, Receipt]
+    ) -> None:
+        """``received``: the keys of that kind among ``slots``."""
         last, stamp = slots[-1] if slots else self._history.tip(), Instant(executed.batch.stamp)
         index, term = last.index, last.term
         for digest, request in executed.requests.items():
             proposals, first = proposals_in(request), len(slots)
             ended = request.origin == EXECUTOR and term_of(proposals) not in (None, term)
+            if request.origin != EXECUTOR and (earlier := self._earlier(proposals, received)):
+                placed[digest] = (earlier,)
+                continue
             for one in () if ended else proposals:
                 index, term = Index(index + 1), Term(term + (one.kind == TERM_STARTED))
                 slots.append(Slot(index, term, one.kind, one.key, one.payload, stamp, one.texts))
+                if one.kind == _RECEIVED:
+                    received.setdefault(one.key, Receipt(index, term))
             if request.origin == self._me:
                 receipts = tuple([Receipt(one.index, one.term) for one in slots[first:]])
                 placed[digest] = None if ended else receipts
+
+    def _earlier(
+        self, proposals: Sequence[Proposal], received: dict[str, Receipt]
+    ) -> Receipt | None:
+        """Where this webhook is already. A liar could hold back an approved copy, to bring back erased texts later."""
+        if len(proposals) != 1 or proposals[0].kind != _RECEIVED:
+            return None
+        entries = (one.entry for one in self._history.by_key(proposals[0].key))
+        known = (Receipt(one.index, one.term) for one in entries if one.kind == _RECEIVED)
+        return next(known, None) or received.get(proposals[0].key)

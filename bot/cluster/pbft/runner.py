@@ -25,7 +25,6 @@ from bot.record.entry import Proposal
 from bot.vocabulary import Instant, ReplicaId, Term
 
 TOPIC = "pbft"
-_CLAIM = [Proposal(TERM_STARTED, replica_of(EXECUTOR), b"")]
 
 Check = Callable[[NodeId, Sequence[Proposal]], Awaitable[str | None]]
 """Why the proposals from this origin must not enter the log, if so. It must end in time, and raise nothing."""
@@ -72,6 +71,8 @@ class Runner(Turns):
         self._nonces = count((now() + self._journal.start()) << 20)  # new also on a new disk
         self.node = Node(committee, self._journal, pace.options)
         self.member = self.node.member
+        # the key of a log's first entry hides the ids of events, so it must be hard to guess
+        self._claim = [Proposal(TERM_STARTED, committee.group, b"")]
         self.check: Check = anything
         self.asked: dict[Digest, _Asked] = {}
         self._others = [one for one in (EXECUTOR, *committee.replicas) if one != committee.me]
@@ -92,7 +93,7 @@ class Runner(Turns):
         return asked.answer
 
     def claim(self) -> "asyncio.Future[tuple[Receipt, ...]]":
-        return self.ask(_CLAIM, patient=True)
+        return self.ask(self._claim, patient=True)
 
     def _submit(self, asked: _Asked) -> None:
         member = self.member
@@ -137,7 +138,7 @@ class Runner(Turns):
         for digest, request in ready.checks:
             self._spawn(self._checked, digest, request)
         for digest, reason in ready.disputed:
-            self._fail(digest, Disputed(reason))
+            self._fail(digest, Disputed("".join(filter(str.isprintable, reason))))
         for digest in ready.expired:
             self._again(digest)
         self._look()
@@ -151,7 +152,7 @@ class Runner(Turns):
                 raise Malformed("ecos encodes it differently")
             if not all(is_sound(text) for one in batch for text in one.texts):
                 raise Malformed("a text has a wrong id or place")
-            if request.origin != EXECUTOR or batch != _CLAIM:
+            if request.origin != EXECUTOR or batch != self._claim:
                 admit(batch)
         except (Malformed, Refused) as error:
             refusal = f"the log cannot store it: {error}"

@@ -133,7 +133,7 @@ class Node:
                 approving.hear(member, sender, statement)
             case Status():
                 repair.hear_status(member, sender, statement)
-                if member.votes and sender not in self._assisted:  # once a tick
+                if sender not in self._assisted:  # once a tick
                     self._assisted.add(sender)
                     repair.assist(member, sender, statement)
             case _ if sender not in member.committee.replicas:

@@ -48,10 +48,12 @@ def hear_status(member: Member, sender: NodeId, status: Status) -> None:
 
 
 def assist(member: Member, to: NodeId, status: Status) -> None:
-    """Send what ``status`` shows to be missing."""
+    """Send what ``status`` shows to be missing. The executor only passes on proofs."""
     for liar, proof in member.proofs.items():
         if liar not in status.liars:
             member.send(proof, to)
+    if not member.votes:
+        return
     behind = (status.view, not status.changing) < (member.view, True)
     if behind and member.changing:
         member.send(member.changes[member.me][0], to)
