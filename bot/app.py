@@ -26,7 +26,7 @@ from bot.agents.staffing import Staffing
 from bot.cluster.collector import resting_collector
 from bot.cluster.history import Snapshot
 from bot.cluster.ledger import Ledger
-from bot.cluster.port import Agreement, Role
+from bot.cluster.port import Agreement, Log, Role
 from bot.cluster.schema import damage
 from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
@@ -151,9 +151,9 @@ class Bot:
         key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
         auth = AppAuth(str(settings.app_id), key, ground.now)
         self.github = GithubkitClient(settings.github_api_url, auth, timeout=tempo.client_timeout)
-        log = (
-            self.member.log if self.member else pbft.log(self.agreement) if pbft else self.agreement
-        )
+        log: Log = self.member.log if self.member else self.agreement
+        if pbft is not None:
+            log = pbft.log(log)
         access = Access(lambda: self.state, self.github, wall_clock)
         basis = Basis(ledger, log)
         self.messaging = Messaging(settings.data_dir, bus, basis, access, tempo.jobs)
@@ -257,7 +257,7 @@ class Bot:
         hook, group = self._hook(self.settings.app_id, secrets), self.group
         door = self.replica.door(hook, self.meters.webhook, self.pbft or self.member)
         if self.pbft is not None:
-            door = self.pbft.connect(self.replica, self._ports.github, door)
+            door = self.pbft.connect(self.replica, self.agreement, self._ports.github, door)
         leader = group.check if group else self._leader_check
         health = Health({"log": self._log_check, "leader": leader}, self.registry)
         acts = OperatorActs(self.replica, self._ports, self.settings.pages, self._report)

@@ -31,7 +31,7 @@ from bot.record.text import Place
 from bot.state.agents import bot_works_in
 from bot.state.backlog import What, backlog
 from bot.state.model import State
-from bot.vocabulary import Duration, IssueId, TextId
+from bot.vocabulary import Duration, InstallationId, IssueId, TextId
 from bot.webhooks.door import Door, Hook, Lag
 from bot.webhooks.meters import Waiting, WorkMeters
 from bot.webhooks.translate import Texts
@@ -93,6 +93,10 @@ class Replica:
     def inbounds(self) -> Mapping[str, Inbound]:
         """What each waiting cause received, oldest first."""
         return self._context.inbounds
+
+    def shut_out(self, installation: InstallationId) -> None:
+        """GitHub gives no token for it, so it may be suspended or gone."""
+        self._context.shut_out(installation)
 
     def recheck(self, send: Send) -> Recheck:
         return Recheck(self._context, self._around, send)

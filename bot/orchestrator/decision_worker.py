@@ -173,16 +173,23 @@ class DecisionWorker:
         let_in = context.state.let_in(source.installation if source else None)
         if work.failures == 0:
             work.since = context.now
-        if context.now - max(work.since, let_in) >= context.limits.outage:
+        if (
+            context.now - max(self._failing_since(work.cause, work.since, work.failures), let_in)
+            >= context.limits.outage
+        ):
             return await self._park(work.cause, OUTAGE + reason)
         again = context.put_off(work.cause, reason, work.failures)
         work.failures += 1
         return Duration(again - context.now)
 
+    def _failing_since(self, cause: str, first: Instant, failures: int) -> Instant:
+        """``first``: the time of the first of the ``failures`` that this leader has seen."""
+        return first
+
     def _disputed(self, work: _Work, reason: str) -> Duration:
         """The other replicas of a PBFT group got another result. Mostly they know a newer entry, which arrives soon."""
         context = self._context
-        work.answers, work.disputes = ResponseCache(), work.disputes + 1
+        work.answers, work.targets, work.disputes = ResponseCache(), TARGET_LIMIT, work.disputes + 1
         if work.disputes <= QUICK_DISPUTES:
             return Duration(DISPUTE_PAUSE << work.disputes)
         why = f"the other replicas refuse its decision: {reason}"

@@ -9,26 +9,53 @@ from collections.abc import Callable
 from bot.orchestrator.context import Context
 from bot.orchestrator.decision_worker import DecisionWorker
 from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.recovery import recorded_at
+from bot.orchestrator.survey_worker import is_undecided_survey
 from bot.record.payload import Payload, Received, Unparked
 from bot.vocabulary import InstallationId, Instant
 
+TRIES = 3
+"""Of each primary, before it parks a cause."""
+
+
+class _Deciding(DecisionWorker):
+    def _failing_since(self, cause: str, first: Instant, failures: int) -> Instant:
+        """A cause that waits makes the primary change, so none would see a whole day of failures by itself."""
+        waiting = self._context.state.waiting.get(cause)
+        if waiting is None or failures < TRIES:
+            return first
+        return recorded_at(self._context.history, waiting.received)
+
 
 class _AwaitedSurvey:
-    """The executor looks up an unknown installation. Its causes wait for that, but not for ever."""
+    """The executor makes the surveys. What one found is decided first, as with ``SurveyWorker``.
+
+    Causes of an unknown installation wait for it, but not for ever. ``found``: its causes that are not decided.
+    """
 
     def __init__(self, context: Context) -> None:
         self.opened: Callable[[], None] = lambda: None
+        self.found = {
+            cause for cause in context.inbounds if is_undecided_survey(cause, context.state)
+        }
         self._context = context
         self._awaited: dict[InstallationId, bool] = {}
 
     def blocks(self, installation: InstallationId | None) -> bool:
         state = self._context.state
-        if installation is None or installation in state.installations:
-            return state.suspended(installation)
+        if self.found or installation is None or installation in state.installations:
+            return bool(self.found) or state.suspended(installation)
         if installation not in self._awaited:
             self._awaited[installation] = True
             self._context.scheduler.start(self._give_up(installation))
         return self._awaited[installation]
+
+    def hear(self, cause: str) -> None:
+        if is_undecided_survey(cause, self._context.state):
+            self.found.add(cause)
+        elif cause in self.found:
+            self.found.remove(cause)
+            self.opened()
 
     async def _give_up(self, installation: InstallationId) -> None:
         context = self._context
@@ -49,13 +76,15 @@ class Primary:
     def begin(self, *, lasting: bool) -> None:
         context = self._context
         context.begin(lasting=lasting)
-        self._deciding = DecisionWorker(context, self._around, _AwaitedSurvey(context))
+        self._survey = _AwaitedSurvey(context)
+        self._deciding = _Deciding(context, self._around, self._survey)
         context.scheduler.start(self._deciding.run())
 
     def dismiss(self) -> None:
         """Nobody works for it."""
 
     def hear(self, payload: Payload | None, key: str) -> None:
+        self._survey.hear(key)
         if isinstance(payload, Received):
             self._deciding.join(key)
         elif isinstance(payload, Unparked):

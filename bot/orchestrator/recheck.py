@@ -5,6 +5,7 @@ This replica asks GitHub itself, so an invented right or item is noticed as well
 
 from collections.abc import Awaitable, Callable
 from dataclasses import replace as changed
+from itertools import takewhile
 
 from bot.errors import Outage
 from bot.frozen import dataclass, replace
@@ -19,11 +20,14 @@ from bot.orchestrator.decision_worker import (
     lane_for,
 )
 from bot.orchestrator.gather import GatherDependencies, gather
+from bot.orchestrator.incoming_text import source_of
 from bot.orchestrator.questions import FEWEST_TARGETS, TARGET_LIMIT
 from bot.orchestrator.recovery import recorded_at
 from bot.orchestrator.situation import Look, Looked
+from bot.orchestrator.survey_worker import is_undecided_survey
 from bot.record import codec
 from bot.record.entry import ENTRY_LIMIT, Proposal
+from bot.record.inbound import InstallationChanged
 from bot.record.payload import Decided, Parked
 from bot.record.text import SALT_BYTES
 from bot.state import evolve
@@ -62,6 +66,8 @@ class Recheck:
             return "its time differs from this replica's clock by more than a minute"
         if self._overtakes(said.cause):
             return "an earlier event of the same item is not decided yet"
+        if self._precedes_survey(said.cause):
+            return OUTDATED
         try:
             own = await self._again(said.cause, proposal, at)
         except Outage as outage:
@@ -85,6 +91,19 @@ class Recheck:
             if waiting[other].parked is None and lane_for(inbound, other) == lane:
                 return True
         return False
+
+    def _precedes_survey(self, cause: str) -> bool:
+        """Whether ``Primary`` would still wait for a survey, which may change what a name means."""
+        context, state = self.context, self.context.state
+        inbound = context.inbounds[cause]
+        if (source := source_of(inbound)) is None or isinstance(inbound, InstallationChanged):
+            return False
+        if source.installation is not None and source.installation not in state.installations:
+            received = recorded_at(context.history, state.waiting[cause].received)
+            if context.now < received + context.limits.renamed:
+                return True
+        earlier = takewhile(cause.__ne__, context.inbounds)
+        return any(is_undecided_survey(one, state) for one in earlier)
 
     async def _again(self, cause: str, proposal: Proposal, at: Instant) -> Proposal | None:
         """What ``DecisionWorker`` would propose; ``None`` if it would gather again. Raises Outage."""

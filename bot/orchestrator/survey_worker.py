@@ -16,12 +16,18 @@ from bot.orchestrator.incoming_text import source_of
 from bot.orchestrator.survey import Found, news, survey
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
+from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant
 
 SURVEY = "survey"
 """Its name in the log and among the delays."""
 REFUSALS = 5
 """After so many in a row, ecos goes on without a list of repositories: GitHub may not show a new one at once."""
+
+
+def is_undecided_survey(cause: str, state: State) -> bool:
+    waiting = state.waiting.get(cause) if cause.startswith(f"{SURVEY}:") else None
+    return waiting is not None and waiting.parked is None
 
 
 class SurveyWorker:
@@ -144,7 +150,7 @@ class SurveyWorker:
     async def _decided(self, found: tuple[Found, ...]) -> None:
         """Have the changes decided, then let waiting causes continue, unless another survey was requested meanwhile."""
         context, self._deciding = self._context, True
-        at = f"survey:{context.term}:{context.now}"
+        at = f"{SURVEY}:{context.term}:{context.now}"
         pieces = {f"{at}:{number}": one for number, one in enumerate(self._pieces(found))}
         await context.scheduler.together([self._piece(cause, one) for cause, one in pieces.items()])
         self._deciding, context.surveyed = False, True

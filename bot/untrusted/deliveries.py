@@ -33,54 +33,40 @@ class Deliveries:
         self._appeared = appeared
         self._known: OrderedDict[DeliveryId, Attempt] = OrderedDict()
         self._payloads: OrderedDict[DeliveryId, asyncio.Task[bytes | Outage]] = OrderedDict()
-        self._waiting = 0
-        self._asked, self._read = asyncio.Event(), asyncio.Event()
+        self._asked = asyncio.Event()
         self.trouble: str | None = None
         """Why the list could not be read the last time."""
 
-    async def find(self, delivery: DeliveryId, patience: float) -> tuple[str, bytes] | None:
-        """Event and payload; ``None`` if GitHub does not list it in time. Raises Outage.
-
-        GitHub lists a delivery only after it was answered, so this usually waits a little.
-        """
-        if delivery not in self._known:
-            await self._await(delivery, patience)
+    async def find(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
+        """Event and payload. ``None`` if it is not listed yet; the list is then read again soon. Raises Outage."""
         if (attempt := self._known.get(delivery)) is None:
+            self._asked.set()
             if self.trouble is not None:
                 raise Outage(self.trouble)
             return None
+        return attempt.event, await self.payload(attempt)
+
+    async def payload(self, attempt: Attempt) -> bytes:
+        """All replicas ask for it, and GitHub is asked once. Raises Outage."""
+        delivery = attempt.delivery
         if delivery not in self._payloads:
-            self._payloads[delivery] = asyncio.create_task(self._payload(attempt))
+            self._payloads[delivery] = asyncio.create_task(self._fetch(attempt))
             if len(self._payloads) > PAYLOADS:
                 self._payloads.popitem(last=False)
         payload = await asyncio.shield(self._payloads[delivery])
         if isinstance(payload, Outage):
             self._payloads.pop(delivery, None)
             raise payload
-        return attempt.event, payload
+        return payload
 
     async def run(self, pause: float, period: float) -> None:
-        """Read the list every ``pause`` seconds while somebody waits, and otherwise every ``period``."""
+        """Read the list every ``period`` seconds, and after ``pause`` if something was not found."""
         while True:
             self._asked.clear()
             await self._list()
-            self._read.set()
             await asyncio.sleep(pause)
-            if not self._waiting:
-                with suppress(TimeoutError):
-                    await asyncio.wait_for(self._asked.wait(), period)
-
-    async def _await(self, delivery: DeliveryId, patience: float) -> None:
-        self._waiting += 1
-        self._asked.set()
-        try:
             with suppress(TimeoutError):
-                async with asyncio.timeout(patience):
-                    while delivery not in self._known:
-                        self._read.clear()
-                        await self._read.wait()
-        finally:
-            self._waiting -= 1
+                await asyncio.wait_for(self._asked.wait(), period)
 
     async def _list(self) -> None:
         try:
@@ -113,7 +99,7 @@ class Deliveries:
             call = None if known else next_page(call, outcome)
         return found
 
-    async def _payload(self, attempt: Attempt) -> bytes | Outage:
+    async def _fetch(self, attempt: Attempt) -> bytes | Outage:
         try:
             return read_delivery(await self._github.send(delivery_call(attempt.id)))
         except Outage as outage:

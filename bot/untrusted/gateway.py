@@ -13,6 +13,7 @@ from bot.cluster.pbft.requests import replica_of
 from bot.cluster.peers import Identity, Peers
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.errors import Outage, UserMistake
+from bot.github.grant import grant_call
 from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.orchestrator.incoming_text import source_of
 from bot.record.inbound import InstallationChanged
@@ -20,7 +21,7 @@ from bot.replica import Replica
 from bot.untrusted.progress import Progress
 from bot.vocabulary import DeliveryId, InstallationId
 
-READ_ONLY = {"metadata": "read", "issues": "read", "pull_requests": "read"}
+READ_ONLY = ("metadata", "issues", "pull_requests")
 """All that a decision needs."""
 _CALL, _DELIVERY = "as-app", "delivery"
 _INSTALLATION = re.compile(r"/app/installations/([0-9]{1,18})(/access_tokens)?")
@@ -47,6 +48,8 @@ class Gateway:
         outcome = await self._github.send(call) if call else Answer(403)
         if not isinstance(outcome, Answer):
             raise Outage(outcome.reason)
+        if call and outcome.status in (403, 404) and (found := _INSTALLATION.fullmatch(path)):
+            self._replica.shut_out(InstallationId(int(found[1])))
         return json.dumps((outcome.status, dict(outcome.headers), outcome.body)).encode()
 
     async def _allowed(self, method: str, path: str, applied: int) -> Call | None:
@@ -60,9 +63,20 @@ class Gateway:
             await asyncio.wait_for(self._progress.reach(applied), _BEHIND)
         except TimeoutError:
             raise Outage("the executor is behind the replicas") from None
-        if not self._serves(InstallationId(int(found[1]))):
+        installation = InstallationId(int(found[1]))
+        if not self._serves(installation):
             return None
-        return Call(None, method, path, body={"permissions": READ_ONLY} if found[2] else None)
+        if not found[2]:
+            return grant_call(installation)
+        return Call(None, method, path, body={"permissions": await self._readable(installation)})
+
+    async def _readable(self, installation: InstallationId) -> dict[str, str]:
+        """GitHub refuses a token with a permission that the installation lacks. Without any, it would get all."""
+        match await self._github.send(grant_call(installation)):
+            case Answer(status=200, body={"permissions": dict(held)}):
+                return {name: "read" for name in READ_ONLY if name in held or name == "metadata"}
+            case _:
+                return dict.fromkeys(READ_ONLY, "read")
 
     def _serves(self, installation: InstallationId) -> bool:
         """Strangers may have installed the App too. Their events do not enter the log."""

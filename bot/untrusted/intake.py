@@ -5,9 +5,8 @@ first and proposes afterwards. The executor proposes what is lost in between, or
 """
 
 import asyncio
-from collections import deque
+from collections import defaultdict
 from collections.abc import Callable
-from contextlib import suppress
 
 import structlog
 
@@ -22,14 +21,14 @@ from bot.replica import Replica
 from bot.untrusted.deliveries import Deliveries
 from bot.untrusted.review import REPEATED
 from bot.untrusted.times import Times
-from bot.vocabulary import DeliveryId, Instant
+from bot.vocabulary import Instant
 from bot.webhooks.door import Door
 from bot.webhooks.translate.table import handles
 
 WAITING = 1_000
 """Webhooks that are answered and not committed yet. Further ones get 503."""
-TRIES = 5
-"""Of the executor, for a webhook that the log lacks."""
+TRIES = 15
+"""Of the executor, for a webhook that the log lacks. The pause doubles, so they last as long as GitHub keeps it."""
 
 log = structlog.get_logger()
 
@@ -58,49 +57,48 @@ class Intake:
 
 
 class Sweeper:
-    """The executor's part. It passes to its own ``door`` each delivery that GitHub lists and the log lacks."""
+    """The executor's part. It passes to ``door`` each delivery that GitHub lists and the log lacks.
+
+    ``door`` must have an ``Intake`` of its own: forged webhooks can fill that of the public one.
+    """
 
     def __init__(
         self, replica: Replica, github: GitHub, door: Door, now: Callable[[], Instant], times: Times
     ) -> None:
         self._replica, self._door, self._times = replica, door, times
-        self._deliveries = Deliveries(github, self._appeared)
-        self._since = Instant(
-            (replica.state.reconciled or replica.state.recorded_at or now()) - 1_000
-        )
-        self._listed: deque[tuple[Attempt, int]] = deque()
-
-    @property
-    def trouble(self) -> str | None:
-        return self._deliveries.trouble
-
-    async def find(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
-        return await self._deliveries.find(delivery, self._times.listed)
+        self.deliveries = Deliveries(github, self._appeared)
+        state = replica.state
+        self._since = Instant((state.reconciled or state.recorded_at or now()) - 1_000)
+        self._round = 0
+        self._due = defaultdict[int, list[tuple[Attempt, int]]](list)
 
     async def run(self) -> None:
-        """The replicas get at least one period to commit a delivery by themselves."""
         async with asyncio.TaskGroup() as tasks:
-            tasks.create_task(self._deliveries.run(self._times.poll, self._times.sweep))
+            tasks.create_task(self.deliveries.run(self._times.poll, self._times.sweep))
             while True:
-                due = len(self._listed)
                 await asyncio.sleep(self._times.sweep)
-                for _ in range(due):
-                    await self._sweep(*self._listed.popleft())
+                self._round += 1
+                for attempt, tries in self._due.pop(self._round, ()):
+                    if await self._tried(attempt, tries) and tries < TRIES:
+                        self._due[self._round + 2**tries].append((attempt, tries + 1))
 
     def _appeared(self, attempt: Attempt) -> None:
-        """Whatever the answer to it was: that may be a lie, too."""
+        """Whatever the answer to it was: that may be a lie, too. The replicas get a whole period to commit it."""
         if attempt.at >= self._since and handles(attempt.event, attempt.action):
-            self._listed.append((attempt, 1))
+            self._due[self._round + 2].append((attempt, 0))
 
-    async def _sweep(self, attempt: Attempt, tries: int) -> None:
-        if self._replica.received(cause_of(self._replica.app_id, attempt.delivery)):
-            return
-        with suppress(Outage):  # it is tried again, and in the end left to ReconcileWorker
-            found = await self.find(attempt.delivery)
-            if (
-                found is None
-                or (await self._door.receive(found[0], attempt.delivery, found[1])).status != 202
-            ):
-                return
-        if tries < TRIES:
-            self._listed.append((attempt, tries + 1))
+    async def _tried(self, attempt: Attempt, tries: int) -> bool:
+        """False if there is nothing to do: it is in the log, or ecos ignores it."""
+        cause = cause_of(self._replica.app_id, attempt.delivery)
+        if self._replica.received(cause):
+            return False
+        if tries:
+            log.warning("a webhook is still not in the log", key=cause, tries=tries)
+        try:
+            payload = await self.deliveries.payload(attempt)
+            return (
+                await self._door.receive(attempt.event, attempt.delivery, payload)
+            ).status == 202
+        except Outage as outage:
+            log.warning("webhook not committed", key=cause, why=str(outage))
+            return True

@@ -8,13 +8,14 @@ import asyncio
 import re
 from collections import defaultdict
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 import structlog
 
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.quorum import NodeId
-from bot.errors import BrokenInvariant, Outage
+from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
 from bot.orchestrator.recheck import OUTDATED, UNCHECKED, salts_of
 from bot.record import codec
@@ -22,12 +23,13 @@ from bot.record.entry import Entry, Proposal
 from bot.record.payload import Decided, Parked, Payload, Received
 from bot.replica import Replica
 from bot.untrusted.gateway import Relay
+from bot.untrusted.times import Times
 from bot.vocabulary import DeliveryId, Index, Instant, Term
 from bot.webhooks.door import Door
 from bot.webhooks.translate import Malformed, Translated, translate
 
 AT_ONCE = 64
-"""Webhooks of one origin that are checked at the same time, and decisions. So forgeries hold up nothing else."""
+"""Decisions of one origin that are checked at the same time. So a liar does not hold up those of the primary."""
 NOT_SENT = "GitHub lists no such webhook"
 ALTERED = "GitHub sent another webhook under this id"
 REPEATED = "the log has this webhook already"
@@ -41,24 +43,28 @@ log = structlog.get_logger()
 class Review:
     """``refused``: for each origin, how many of its requests were refused, and why the last one was."""
 
-    def __init__(self, replica: Replica, github: GitHub, door: Door, relay: Relay) -> None:
+    def __init__(
+        self, replica: Replica, github: GitHub, door: Door, relay: Relay, times: Times
+    ) -> None:
         self._replica, self._github, self._door, self._relay = replica, github, door, relay
+        self._times = times
         self._recheck = replica.recheck(self._send)
         self._webhook = re.compile(rf"{replica.app_id}:([0-9A-Za-z-]{{1,100}})")
-        self._turns = defaultdict[tuple[NodeId, str], asyncio.Semaphore](
-            lambda: asyncio.Semaphore(AT_ONCE)
-        )
+        self._turns = defaultdict[NodeId, asyncio.Semaphore](lambda: asyncio.Semaphore(AT_ONCE))
         self.refused: dict[NodeId, tuple[int, str]] = {}
 
-    async def check(self, origin: NodeId, batch: Sequence[Proposal], limit: float) -> str | None:
+    async def check(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
         """Why ``batch`` must not enter the log, if so. The state must include all that the origin had."""
         try:
-            async with asyncio.timeout(limit):
+            async with asyncio.timeout(self._times.check):
                 refusal = await self._refusal(origin, batch)
         except TimeoutError:
-            refusal = f"{UNCHECKED} within {limit:g} s"
+            refusal = f"{UNCHECKED} within {self._times.check:g} s"
         except Outage as outage:
             refusal = f"{UNCHECKED}: {outage}"
+        except Exception as error:  # what a liar sends must never stop this replica
+            log.exception("a check failed", origin=origin)
+            refusal = f"its check raised {type(error).__name__}"
         if refusal is not None and refusal not in _HARMLESS:
             if not refusal.startswith(UNCHECKED):  # an outage says nothing about the origin
                 self.refused[origin] = (self.refused.get(origin, (0, ""))[0] + 1, refusal)
@@ -83,20 +89,19 @@ class Review:
             case None:
                 return "this ecos cannot read it: all members need the same version"
             case Decided() | Parked() as said:
-                async with self._turns[origin, "decisions"]:
+                async with self._turns[origin]:
                     return await self._recheck.refusal(proposal, said)
             case Received() if webhook := self._webhook.fullmatch(proposal.key):
-                async with self._turns[origin, "webhooks"]:
-                    return await self._unsent(DeliveryId(webhook[1]), proposal)
+                return await self._unsent(DeliveryId(webhook[1]), proposal)
             case _:
                 return None if origin == EXECUTOR else EXECUTORS
 
     async def _unsent(self, delivery: DeliveryId, proposal: Proposal) -> str | None:
         """Translate what GitHub sent, with the same salts. Nothing may differ."""
-        if (found := await self._relay.delivery(delivery)) is None:
+        if (found := await self._listed(delivery)) is None:
             return NOT_SENT
         if self._replica.received(proposal.key):
-            return REPEATED  # else it could bring back texts that were erased
+            return REPEATED
         texts = replace(self._door.texts, salt=salts_of(proposal))
         try:
             sent = translate(found[0], delivery, found[1], texts)
@@ -112,6 +117,20 @@ class Review:
             else ALTERED
         )
 
+    async def _listed(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
+        """GitHub lists it a little later, and the executor may be restarting. Raises Outage if that lasts.
+
+        Nothing waits at the executor, so forged webhooks do not hold up true ones.
+        """
+        clock, times = asyncio.get_running_loop().time, self._times
+        began = clock()
+        while (waited := clock() - began) < times.listed:
+            with suppress(Outage):
+                if (found := await self._relay.delivery(delivery)) is not None:
+                    return found
+            await asyncio.sleep(max(times.poll, min(waited, times.sweep)) / 4)
+        return await self._relay.delivery(delivery)
+
     async def _send(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         return tuple(await asyncio.gather(*map(self._github.send, calls)))
 
@@ -120,5 +139,5 @@ def _payload(proposal: Proposal) -> Payload | None:
     entry = Entry(Index(0), Term(0), proposal.kind, proposal.key, proposal.payload, Instant(0))
     try:
         return codec.decode(entry)
-    except BrokenInvariant:
+    except Exception:  # noqa: BLE001 upcasters expect what an older ecos wrote
         return None

@@ -41,7 +41,7 @@ from bot.untrusted.review import Review
 from bot.untrusted.status import Seen, status_of
 from bot.untrusted.times import Times
 from bot.untrusted.watchdog import watch_primary
-from bot.vocabulary import DeliveryId, Index, Instant
+from bot.vocabulary import Index, Instant
 from bot.webhooks.door import Door
 from bot.webhooks.health import Check
 from bot.webhooks.operator import Act
@@ -100,7 +100,7 @@ class PbftService:
         self.starting, self.size = True, len(members)
         self.duty = Duty.EXECUTE if file.executes else Duty.DECIDE
         self._progress = Progress()
-        self._connected, self._started = asyncio.Event(), asyncio.Event()
+        self._connected = asyncio.Event()
         self._relay = Relay(self.mesh, self._progress)
         self.relay = None if file.executes else self._relay.as_app
         self._reports, self._checkpoints = Reports(self.mesh), Checkpoints(in_thread)
@@ -108,19 +108,19 @@ class PbftService:
 
     def log(self, agreement: Log) -> Log:
         """For its replica."""
-        self._log = agreement
         return agreement if self._file.executes else _DecisionsOnly(agreement)
 
-    def connect(self, replica: Replica, github: GitHub, door: Door) -> Door:
+    def connect(self, replica: Replica, agreement: Log, github: GitHub, door: Door) -> Door:
         """Call it before :meth:`run`. Returns the door to use."""
-        door = replace(door, propose=Intake(self._log, replica).take)
-        self._replica, self._review = replica, Review(replica, github, door, self._relay)
-        self._sweeper = Sweeper(replica, github, door, self._now, self._times)
+        public, own = (replace(door, propose=Intake(agreement, replica).take) for _ in range(2))
+        self._replica = replica
+        self._review = Review(replica, github, door, self._relay, self._times)
+        self._sweeper = Sweeper(replica, github, own, self._now, self._times)
         if self._file.executes:
-            Gateway(self.mesh, replica, github, self._progress, self._delivery)
+            Gateway(self.mesh, replica, github, self._progress, self._sweeper.deliveries.find)
         self._progress.note(replica.state.applied)
         self._connected.set()
-        return door
+        return public
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         self._progress.note(after.applied)
@@ -145,7 +145,7 @@ class PbftService:
     def status(self) -> GroupStatus:
         seen = Seen(self._reports.current, self.mesh.problems, self._review.refused)
         status = status_of(self._file, self.engine.member, seen)
-        if (trouble := self._sweeper.trouble) is None:
+        if (trouble := self._sweeper.deliveries.trouble) is None:
             return status
         executor = replace(status.members[0], note=f"webhooks cannot be checked: {trouble}")
         return replace(status, healthy=False, members=(executor, *status.members[1:]))
@@ -192,10 +192,11 @@ class PbftService:
                     told = str(outage)
                     log.warning("waiting for the group: see `ecos group status`", why=told)
                 await asyncio.sleep(ROUND)
-        self._started.set()
         log.info("caught up with the group", entry=self._progress.applied)
         if self._file.executes:
-            await self._sweeper.run()
+            await (
+                self._sweeper.run()
+            )  # before, it finds no delivery: the policy may not be in the log
         else:
             self.engine.on_lead(self._decide_if_primary)
             self._decide_if_primary()
@@ -213,11 +214,7 @@ class PbftService:
             return None
         await self._connected.wait()
         await self._progress.reach(self.engine.status().committed)
-        return await self._review.check(origin, batch, self._times.check)
-
-    async def _delivery(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
-        await self._started.wait()  # before that, the policy may not be in the log
-        return await self._sweeper.find(delivery)
+        return await self._review.check(origin, batch)
 
     def _report(self) -> None:
         applied, digests, able = (

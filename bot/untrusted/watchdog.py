@@ -1,6 +1,8 @@
 """Asks for another primary if this one leaves a cause undecided. The protocol only sees requests that exist."""
 
 import asyncio
+from collections.abc import Iterator
+from itertools import count
 
 import structlog
 
@@ -10,33 +12,34 @@ from bot.replica import Replica
 
 LOOKS = 10
 """In each period."""
-MOST_DOUBLINGS = 3
-"""If GitHub is down, no primary can decide. Then they change less and less often."""
+MOST_DOUBLINGS = 5
+"""A cause that was overdue is left aside for a period, then for two, and so on: GitHub may fail for every primary."""
 
 log = structlog.get_logger()
 
 
 async def watch_primary(engine: Pbft, replica: Replica, period: float) -> None:
-    """Until it is cancelled."""
+    """Until it is cancelled. It watches the oldest cause that is not left aside."""
     watched: tuple[str | None, int] = (None, 0)
-    looks = views = 0
-    while True:
+    since = 0
+    aside: dict[str, tuple[int, int]] = {}  # until which look, and how often it was overdue
+    for look in count():
         await asyncio.sleep(period / LOOKS)
-        before, watched = watched, (_oldest(replica), engine.member.view)
-        if watched != before:
-            looks, views = 0, views + 1 if watched[0] == before[0] else 0
-        looks += 1
-        if watched[0] is not None and looks == LOOKS << min(views, MOST_DOUBLINGS):
-            log.warning("asking for another primary: a cause is overdue", cause=watched[0])
+        aside = {cause: one for cause, one in aside.items() if cause in replica.inbounds}
+        cause = next((one for one in _due(replica) if aside.get(one, (0, 0))[0] <= look), None)
+        if watched != (cause, engine.member.view):
+            watched, since = (cause, engine.member.view), look
+        elif cause is not None and look - since >= LOOKS:
+            log.warning("asking for another primary: a cause is overdue", cause=cause)
+            times = aside.get(cause, (0, 0))[1]
+            aside[cause] = (look + (LOOKS << min(times, MOST_DOUBLINGS)), times + 1)
             engine.suspect()
 
 
-def _oldest(replica: Replica) -> str | None:
+def _due(replica: Replica) -> Iterator[str]:
     state = replica.state
     for cause, inbound in replica.inbounds.items():
         source = source_of(inbound)
-        if state.waiting[cause].parked is None and not (
-            source and state.suspended(source.installation)
-        ):
-            return cause
-    return None
+        suspended = source is not None and state.suspended(source.installation)
+        if state.waiting[cause].parked is None and not suspended:
+            yield cause

@@ -24,7 +24,7 @@ from bot.record.entry import Proposal
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Parked, Received, cause_of
 from bot.record.text import salted
-from bot.untrusted.review import ALTERED, AT_ONCE, EXECUTORS, NOT_SENT
+from bot.untrusted.review import ALTERED, EXECUTORS, NOT_SENT
 from bot.vocabulary import DeliveryId, InstallationId, Instant, Term
 from tests.cli.living import WAZAA
 from tests.sandbox.client import APP_ID, SECRET
@@ -76,8 +76,8 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
         life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = life.world.due_webhooks(wall_clock())
         life.world.delivered(hook, 202, wall_clock())
-        while await group.service("executor")._sweeper.find(hook.guid) is None:
-            pass  # on a slow machine, the executor needs longer than it waits
+        while await group.service("executor")._sweeper.deliveries.find(hook.guid) is None:  # noqa: ASYNC110
+            await asyncio.sleep(0.01)
 
         for nth, (delivery, body, why) in enumerate(
             (
@@ -99,13 +99,13 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
 
 async def test_forged_webhooks_that_wait_for_github_hold_up_no_command(tmp_path: Path) -> None:
     async with parties(tmp_path) as group:
-        engine = group.service("executor").engine
+        engine = group.service("d").engine
         forged = codec.encode(Received(OperatorSpoke("root", ("help",))), "")
         waiting = [
             asyncio.create_task(engine.append([replace(forged, key=f"{APP_ID}:{nth}")]))
-            for nth in range(AT_ONCE)
+            for nth in range(100)
         ]
-        await group.until(lambda: len(group.service("b").engine.member.pool.waiting) >= AT_ONCE)
+        await group.until(lambda: len(group.service("b").engine.member.pool.waiting) >= 100)
 
         group.life.say("anna", "/ecos help")
         await group.settled(replies=1)
@@ -159,8 +159,9 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
             Erased((), "to hide it"),
         ):
             assert await group.refusal("b", [codec.encode(payload, "key")]) == EXECUTORS
-        garbage = [Proposal("decided", "key", b"{", term=Term(0))]
-        assert "cannot read it" in str(await group.refusal("b", garbage))
+        for garbage in (b"{", b"{}", b"[]", b'{"version":0,}', b"[" * 100_000):
+            refusal = await group.refusal("b", [Proposal("decided", "key", garbage, term=Term(0))])
+            assert "cannot read it" in str(refusal)
         with pytest.raises(Refused, match="run this at the executor"):
             await group["b"].calls.ports.log.append([codec.encode(Erased((), "asked"), "key")])
         with pytest.raises(UserMistake):

@@ -30,12 +30,13 @@ class Watched:
         return outcome
 
 
-async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(tmp_path: Path) -> None:
+async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     async with parties(tmp_path, replace(TIMES, sweep=0.05, overdue=0.3)) as group:
-        for name in "abcd":
-            if group[name].shell.leading:
-                group[name].shell.yield_lead()
-        view, world = group.service("b").engine.member.view, group.life.world
+        world, liar = group.life.world, group["a"].shell
+        liar.yield_lead()
+        monkeypatch.setattr(liar, "lead", lambda *_: None)
         world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = world.due_webhooks(wall_clock())
         world.delivered(hook, 204, wall_clock())  # a liar says that ecos ignores it
@@ -43,7 +44,7 @@ async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(tmp_path: Pa
         await group.settled(replies=1)
 
         assert len(group.life.comments()) == 1
-        assert group.service("b").engine.member.view > view
+        assert group.service("b").engine.member.view > 0
 
 
 async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: Path) -> None:
