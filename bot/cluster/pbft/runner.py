@@ -124,6 +124,9 @@ class Runner(Turns):
                     self._fail(digest, OutcomeUnknown("no quorum has answered in time"))
 
     async def _turn(self) -> bool:
+        if checks := self.node.checks():
+            self._start(checks)
+            await asyncio.sleep(0)
         self._set_clock()
         if (ready := self.node.ready()) is None:
             return False
@@ -135,14 +138,17 @@ class Runner(Turns):
             for digest, receipts in placed.items():
                 self._answer(digest, receipts)
         self._send(ready.late)
-        for digest, request in ready.checks:
-            self._spawn(self._checked, digest, request)
+        self._start(ready.checks)
         for digest, reason in ready.disputed:
             self._fail(digest, Disputed("".join(filter(str.isprintable, reason))))
         for digest in ready.expired:
             self._again(digest)
         self._look()
         return True
+
+    def _start(self, checks: Sequence[tuple[Digest, Request]]) -> None:
+        for digest, request in checks:
+            self._spawn(self._checked, digest, request)
 
     async def _checked(self, digest: Digest, request: Request) -> None:
         refusal: str | None

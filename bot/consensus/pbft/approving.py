@@ -38,6 +38,11 @@ def is_news(member: Member, said: Requests) -> bool:
     return bool(said.submitted) or not all(settled)
 
 
+def can_wait(member: Member, said: Requests) -> bool:
+    """Whether these are only approvals, and this is a backup. It needs them for its timer, or if it has refused."""
+    return not (said.submitted or said.refused or member.primary == member.me)
+
+
 def hear(member: Member, sender: NodeId, said: Requests) -> None:
     if sender in member.committee.replicas:
         for digest in said.approved if member.votes else ():
@@ -95,7 +100,8 @@ def flush(member: Member) -> None:
         said = Requests(
             tuple(pool.submitted[:count]), tuple(pool.approved), tuple(pool.refused.items())
         )
-        member.out.early.append((None, member.committee.sign(said)))
+        signed = member.committee.sign(said)
+        member.out.early += [(None, signed)] if said.refused else member.to_replicas(signed)
         pool.submitted, pool.approved, pool.refused = pool.submitted[count:], [], {}
 
 

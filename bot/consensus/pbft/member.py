@@ -21,7 +21,7 @@ from bot.consensus.pbft.messages import (
 )
 from bot.consensus.pbft.options import Options
 from bot.consensus.pbft.pool import Pool
-from bot.consensus.pbft.storage import Done, Hard, Kind, Promise, Ready, Storage
+from bot.consensus.pbft.storage import Done, Hard, Kind, Outgoing, Promise, Ready, Storage
 from bot.consensus.quorum import NodeId
 from bot.frozen import dataclass, field
 
@@ -128,6 +128,10 @@ class Member:
     def send(self, message: Message, to: NodeId | None = None) -> None:
         """It leaves after all that was stored before is on disk."""
         self.out.late.append((to, message))
+
+    def to_replicas(self, message: Message) -> list[Outgoing]:
+        """For what the executor has no use for."""
+        return [(one, message) for one in self.committee.replicas if one != self.me]
 
     def store(self, kind: Kind, number: int, value: object, *, sync: bool = True) -> None:
         """``None`` deletes the record."""

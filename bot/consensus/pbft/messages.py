@@ -13,6 +13,8 @@ from bot.frozen import dataclass
 
 Digest = Annotated[bytes, Meta(min_length=32, max_length=32)]
 """The decoder refuses another length: members keep the digests that others send."""
+_FIELDS = 64
+"""Bytes that are counted for the other fields of a request, and for each hash."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,11 +33,15 @@ class Request(Sent):
 
     @property
     def size(self) -> int:
-        return len(self.body) + 2 * 32 * (1 + len(self.hashes)) + sum(map(len, self.attachments))
+        if not (self.hashes or self.attachments):
+            return len(self.body) + _FIELDS
+        return len(self.body) + _FIELDS * (1 + len(self.hashes)) + sum(map(len, self.attachments))
 
     @property
     def complete(self) -> bool:
-        return self.hashes == tuple(map(hash_of, self.attachments))
+        return not (self.hashes or self.attachments) or self.hashes == tuple(
+            map(hash_of, self.attachments)
+        )
 
 
 @dataclass(frozen=True, slots=True)

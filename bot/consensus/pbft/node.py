@@ -30,6 +30,8 @@ from bot.consensus.pbft.options import Options
 from bot.consensus.pbft.storage import Ready, Storage
 from bot.consensus.quorum import NodeId
 
+DEFERRED, DEFERRED_SIZE = 256, 16_384
+"""Messages that may wait for the next tick, and the bytes of one."""
 _IDLE = Ready()
 
 
@@ -41,6 +43,7 @@ class Node:
         self._assisted: set[NodeId] = set()
         self._reported = (0, member.executed)
         self._hurry = False
+        self._deferred: list[tuple[Signed, Statement]] = []
         if member.changing:
             views.announce(member)
 
@@ -73,6 +76,9 @@ class Node:
         member, options = self.member, self.member.options
         member.ticks += 1
         self._assisted.clear()
+        deferred, self._deferred = self._deferred, []
+        for one in deferred:
+            self._said(*one)
         if member.votes:
             views.watch(member)
         if member.ticks % options.again == 0:
@@ -83,6 +89,12 @@ class Node:
             self._beat(stalled=self._hurry or behind or executed == member.executed)
         elif wants < member.wants.get(member.me, 0):
             self._beat(stalled=False)
+
+    def checks(self) -> list[tuple[Digest, Request]]:
+        """Those of the next ``Ready`` that need not wait for its write. A quick result then leaves with it."""
+        out = self.member.out
+        checks, out.checks = ([], out.checks) if out.executed else (out.checks, [])
+        return checks
 
     def ready(self) -> Ready | None:
         """Everything that is due. What arrived since the last call shares its batches, signatures and sync."""
@@ -117,17 +129,29 @@ class Node:
                 ordering.hear_proof(member, message)
             case Signed():
                 statement: Statement = decode(message.body, Statement)
-                if isinstance(statement, Requests) and not approving.is_news(member, statement):
-                    return
                 if message.signer != sender and not isinstance(statement, NewView):
                     member.dropped["a statement of another member"] += 1  # it may be old
-                elif not member.committee.authentic(message):
-                    member.dropped["a wrong signature"] += 1
-                elif message.signer != member.me:
+                elif self._may_defer(message, statement):
+                    self._deferred.append((message, statement))
+                else:
                     self._said(message, statement)
+
+    def _may_defer(self, signed: Signed, statement: Statement) -> bool:
+        """By the next tick most approved requests are executed, and the signature need not be checked."""
+        small = len(signed.body) <= DEFERRED_SIZE and len(self._deferred) < DEFERRED
+        return (
+            small and isinstance(statement, Requests) and approving.can_wait(self.member, statement)
+        )
 
     def _said(self, signed: Signed, statement: Statement) -> None:
         member, sender = self.member, signed.signer
+        if sender == member.me or (
+            isinstance(statement, Requests) and not approving.is_news(member, statement)
+        ):
+            return
+        if not member.committee.authentic(signed):
+            member.dropped["a wrong signature"] += 1
+            return
         match statement:
             case Requests():
                 approving.hear(member, sender, statement)

@@ -100,7 +100,7 @@ def accept(member: Member, slot: Slot, proposal: Vote) -> None:
     member.store_promise(slot)
     if proposal.signer != member.me:
         vote = member.sign(Phase.PREPARE, proposal.view, slot.seq, proposal.digest)
-        member.send(Prepare(vote, proposal))
+        member.out.late += member.to_replicas(Prepare(vote, proposal))
 
 
 def accepted_now(member: Member, slot: Slot) -> bool:
