@@ -13,7 +13,7 @@ from bot.cli.checkup.dashboard import dashboard
 from bot.cli.checkup.files import files
 from bot.cli.checkup.finding import Finding, Status, ok, warn, wrong
 from bot.cli.checkup.gates import gates
-from bot.cli.checkup.group import group
+from bot.cli.checkup.group import first_start, group
 from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
 from bot.cli.formatting import show
@@ -23,7 +23,9 @@ from bot.cli.service import served, told_by_the_bot, unserved
 from bot.cli.terminal import Terminal
 from bot.cluster.history import Reading
 from bot.config.clock import wall_clock
+from bot.config.folder import ledger_in
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
+from bot.config.settings import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import without
 from bot.orchestrator import name_lookup
@@ -31,6 +33,8 @@ from bot.orchestrator.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, waits
 from bot.state.backlog import What
 from bot.state.model import State
+
+_NEED_A_START = ("ledger", "replica", "service", "waits")
 
 
 @click.command("doctor")
@@ -54,6 +58,9 @@ def doctor_command(terminal: Terminal, file: str | None) -> int:
     own = None if file is None else read_member_file(Path(file))
     member = own.name if isinstance(own, PbftFile) else pbft_member(environment)
     found = list(_findings(environment, fault, member))
+    if isinstance(own, PbftFile) and not pbft_member(environment):  # it has never run here
+        found = [one for one in found if one.about not in _NEED_A_START]
+        found += first_start(own, Path(str(file)), ledger_in(data_dir(environment)))
     show(terminal.redaction("\n".join(map(str, found))))
     return 1 if any(one.verdict is Status.WRONG for one in found) else 0
 

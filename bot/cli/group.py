@@ -29,7 +29,7 @@ from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
 from bot.untrusted.advice import after_lies
 
-_NO_TRANSFER = "the replicas of a PBFT group choose their primary: to get another one, restart it"
+_NO_TRANSFER = "the replicas of a PBFT group choose their primary: restart the current one, and the next takes over"
 
 
 @click.group("group", commands=[init_command])

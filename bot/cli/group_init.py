@@ -215,8 +215,10 @@ def _pbft_steps(
     if copied:
         yield f"Before its first start, it also needs a copy of {copy} in its ECOS_DATA_DIR."
     yield "Only the executor gets the App's key. Whoever runs it is trusted."
-    yield f"After handing out the files, delete all in {files.path} but {EXECUTOR_NAME}.yml and {EXECUTOR_NAME}.pem:"
-    yield "whoever has a replica's files can vote in its name."
+    yield f"After handing out the replicas' .yml and .pem files, delete them from {files.path}:"
+    yield "whoever has them can vote in that replica's name."
+    if copied:
+        yield f"Keep {copy}, also elsewhere: a member that loses its disk needs it again."
 
 
 def unwritable(files: GroupFolder, error: OSError) -> Misconfigured:

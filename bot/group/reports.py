@@ -31,7 +31,11 @@ class Setup:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """``starting``, ``able``: see ``Member``. ``digests``: the hashes of its state at the last checkpoints."""
+    """``starting``, ``able``: see ``Member``. ``digests``: the hashes of its state at the last checkpoints.
+
+    With PBFT, ``trouble``: why it cannot check requests. ``refused``: for members by id, how many of their requests it
+    has refused, and why the last one.
+    """
 
     release: str
     version: Version
@@ -40,6 +44,8 @@ class Report:
     able: bool
     digests: tuple[tuple[Index, str], ...]
     setup: Setup
+    trouble: str = ""
+    refused: tuple[tuple[int, int, str], ...] = ()
 
     def agrees(self, other: "Report") -> bool | None:
         """Whether both had the same state at their last common checkpoint. ``None``: it cannot be compared."""

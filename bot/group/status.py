@@ -17,7 +17,8 @@ LOST = " If too many disks are lost, restore a backup: docs/replicas.md."
 @dataclass(frozen=True, slots=True)
 class Row:
     """``role``: one of :data:`UP`, learner (it joins) or down. ``same_state``, ``same_app``: as the member that was
-    asked; the second includes the webhook secret. ``lied``: there is proof of that.
+    asked; the second includes the webhook secret. ``lied``: there is proof of that. ``checks``: it is able to check
+    the requests of a PBFT group.
     """
 
     name: str
@@ -30,11 +31,12 @@ class Row:
     same_app: bool | None = None
     note: str = ""
     lied: bool = False
+    checks: bool = True
 
     @property
     def healthy(self) -> bool:
         agrees = bool(self.same_app) and self.same_state is not False
-        return self.role in UP and agrees and not self.lied
+        return self.role in UP and agrees and self.checks and not self.lied
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,12 +116,18 @@ def summary(status: GroupStatus) -> str:
     return f"{status.leader} leads (term {status.term}). {up}; {status.spare or 'none'} of them may fail."
 
 
+def has_quorum(status: GroupStatus) -> bool:
+    """Of a PBFT group, whose first member is the executor."""
+    replicas = status.members[1:]
+    return sum(row.role in UP for row in replicas) >= quorum(len(replicas))
+
+
 def _of_pbft(status: GroupStatus) -> str:
     executor, *replicas = status.members
     count = sum(row.role in UP for row in replicas)
     up, needed = f"{count} of {len(replicas)} replicas are up", quorum(len(replicas))
     lied = "".join(f" {one.name} has lied." for one in status.lies)
-    if count < needed:
+    if not has_quorum(status):
         return f"Nothing is decided: {up}, and {needed} are needed.{lied}"
     if status.leader is None:
         return f"The replicas are changing their primary: {up}.{lied}"

@@ -7,7 +7,7 @@ from pathlib import Path
 import yaml
 
 from bot.cluster.history import Change, Head, History
-from bot.cluster.mesh.certificates import Authority
+from bot.cluster.mesh.certificates import Authority, Credentials
 from bot.cluster.pbft.requests import replica_of
 from bot.cluster.private import write_private
 from bot.config.folder import ledger_in
@@ -83,17 +83,31 @@ def write_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> No
         write_private(folder.file(seat.name), yaml.safe_dump(rows, sort_keys=False))
 
 
-def enrol(history: History, file: PbftFile, path: Path) -> None:
+def credentials_of(file: PbftFile) -> Credentials:
+    """Raises Misconfigured."""
+    credentials = Credentials.read(file.certificate)
+    if credentials.name != file.name:
+        raise Misconfigured(
+            f"{file.certificate} is not that of {file.name}: copy {file.name}.pem again"
+        )
+    return credentials
+
+
+def check_start(file: PbftFile, head: Head, path: Path) -> None:
     """At the first start, the ledger at ``path`` must be the one that the group began with. Raises Misconfigured."""
+    if (head.index, head.hash) != (file.founded, file.founded_hash):
+        advice = (
+            f"with a log of {file.founded} entries: put the ledger.sqlite from `ecos group init` in its place. "
+            "If no member has kept it, make a new group from a backup (docs/pbft.md)"
+            if file.founded
+            else "with an empty log: give this member a folder of its own in ECOS_DATA_DIR"
+        )
+        raise Misconfigured(f"{path} has {head.index} entries, but the group began {advice}")
+
+
+def enrol(history: History, file: PbftFile, path: Path) -> None:
+    """Tie the ledger at ``path`` to this member, unless it is. Raises Misconfigured."""
     if history.vote().group is None:
-        head = history.head()
-        same = (head.index, head.hash) == (file.founded, file.founded_hash)
-        if not same or history.tip().index != head.index:
-            advice = (
-                f"with a log of {file.founded} entries: put the ledger.sqlite from `ecos group init` in its place"
-                if file.founded
-                else "with an empty log: give this member a folder of its own in ECOS_DATA_DIR"
-            )
-            raise Misconfigured(f"{path} has {head.index} entries, but the group began {advice}")
+        check_start(file, Head(history.tip().index, history.head().hash), path)
         assign(history, file.group, file.name, replica_of(file.me))
     enrolled(history, file.group, file.name, path)

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import structlog
 
-from bot.cluster.outcome import Overloaded
+from bot.cluster.outcome import OutcomeUnknown, Overloaded
 from bot.cluster.port import Log
 from bot.errors import Outage
 from bot.github.port import GitHub
@@ -49,6 +49,9 @@ class Intake:
     async def _propose(self, proposal: Proposal) -> None:
         try:
             await self._log.append([proposal])
+        except OutcomeUnknown:
+            why = "GitHub does not list it yet, or too few members are up"
+            log.warning("webhook not committed yet", key=proposal.key, why=why)
         except Outage as outage:
             if str(outage) != REPEATED:
                 log.warning("webhook not committed", key=proposal.key, why=str(outage))

@@ -52,6 +52,12 @@ class Review:
         self._webhook = re.compile(rf"{replica.app_id}:([0-9A-Za-z-]{{1,100}})")
         self._turns = defaultdict[NodeId, asyncio.Semaphore](lambda: asyncio.Semaphore(AT_ONCE))
         self.refused: dict[NodeId, tuple[int, str]] = {}
+        self._troubles: dict[str, str] = {}
+
+    @property
+    def trouble(self) -> str | None:
+        """Why the last webhook or the last decision could not be checked, if so."""
+        return next(iter(self._troubles.values()), None)
 
     async def check(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
         """Why ``batch`` must not enter the log, if so. The state must include all that the origin had."""
@@ -59,22 +65,27 @@ class Review:
             async with asyncio.timeout(self._times.check):
                 refusal = await self._refusal(origin, batch)
         except TimeoutError:
-            refusal = f"{UNCHECKED} within {self._times.check:g} s"
+            refusal = f"{UNCHECKED}: it takes over {self._times.check:g} s"
         except Outage as outage:
             refusal = f"{UNCHECKED}: {outage}"
         except Exception as error:  # what a liar sends must never stop this replica
             log.exception("a check failed", origin=origin)
             refusal = f"its check raised {type(error).__name__}"
-        if refusal is not None and refusal not in _HARMLESS:
-            if not refusal.startswith(UNCHECKED):  # an outage says nothing about the origin
-                self.refused[origin] = (self.refused.get(origin, (0, ""))[0] + 1, refusal)
-            log.warning(
-                "a request is refused",
-                origin=origin,
-                key=batch[0].key if batch else "",
-                why=refusal,
-            )
+        if batch and refusal not in _HARMLESS:
+            self._note(origin, batch[0], refusal)
         return refusal
+
+    def _note(self, origin: NodeId, proposal: Proposal, refusal: str | None) -> None:
+        """An outage says something about this replica, and nothing about the origin."""
+        kind = proposal.kind.replace(codec.kind_of(Parked), codec.kind_of(Decided))
+        if refusal is None:
+            self._troubles.pop(kind, None)
+            return
+        log.warning("a request is refused", origin=origin, key=proposal.key, why=refusal)
+        if refusal.startswith(UNCHECKED):
+            self._troubles[kind] = refusal.removeprefix(UNCHECKED).lstrip(": ")
+        else:
+            self.refused[origin] = (self.refused.get(origin, (0, ""))[0] + 1, refusal)
 
     async def _refusal(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
         if origin != EXECUTOR and len(batch) > 1:

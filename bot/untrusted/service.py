@@ -8,7 +8,6 @@ import structlog
 
 from bot import __version__
 from bot.cluster.history import History
-from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.mesh import Mesh
 from bot.cluster.outcome import Refused
 from bot.cluster.pbft.engine import Pbft
@@ -19,13 +18,14 @@ from bot.config.settings import Settings
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import Ed25519
 from bot.consensus.quorum import NodeId
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.errors import Outage, UserMistake
+from bot.frozen import replace as changed
 from bot.github.port import GitHub
 from bot.group.checkpoints import Checkpoints, in_thread
 from bot.group.member import ROUND
 from bot.group.reports import Report, Reports, Setup
 from bot.group.service import Speak, listen_for_members
-from bot.group.status import GroupStatus, summary
+from bot.group.status import GroupStatus, has_quorum, summary
 from bot.group.versions import own_version
 from bot.record import codec
 from bot.record.entry import Committed, Proposal
@@ -33,12 +33,12 @@ from bot.record.payload import Decided, Parked, Payload
 from bot.record.plain import to_plain
 from bot.replica import Duty, Replica
 from bot.state.model import State
-from bot.untrusted.founding import enrol
+from bot.untrusted.founding import credentials_of, enrol
 from bot.untrusted.gateway import Gateway, Relay
 from bot.untrusted.intake import Intake, Sweeper
 from bot.untrusted.progress import Progress
 from bot.untrusted.review import Review
-from bot.untrusted.status import Seen, status_of
+from bot.untrusted.status import status_of
 from bot.untrusted.times import Times
 from bot.untrusted.watchdog import watch_primary
 from bot.vocabulary import Index, Instant
@@ -82,11 +82,7 @@ class PbftService:
         times: Times,
     ) -> None:
         self._file, self._now, self._times = file, now, times
-        credentials = Credentials.read(file.certificate)
-        if credentials.name != file.name:
-            raise Misconfigured(
-                f"{file.certificate} is not that of {file.name}: copy {file.name}.pem again"
-            )
+        credentials = credentials_of(file)
         enrol(history, file, settings.ledger)
         self.listening = listen_for_members(*file.listen, settings)
         members = {NodeId(nth): one for nth, one in enumerate(file.members)}
@@ -143,12 +139,7 @@ class PbftService:
             raise failed.exceptions[0] from None
 
     def status(self) -> GroupStatus:
-        seen = Seen(self._reports.current, self.mesh.problems, self._review.refused)
-        status = status_of(self._file, self.engine.member, seen)
-        if (trouble := self._sweeper.deliveries.trouble) is None:
-            return status
-        executor = replace(status.members[0], note=f"webhooks cannot be checked: {trouble}")
-        return replace(status, healthy=False, members=(executor, *status.members[1:]))
+        return status_of(self._file, self.engine.member, self._reports.current, self.mesh.problems)
 
     def check(self) -> Check:
         """Whether webhooks that this member takes can be committed."""
@@ -167,6 +158,10 @@ class PbftService:
                 raise UserMistake(
                     "a PBFT group has fixed members, which choose their primary: see docs/pbft.md to replace one"
                 )
+            if act.keys() & {"words", "erase", "unpark"} and not has_quorum(
+                status := self.status()
+            ):
+                raise Outage(f"{summary(status)} The command was not sent: try again later.")
             if "group" in act:
                 return dict(to_plain(self.status()))
             if "report" in act:
@@ -223,4 +218,6 @@ class PbftService:
             not self.starting,
         )
         own = Report(__version__, self._version, applied, self.starting, able, digests, self._setup)
-        self._reports.exchange(own)
+        trouble = self._sweeper.deliveries.trouble or self._review.trouble or ""
+        refused = tuple((origin, *said) for origin, said in self._review.refused.items())
+        self._reports.exchange(changed(own, trouble=trouble, refused=refused))

@@ -1,7 +1,7 @@
 """The condition of a PBFT group as one member sees it, with the proofs of lies."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot.cluster.pbft.requests import replica_of
 from bot.config.pbft import PbftFile
@@ -13,24 +13,19 @@ from bot.group.reports import Report
 from bot.group.status import UP, GroupStatus, Lie, Row, SignedVote
 from bot.vocabulary import ReplicaId
 
-
-@dataclass(frozen=True, slots=True)
-class Seen:
-    """``reports``: what members say of themselves, true or not. ``problems``: why there is no connection, by name.
-
-    ``refused``: as in ``Review``.
-    """
-
-    reports: Mapping[ReplicaId, Report]
-    problems: Mapping[str, str]
-    refused: Mapping[NodeId, tuple[int, str]]
+Reports = Mapping[ReplicaId, Report]
 
 
-def status_of(file: PbftFile, member: Member, seen: Seen) -> GroupStatus:
+def status_of(
+    file: PbftFile, member: Member, reports: Reports, problems: Mapping[str, str]
+) -> GroupStatus:
+    """``reports``: what members say, true or not. ``problems``: why there is no connection, by name."""
     committee = member.committee
-    rows = tuple(_row(file, member, seen, one) for one in (EXECUTOR, *committee.replicas))
+    rows = tuple(
+        _row(file, member, reports, problems, one) for one in (EXECUTOR, *committee.replicas)
+    )
     up = [row for row in rows[1:] if row.role in UP]
-    executor, own = (seen.reports.get(replica_of(one)) for one in (EXECUTOR, file.me))
+    executor, own = (reports.get(replica_of(one)) for one in (EXECUTOR, file.me))
     decides = len(up) >= committee.quorum and not member.changing
     acting = decides and executor is not None and executor.able
     return GroupStatus(
@@ -48,21 +43,23 @@ def status_of(file: PbftFile, member: Member, seen: Seen) -> GroupStatus:
     )
 
 
-def _row(file: PbftFile, member: Member, seen: Seen, node: NodeId) -> Row:
+def _row(
+    file: PbftFile, member: Member, reports: Reports, problems: Mapping[str, str], node: NodeId
+) -> Row:
     party, lied = file.members[node], node in member.proofs
     row = Row(party.name, party.address, (), lied=lied)
-    report, own = (seen.reports.get(replica_of(one)) for one in (node, file.me))
+    report, own = (reports.get(replica_of(one)) for one in (node, file.me))
     if report is None or own is None:
-        return replace(row, note=_plain(seen.problems.get(party.name, "no answer"), 200))
+        return replace(row, note=_plain(problems.get(party.name, "no answer"), 200))
     same, same_app = report.agrees(own), bool(report.setup.secrets & own.setup.secrets)
-    count, why = seen.refused.get(node, (0, ""))
+    same_version, refused = report.version == own.version, _refused(file, member, reports, node)
     notes = {
         "it signed two votes that contradict each other": lied,
         f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {file.name}": not same_app,
-        f"its ecos differs from that of {file.name}: all need the same version": report.version
-        != own.version,
+        f"its ecos differs from that of {file.name}: all need the same version": not same_version,
         f"its state differs from that of {file.name}": same is False,
-        f"{file.name} has refused {count} of its requests; the last: {why}": count > 0,
+        f"its last check of a request failed ({_plain(report.trouble, 200)}): see its log": report.trouble,
+        refused: refused,
         "waits for a quorum": report.starting,
     }
     primary = node == member.primary and not member.changing
@@ -73,8 +70,23 @@ def _row(file: PbftFile, member: Member, seen: Seen, node: NodeId) -> Row:
         version=_plain(f"{report.release} ({report.version})", 60),
         same_state=same,
         same_app=same_app,
+        checks=not report.trouble,
         note=next((note for note, holds in notes.items() if holds), ""),
     )
+
+
+def _refused(file: PbftFile, member: Member, reports: Reports, node: NodeId) -> str:
+    """Only what f + 1 replicas report, so that a liar cannot blame an honest member."""
+    said = []
+    for replica in member.committee.replicas:
+        report = reports.get(replica_of(replica))
+        found = (one[1:] for one in (report.refused if report else ()) if one[0] == node)
+        said.append((*next(found, (0, "")), file.members[replica].name))
+    count, why, by = sorted(said)[-member.committee.faulty - 1]
+    if count <= 0:
+        return ""
+    requests = "1 request" if count == 1 else f"{count} requests"
+    return f"the replicas refused {requests} from it; {by} says: {_plain(why, 200)}"
 
 
 def _lie(file: PbftFile, committee: Committee, proof: Proof) -> Lie:

@@ -141,7 +141,12 @@ def test_commands_say_what_a_member_cannot_do(capsys: Captured) -> None:
 def test_doctor_wants_no_key_at_a_replica(capsys: Captured) -> None:
     ecos(f"group init {GROUP}")
     ecos("doctor --group ecos-group/a.yml", "a")
-    assert "ok     ECOS_PRIVATE_KEY: not set" in capsys.readouterr().out
+    said = capsys.readouterr().out
+    assert "ok     ECOS_PRIVATE_KEY: not set" in said
+    assert ("the files fit" in said, "no bot runs" in said) == (True, False)
+    Path("ecos-group/c.pem").replace("ecos-group/d.pem")
+    ecos("doctor --group ecos-group/d.yml", "d")
+    assert "wrong  group: ecos-group/d.pem is not that of d" in capsys.readouterr().out
     start(member("ecos-group/a.yml"), Path("a"))
     ecos("doctor", "a", ECOS_PRIVATE_KEY_PATH="app.pem")
     said = capsys.readouterr().out

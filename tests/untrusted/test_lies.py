@@ -91,7 +91,9 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
             assert not group["c"].replica.received(cause_of(APP_ID, DeliveryId(delivery)))
             await group.until(partial(operator.contains, review.refused.values(), (nth, why)))
 
-        assert ALTERED in group.service("b").status().members[3].note
+        status = group.service("executor").status
+        await group.until(lambda: "refused 2 requests" in status().members[3].note)
+        assert ALTERED in status().members[3].note
         await post(group, hook.guid, hook.body)
         await group.settled(replies=1)
         assert "/ecos link" in life.comments()[0]

@@ -1,5 +1,6 @@
 """An honest group while GitHub refuses something. It ends as a single bot does."""
 
+import asyncio
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -8,7 +9,9 @@ import pytest
 from bot.app import Ground
 from bot.cluster.pbft.engine import Pace
 from bot.config.clock import wall_clock
+from bot.errors import Outage
 from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.group.status import has_quorum
 from bot.lab.sandbox import acts
 from bot.vocabulary import DAY, Duration, Instant
 from tests.cluster.pbft_group import NEVER
@@ -84,3 +87,23 @@ async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
 
         assert isinstance(token, Answer)
         assert token.body["permissions"] == {"metadata": "read", "issues": "read"}
+
+
+async def test_the_status_names_a_replica_that_cannot_check_and_a_missing_quorum(
+    tmp_path: Path,
+) -> None:
+    async with parties(tmp_path, RESTARTING) as group:
+        executor = group.service("executor")
+        await group.kill("c")
+        await group.start("c", Ground(github=NoRights))
+        await group.kill("b")  # so that c must take part
+
+        group.life.say("anna", "/ecos help")
+        await group.until(lambda: group.life.comments() and not executor.status().members[3].checks)
+
+        assert "GitHub answered 500" in executor.status().members[3].note
+        await group.kill("c")
+        await group.until(lambda: not has_quorum(executor.status()))
+        speak = executor.speaking(group["executor"].replica, lambda act: asyncio.sleep(0, act))
+        with pytest.raises(Outage, match=r"3 are needed\. The command was not sent"):
+            await speak({"words": ["status"]})

@@ -1,12 +1,21 @@
 """What ``ecos doctor`` says about the group of a member."""
 
+import shlex
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
+import apsw
+
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
+from bot.cluster.history import Head
+from bot.cluster.reader import LedgerReader
+from bot.config.pbft import PbftFile
+from bot.errors import Misconfigured
 from bot.group.status import GroupStatus, Lie, summary
 from bot.record.plain import from_plain
 from bot.untrusted.advice import HOW_TO_VERIFY, after_lies
+from bot.untrusted.founding import check_start, credentials_of
 
 
 def group(told: Mapping[str, Any]) -> Iterator[Finding]:
@@ -22,6 +31,26 @@ def group(told: Mapping[str, Any]) -> Iterator[Finding]:
         yield wrong(f"group, {lie.name}", "\n       ".join(proof(lie)))
     if status.lies:
         yield wrong("group, lies", after_lies(status))
+
+
+def first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
+    """Whether the member with ``file`` at ``path`` would start with this ``ledger``."""
+    try:
+        credentials_of(file)
+        head = Head()
+        if ledger.exists():
+            with LedgerReader(ledger) as history:
+                head = history.head()
+        check_start(file, head, ledger)
+    except (Misconfigured, apsw.Error) as error:
+        yield wrong("group", str(error))
+    else:
+        command = (
+            f"ecos {'executor' if file.executes else 'serve'} --group {shlex.quote(str(path))}"
+        )
+        yield ok(
+            "group", f"the files fit: start it with `{command}`, then run this again to ask GitHub"
+        )
 
 
 def proof(lie: Lie) -> Iterator[str]:

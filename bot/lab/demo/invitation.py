@@ -7,6 +7,7 @@ from itertools import chain
 from pathlib import Path
 
 from bot.config.folder import address_in
+from bot.config.pbft import EXECUTOR_NAME
 from bot.github.check_run import DEPENDENCIES
 from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.store import Store
@@ -16,7 +17,6 @@ from bot.vocabulary import IssueId, ItemKind, RepoName
 
 _LAST = re.compile(r"(?:([\w-]+)/)?([\w.-]+)#([0-9]+)$")
 """The item at the end of a check's title, such as "Waits for FLUENCE#20"."""
-_KILL = 'Press    "Kill the leader", at the top of the page, and type again\n'
 
 
 def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
@@ -37,7 +37,7 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         f"Look at  {_page(store, store.issues[item], url)}\n"
         f"Be       {' or '.join(cast[:1] + cast[1:][-1:]) or 'anybody'}, below the comment box\n"
         "Type     /ecos help  (then /ecos status, /ecos why, /ecos link …) and watch the answer arrive\n"
-        f"{_KILL if world.replicas else ''}"
+        f"{_about_replicas(world, folder)}"
         f"{_turning_green(store, url)}"
         f"{_reader(folder, f'status {shlex.quote(typed)}')}\n"
         f"{_reader(folder, 'events --follow')}\n"
@@ -60,6 +60,18 @@ def team_invitation(page: str, folder: Path, token: str) -> str:
         f"Then     {ecos} context ITEM, and {ecos} done ITEM --token NUMBER\n"
         'Or be    visitor, below the comment box of an issue, and press "Assign yourself"\n'
         "Ctrl-C ends it."
+    )
+
+
+def _about_replicas(world: World, folder: Path) -> str:
+    if not world.replicas:
+        return ""
+    if world.replicas[0][0] != EXECUTOR_NAME:
+        return 'Press    "Kill the leader", at the top of the page, and type again\n'
+    return (
+        'Press    "Kill the executor", at the top of the page, and type again; it restarts at once\n'
+        "See      the proof of the lie: sign in to the dashboard, and open Replicas\n"
+        f"{_reader(folder, 'group status')}\n"
     )
 
 
