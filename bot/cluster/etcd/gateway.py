@@ -47,11 +47,15 @@ class LeaseGone(Outage):
     """The lease that a call names has expired."""
 
 
+class TooLarge(Misconfigured):
+    """A request is larger than etcd allows. With etcd 3.4.16, so is an answer of over 4 MiB."""
+
+
 _ERRORS: dict[str, tuple[type[Exception], str]] = {
     "lease not found": (LeaseGone, "it has expired"),
     "space exceeded": (Full, "raise --quota-backend-bytes, then run `etcdctl alarm disarm`"),
     "request is too large": (Misconfigured, _LIMITS),
-    "larger than max": (Misconfigured, _LIMITS),
+    "larger than max": (TooLarge, _LIMITS),
     "too many operations": (Misconfigured, _LIMITS),
     "user name is empty": (Misconfigured, _USERS),
     "permission denied": (Misconfigured, _USERS),

@@ -10,7 +10,7 @@ from time import monotonic
 
 from bot.cluster.etcd import layout
 from bot.cluster.etcd.batch import Batch
-from bot.cluster.etcd.gateway import TXN, Gateway
+from bot.cluster.etcd.gateway import TXN, Gateway, TooLarge
 from bot.cluster.etcd.keys import ABSENT, Json, Stored, only, revision_of, transaction
 from bot.cluster.etcd.layout import FOUNDED, HEAD, LEADER, LOG, WINDOW, Founded, Position, Row
 from bot.cluster.history import NO_TERM, Change, History, Slot
@@ -191,9 +191,16 @@ class Mirror:
         """A text that etcd does not have is erased by a later entry."""
         texts = {name: text for own, _ in self._own.values() for name, text in own.texts.items()}
         reads = [self._keys.get(layout.text_keys(text)) for text in wanted - texts.keys()]
-        for start in range(0, len(reads), layout.OPERATIONS):
-            some = transaction(reads[start : start + layout.OPERATIONS])
-            for pieces in filter(None, self._keys.found(await self._gateway.call(TXN, some))):
+        most = layout.OPERATIONS
+        while reads:
+            try:
+                answer = await self._gateway.call(TXN, transaction(reads[:most]))
+            except TooLarge:
+                if (most := min(most, len(reads)) // 2) == 0:
+                    raise
+                continue
+            del reads[:most]
+            for pieces in filter(None, self._keys.found(answer)):
                 text = layout.text_of([piece.value for piece in pieces])
                 texts[text.id] = text
         return texts
