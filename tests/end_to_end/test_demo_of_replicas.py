@@ -6,6 +6,7 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.theatre import Variant, theatre
 from bot.lab.sandbox.story import load_story
 from bot.vocabulary import Index
@@ -43,7 +44,7 @@ async def test_the_button_kills_the_leader_and_it_comes_back(
         theatre(load_story(SMALL), tmp_path, 0, Variant(replicas=3)) as stage,
         httpx.AsyncClient(base_url=stage.box.url, trust_env=False, timeout=None) as browser,
     ):
-        assert stage.group is not None
+        assert isinstance(stage.group, CrashableGroup)
         await stage.rest()
         assert "Kill the leader" in (await browser.get("/")).text
         (leader,) = (name for name, role in stage.world.replicas if role == "leader")

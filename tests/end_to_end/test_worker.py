@@ -14,6 +14,7 @@ from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import Terms
 from bot.messaging.jobs.spread import Taker
+from bot.orchestrator.leader import Leader
 from bot.record.draft import CrewFault, Engine
 from bot.running import Running
 from bot.vocabulary import Duration
@@ -95,7 +96,9 @@ async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_pa
         life.environment["ECOS_LOCAL_QUEUES"] = "none"
         async with lived_in(life) as replica:
             await ask_for_a_draft(life, replica)
-            workers = replica.bot.replica.leader._features
+            leader = replica.bot.replica.leader
+            assert isinstance(leader, Leader)
+            workers = leader._features
             assert [one._reserved for one in workers if isinstance(one, DraftRunner)] == [{}]
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
             assert await replica.bot.messaging.dispatchers["crews"].claim(Taker("w"), 0) is None

@@ -52,7 +52,7 @@ class Bots:
 
     def group(self, name: str) -> GroupService:
         group = self.up[name].bot.group
-        assert group is not None
+        assert isinstance(group, GroupService)
         return group
 
     async def start(self, name: str, ground: Ground | None = None, **variables: str) -> Running:
