@@ -38,12 +38,12 @@ def all_wait_for(group: Parties, causes: int) -> bool:
     return all(len(one.bot.state.waiting) == causes for one in group.up.values())
 
 
-async def post(group: Parties, delivery: str, body: bytes) -> int:
-    """To an honest replica, with a valid signature."""
+async def post(group: Parties, delivery: str, body: bytes, to: str = "c") -> int:
+    """To an honest member, with a valid signature."""
     signature = "sha256=" + hmac.new(SECRET.encode(), body, "sha256").hexdigest()
     headers = {"x-github-event": "issue_comment", "x-github-delivery": delivery}
     async with httpx.AsyncClient(trust_env=False) as client:
-        url = f"{group.up['c'].url}/webhooks"
+        url = f"{group.up[to].url}/webhooks"
         answer = await client.post(
             url, content=body, headers=headers | {"x-hub-signature-256": signature}
         )
@@ -113,6 +113,23 @@ async def test_forged_webhooks_that_wait_for_github_hold_up_no_command(tmp_path:
         await group.settled(replies=1)
 
         assert all(one.cancel() for one in waiting)
+
+
+async def test_forgeries_at_the_executor_do_not_keep_it_from_fetching_a_dropped_webhook(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with parties(tmp_path, changed(TIMES, sweep=0.05)) as group:
+        monkeypatch.setattr("bot.untrusted.intake.WAITING", 3)
+        world = group.life.world
+        world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
+        (hook,) = world.due_webhooks(wall_clock())
+        answers = [await post(group, f"invented-{nth}", hook.body, "executor") for nth in range(4)]
+        assert answers == [202, 202, 202, 503]
+
+        world.delivered(hook, 204, wall_clock())
+        await group.settled(replies=1)
+
+        assert "/ecos link" in group.life.comments()[0]
 
 
 async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path) -> None:
