@@ -25,7 +25,7 @@ from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Parked, Received, cause_of
 from bot.record.text import salted
 from bot.untrusted.review import ALTERED, EXECUTORS, NOT_SENT
-from bot.vocabulary import DeliveryId, InstallationId, Instant, Term
+from bot.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from tests.cli.living import WAZAA
 from tests.sandbox.client import APP_ID, SECRET
 from tests.untrusted.parties import TIMES, Parties, parties
@@ -115,6 +115,7 @@ async def test_forged_webhooks_that_wait_for_github_hold_up_no_command(tmp_path:
         assert all(one.cancel() for one in waiting)
 
 
+@pytest.mark.long
 async def test_forgeries_at_the_executor_do_not_keep_it_from_fetching_a_dropped_webhook(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -167,6 +168,29 @@ async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path)
         await group.until(partial(all_wait_for, group, 1))
         assert await group.refusal("a", [true]) == OUTDATED
         assert not group["executor"].state.links
+
+
+@pytest.mark.long
+async def test_what_a_survey_has_found_is_decided_before_later_commands(tmp_path: Path) -> None:
+    async with parties(tmp_path) as group:
+        life, inbounds = group.life, group["b"].replica.inbounds
+        group["a"].shell.yield_lead()
+        life.world.act(acts.RenameAccount("anna", "gerivdb", "geri"), wall_clock())
+        life.box.touched()
+        await group.until(partial(all_wait_for, group, 2))
+        comment = acts.Comment("anna", RepoName("geri", "WAZAA"), 29, LINK)
+        life.world.act(comment, wall_clock())
+        life.box.touched()
+        await group.until(partial(all_wait_for, group, 3))
+        rename, survey, command = inbounds
+        assert await group.refusal("a", [await decision(group, rename)]) is None
+        await group.until(partial(all_wait_for, group, 2))
+
+        assert await group.refusal("a", [await decision(group, command)]) == OUTDATED
+
+        assert await group.refusal("a", [await decision(group, survey)]) is None
+        await group.until(partial(all_wait_for, group, 1))
+        assert await group.refusal("a", [await decision(group, command)]) is None
 
 
 async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) -> None:

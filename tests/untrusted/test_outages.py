@@ -30,6 +30,7 @@ class NoRights:
         return Answer(500) if call.path.endswith("/permission") else await self.real.send(call)
 
 
+@pytest.mark.long
 async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: Path) -> None:
     passed = [0]
     ground = Ground(lambda: Instant(wall_clock() + passed[0]), github=NoRights)
@@ -89,6 +90,7 @@ async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
         assert token.body["permissions"] == {"metadata": "read", "issues": "read"}
 
 
+@pytest.mark.long
 async def test_the_status_names_a_replica_that_cannot_check_and_a_missing_quorum(
     tmp_path: Path,
 ) -> None:
