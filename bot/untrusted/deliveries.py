@@ -5,7 +5,7 @@ does not change when a comment is edited or deleted.
 """
 
 import asyncio
-from collections import OrderedDict
+from collections import OrderedDict, deque
 from collections.abc import Callable
 from contextlib import suppress
 
@@ -15,7 +15,7 @@ from bot.errors import Outage
 from bot.github.port import Call, GitHub
 from bot.github.reader import next_page
 from bot.github.reconcile import Attempt, attempts_call, delivery_call, read_attempts, read_delivery
-from bot.vocabulary import DeliveryId
+from bot.vocabulary import AttemptId, DeliveryId
 
 PAGES = 10
 """Of the list, read at once. Older deliveries are found when ``ReconcileWorker`` has them sent again."""
@@ -26,11 +26,17 @@ log = structlog.get_logger()
 
 
 class Deliveries:
-    """``appeared`` is called once with each delivery of the list."""
+    """``appeared`` is called once with each delivery of the list.
 
-    def __init__(self, github: GitHub, appeared: Callable[[Attempt], None]) -> None:
-        self._github = github
-        self._appeared = appeared
+    A delivery is sorted by its start and listed after its end. So for ``listed`` seconds it can appear on any page.
+    """
+
+    def __init__(self, github: GitHub, appeared: Callable[[Attempt], None], listed: float) -> None:
+        self._github, self._appeared, self._listed = github, appeared, listed
+        self._newest: deque[tuple[float, AttemptId]] = deque()
+        """Of each recent reading, its end and its first attempt."""
+        self._complete: AttemptId | None = None
+        """All attempts up to this one were seen."""
         self._known: OrderedDict[DeliveryId, Attempt] = OrderedDict()
         self._payloads: OrderedDict[DeliveryId, asyncio.Task[bytes | Outage]] = OrderedDict()
         self._asked = asyncio.Event()
@@ -69,6 +75,8 @@ class Deliveries:
                 await asyncio.wait_for(self._asked.wait(), period)
 
     async def _list(self) -> None:
+        now = asyncio.get_running_loop().time
+        began = now()
         try:
             new = await self._new()
         except Outage as outage:
@@ -77,6 +85,10 @@ class Deliveries:
             self.trouble = str(outage)
             return
         self.trouble = None
+        while self._newest and self._newest[0][0] + self._listed <= began:
+            _, self._complete = self._newest.popleft()
+        if new:
+            self._newest.append((now(), new[0].id))
         for attempt in reversed(new):
             if attempt.delivery not in self._known:
                 self._appeared(attempt)
@@ -85,7 +97,7 @@ class Deliveries:
                 self._known.popitem(last=False)
 
     async def _new(self) -> list[Attempt]:
-        """Newest first, up to the page that has a known attempt. Raises Outage."""
+        """Newest first, down to the page below which all were seen. Raises Outage."""
         found: list[Attempt] = []
         call: Call | None = attempts_call()
         for _ in range(PAGES):
@@ -95,8 +107,8 @@ class Deliveries:
             if (page := read_attempts(outcome)) is None:
                 raise Outage("this GitHub has no list of deliveries, and PBFT needs it: use Raft")
             found += page
-            known = any(self._known.get(one.delivery) == one for one in page)
-            call = None if known else next_page(call, outcome)
+            done = any(one.id == self._complete for one in page)
+            call = None if done else next_page(call, outcome)
         return found
 
     async def _fetch(self, attempt: Attempt) -> bytes | Outage:

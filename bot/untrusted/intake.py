@@ -69,7 +69,7 @@ class Sweeper:
         self, replica: Replica, github: GitHub, door: Door, now: Callable[[], Instant], times: Times
     ) -> None:
         self._replica, self._door, self._times = replica, door, times
-        self.deliveries = Deliveries(github, self._appeared)
+        self.deliveries = Deliveries(github, self._appeared, times.listed)
         state = replica.state
         self._since = Instant((state.reconciled or state.recorded_at or now()) - 1_000)
         self._round = 0
