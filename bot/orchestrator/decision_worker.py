@@ -150,7 +150,9 @@ class DecisionWorker:
             return await self._postponed(work, str(outage))
         await context.locks.free(gathered.wanted)
         waiting = context.state.waiting.get(cause)
-        if waiting is not None and waiting.superseded >= context.limits.superseded:
+        if waiting is None:  # with PBFT, a decision of the previous primary can still be committed
+            return None
+        if waiting.superseded >= context.limits.superseded:
             return await self._park(cause, f"superseded {waiting.superseded} times")
         try:
             decided = decision_on(cause, work.inbound, gathered, context.state, context.now)

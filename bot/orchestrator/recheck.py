@@ -72,9 +72,9 @@ class Recheck:
             own = await self._again(said.cause, proposal, at)
         except Outage as outage:
             return None if self._may_give_up(proposal, said) else f"{UNCHECKED}: {outage}"
-        if own == proposal:
-            return None
-        return OUTDATED if own is None or self._is_outdated(said) else DIFFERENT
+        if own is None or self._is_outdated(said):  # it may have been decided meanwhile
+            return OUTDATED
+        return None if own == proposal else DIFFERENT
 
     async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         return await self.send(calls)

@@ -17,7 +17,7 @@ from bot.frozen import replace
 from bot.github import reader
 from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.lab.sandbox import acts
-from bot.orchestrator.recheck import DIFFERENT, OUTDATED
+from bot.orchestrator.recheck import DIFFERENT, OUTDATED, Recheck
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
@@ -168,6 +168,28 @@ async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path)
         await group.until(partial(all_wait_for, group, 1))
         assert await group.refusal("a", [true]) == OUTDATED
         assert not group["executor"].state.links
+
+
+async def test_a_cause_that_is_decided_during_the_check_gets_no_second_decision(
+    tmp_path: Path,
+) -> None:
+    async with parties(tmp_path) as group:
+        group["a"].shell.yield_lead()
+        group.life.say("anna", LINK)
+        await group.until(partial(all_wait_for, group, 1))
+        (cause,) = group["b"].replica.inbounds
+        true = await decision(group, cause)
+
+        class Overtaken(Recheck):
+            async def _again(self, cause: str, proposal: Proposal, at: Instant) -> Proposal:
+                assert await group.refusal("a", [true]) is None
+                await group.until(partial(all_wait_for, group, 0))
+                return proposal
+
+        real = group["b"].replica.recheck(lambda _: asyncio.sleep(0, ()))
+        check = Overtaken(real.context, real.around, real.send)
+
+        assert await check.refusal(true, codec.from_bytes(true.kind, true.payload)) == OUTDATED
 
 
 @pytest.mark.long
