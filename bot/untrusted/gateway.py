@@ -53,7 +53,7 @@ class Gateway:
         return json.dumps((outcome.status, dict(outcome.headers), outcome.body)).encode()
 
     async def _allowed(self, method: str, path: str, applied: int) -> Call | None:
-        """The executor makes the call by itself, so that nothing of the replica's gets into it."""
+        """``None`` if it is forbidden. The call is built here, so a replica cannot set its query or body."""
         if (method, path) == ("GET", "/app"):
             return Call(None, method, path)
         found = _INSTALLATION.fullmatch(path)
@@ -71,7 +71,10 @@ class Gateway:
         return Call(None, method, path, body={"permissions": await self._readable(installation)})
 
     async def _readable(self, installation: InstallationId) -> dict[str, str]:
-        """GitHub refuses a token with a permission that the installation lacks. Without any, it would get all."""
+        """Never empty: GitHub would then grant all permissions. It refuses those that the installation lacks.
+
+        If they cannot be read, all of ``READ_ONLY`` are asked for, and the replica gets GitHub's answer to that.
+        """
         match await self._github.send(grant_call(installation)):
             case Answer(status=200, body={"permissions": dict(held)}):
                 return {name: "read" for name in READ_ONLY if name in held or name == "metadata"}

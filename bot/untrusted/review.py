@@ -63,7 +63,7 @@ class Review:
         """Why ``batch`` must not enter the log, if so. The state must include all that the origin had."""
         try:
             async with asyncio.timeout(self._times.check):
-                refusal = await self._refusal(origin, batch)
+                refusal = await self._batch_refusal(origin, batch)
         except TimeoutError:
             refusal = f"{UNCHECKED}: it takes over {self._times.check:g} s"
         except Outage as outage:
@@ -87,15 +87,15 @@ class Review:
         else:
             self.refused[origin] = (self.refused.get(origin, (0, ""))[0] + 1, refusal)
 
-    async def _refusal(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
+    async def _batch_refusal(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
         if origin != EXECUTOR and len(batch) > 1:
             return "a replica proposes one entry at a time"
         for proposal in batch:
-            if (refusal := await self._wrong(origin, proposal)) is not None:
+            if (refusal := await self._entry_refusal(origin, proposal)) is not None:
                 return refusal
         return None
 
-    async def _wrong(self, origin: NodeId, proposal: Proposal) -> str | None:
+    async def _entry_refusal(self, origin: NodeId, proposal: Proposal) -> str | None:
         match _payload(proposal):
             case None:
                 return "this ecos cannot read it: all members need the same version"
@@ -103,11 +103,11 @@ class Review:
                 async with self._turns[origin]:
                     return await self._recheck.refusal(proposal, said)
             case Received() if webhook := self._webhook.fullmatch(proposal.key):
-                return await self._unsent(DeliveryId(webhook[1]), proposal)
+                return await self._webhook_refusal(DeliveryId(webhook[1]), proposal)
             case _:
                 return None if origin == EXECUTOR else EXECUTORS
 
-    async def _unsent(self, delivery: DeliveryId, proposal: Proposal) -> str | None:
+    async def _webhook_refusal(self, delivery: DeliveryId, proposal: Proposal) -> str | None:
         """Translate what GitHub sent, with the same salts. Nothing may differ."""
         if (found := await self._listed(delivery)) is None:
             return NOT_SENT
@@ -122,11 +122,8 @@ class Review:
             return ALTERED
         if not self._door.admits(sent.inbound):
             return "the policy does not list the owner of this webhook"
-        return (
-            None
-            if proposal == codec.encode(Received(sent.inbound), proposal.key, sent.texts)
-            else ALTERED
-        )
+        expected = codec.encode(Received(sent.inbound), proposal.key, sent.texts)
+        return None if proposal == expected else ALTERED
 
     async def _listed(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
         """GitHub lists it a little later, and the executor may be restarting. Raises Outage if that lasts.

@@ -103,7 +103,7 @@ class PbftService:
         self._setup, self._version = Setup.of(settings), own_version()
 
     def log(self, agreement: Log) -> Log:
-        """For its replica."""
+        """The log that this member's ``Replica`` may append to."""
         return agreement if self._file.executes else _DecisionsOnly(agreement)
 
     def connect(self, replica: Replica, agreement: Log, github: GitHub, door: Door) -> Door:
@@ -173,7 +173,7 @@ class PbftService:
         return speak
 
     async def work(self) -> Act:
-        """Nothing is asked of the primary, which may lie."""
+        """Empty: the primary may lie, so it is not asked what it works on."""
         return {}
 
     async def _start(self, claim: Callable[[], Awaitable[None]]) -> None:
@@ -189,9 +189,8 @@ class PbftService:
                 await asyncio.sleep(ROUND)
         log.info("caught up with the group", entry=self._progress.applied)
         if self._file.executes:
-            await (
-                self._sweeper.run()
-            )  # before, it finds no delivery: the policy may not be in the log
+            # not earlier: a replica needs the policy in the log to check a delivery
+            await self._sweeper.run()
         else:
             self.engine.on_lead(self._decide_if_primary)
             self._decide_if_primary()
@@ -204,7 +203,7 @@ class PbftService:
             shell.lead(fence, self.engine.status().committed)
 
     async def _check(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
-        """A replica's own decision was made a moment ago. Its own webhook may be forged like any other."""
+        """A replica approves its own decisions unchecked. It checks its own webhooks, which may be forged."""
         if origin == self._file.me and all(one.term is not None for one in batch):
             return None
         await self._connected.wait()

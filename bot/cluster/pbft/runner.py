@@ -184,7 +184,7 @@ class Runner(Turns):
             asked.answer.set_result(receipts)
 
     def _again(self, digest: Digest) -> None:
-        """The request has expired, so a new one cannot double it."""
+        """The request has expired, so it can be submitted again without being executed twice."""
         if (asked := self.asked.get(digest)) is not None:
             try:
                 self._submit(asked)

@@ -1,7 +1,7 @@
 """Before requests are ordered, each replica checks them and tells the others what it found.
 
-Honest replicas may differ, since a check reads what can change. So a replica that refused a request approves it after
-all once f + 1 others have: one of them is honest. The primary proposes what a quorum has approved. Then all honest
+Honest replicas may differ, since a check reads what can change. So a replica that refused a request still approves it
+once f + 1 others have: one of them is honest. The primary proposes what a quorum has approved. Then all honest
 replicas will approve it, and a difference never costs a view change.
 """
 

@@ -130,7 +130,7 @@ class Member:
         self.out.late.append((to, message))
 
     def to_replicas(self, message: Message) -> list[Outgoing]:
-        """For what the executor has no use for."""
+        """Addresses ``message`` to the other replicas, without the executor."""
         return [(one, message) for one in self.committee.replicas if one != self.me]
 
     def store(self, kind: Kind, number: int, value: object, *, sync: bool = True) -> None:

@@ -91,7 +91,7 @@ class Node:
             self._beat(stalled=False)
 
     def checks(self) -> list[tuple[Digest, Request]]:
-        """Those of the next ``Ready`` that need not wait for its write. A quick result then leaves with it."""
+        """The checks that can start before the next write. A quick one's result is sent with the next ``Ready``."""
         out = self.member.out
         checks, out.checks = ([], out.checks) if out.executed else (out.checks, [])
         return checks
