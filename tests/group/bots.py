@@ -33,6 +33,15 @@ def free_address() -> str:
             return f"127.0.0.1:{port}"
 
 
+async def wait_for(holds: Callable[[], object], up: dict[str, Running]) -> None:
+    """Raises the error of a member that ends meanwhile."""
+    while not holds():
+        for run in [*up.values()]:
+            if run.ended:
+                await run.broken()
+        await asyncio.sleep(0.01)
+
+
 @dataclass
 class Bots:
     """The data folder of each member is ``folder / name``. ``up``: those that run."""
@@ -74,12 +83,7 @@ class Bots:
         self.life.box.webhook_url = f"{self.up[name].url}/webhooks"
 
     async def until(self, holds: Callable[[], object]) -> None:
-        """Raises the error of a member that ends meanwhile."""
-        while not holds():
-            for run in [*self.up.values()]:
-                if run.ended:
-                    await run.broken()
-            await asyncio.sleep(0.01)
+        await wait_for(holds, self.up)
 
     async def leader(self) -> str:
         await self.until(self._leading)

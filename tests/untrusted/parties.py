@@ -20,7 +20,7 @@ from bot.untrusted.service import PbftService
 from bot.untrusted.times import Times
 from tests.cli.living import Life, is_quiet, sandbox
 from tests.cluster.pbft_group import CALM, NEVER
-from tests.group.bots import QUICK, free_address
+from tests.group.bots import QUICK, free_address, wait_for
 
 NAMES = ("executor", "a", "b", "c", "d")
 TIMES = Times(
@@ -63,12 +63,7 @@ class Parties:
         self.life.box.webhook_url = f"{self.up[name].url}/webhooks"
 
     async def until(self, holds: Callable[[], object]) -> None:
-        """Raises the error of a member that ends meanwhile."""
-        while not holds():
-            for run in [*self.up.values()]:
-                if run.ended:
-                    await run.broken()
-            await asyncio.sleep(0.01)
+        await wait_for(holds, self.up)
 
     async def settled(self, replies: int = 0) -> None:
         """Wait for so many ``replies``, and until all have the same entries and nothing is under way."""
