@@ -130,9 +130,13 @@ def erased_by(entry: Entry) -> tuple[TextId, ...]:
 
 def to_bytes(noun: Any) -> bytes:
     """The canonical bytes of a value: equal values, equal bytes."""
-    data = _encoder.encode(_wire(noun))
-    version = upcasters.current(kind_of(type(noun)))
-    return data if version == 1 else b"%s%d,%s" % (_VERSION, version, data[1:])
+    return opening(KINDS[type(noun)]) + _encoder.encode(_wire(noun))[1:]
+
+
+def opening(kind: str) -> bytes:
+    """How the document of an entry of ``kind`` begins in its current version, up to its first field."""
+    version = upcasters.VERSIONS.get(kind)
+    return b"{" if version is None else b"%s%d," % (_VERSION, version)
 
 
 def from_bytes(kind: str, data: bytes) -> Any:
@@ -193,7 +197,11 @@ def _reader(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
         case "decided":
             return _at_once(_Decided, _decided)
         case _:
-            return msgspec.json.Decoder(NOUNS[kind], dec_hook=_unspelled).decode
+            return decoder(NOUNS[kind])
+
+
+def decoder(shape: Any) -> Callable[[bytes | msgspec.Raw], Any]:
+    return msgspec.json.Decoder(shape, dec_hook=_unspelled).decode
 
 
 def _at_once(
@@ -205,10 +213,7 @@ def _at_once(
     If a value has another version than the current one, written by an older or a newer ecos, each is decoded
     separately.
     """
-    nouns = {kind: noun for kind, noun in NOUNS.items() if noun not in get_args(Payload)}
-    today = tuple(_today(*one) for one in nouns.items() if upcasters.current(one[0]) == 1)
-    fast = msgspec.json.Decoder(shape[Union[today]], dec_hook=_unspelled).decode  # noqa: UP007 it is made here
-    slow = msgspec.json.Decoder(shape[Tagged], dec_hook=_unspelled).decode
+    fast, slow = decoder(shape[tagged_today()]), decoder(shape[Tagged])
 
     def read(data: bytes | msgspec.Raw) -> Any:
         try:
@@ -217,6 +222,15 @@ def _at_once(
             return made(slow(data), untag)
 
     return read
+
+
+@cache
+def tagged_today() -> Any:
+    """The type of a :class:`Tagged` value of version 1 whose ``data`` is decoded with the document."""
+    features()
+    nouns = {kind: noun for kind, noun in NOUNS.items() if noun not in get_args(Payload)}
+    today = tuple(_today(*one) for one in nouns.items() if upcasters.current(one[0]) == 1)
+    return Union[today]  # noqa: UP007 it is made here
 
 
 def _today(kind: str, noun: type) -> type:

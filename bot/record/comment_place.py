@@ -2,20 +2,11 @@
 
 import msgspec
 
-from bot.frozen import dataclass
 from bot.record.entry import Entry
 from bot.record.link import Origin
 from bot.vocabulary import CommentId, IssueId, RepoId
 
 _COMMENT = b'{"inbound":{"kind":"comment-written",'
-
-
-@dataclass(frozen=True, slots=True)
-class CommentPlace:
-    """Where a comment was written."""
-
-    repo: RepoId | None
-    origin: Origin
 
 
 class _Repository(msgspec.Struct, gc=False):
@@ -54,8 +45,8 @@ class _Received(msgspec.Struct, gc=False):
 _decode = msgspec.json.Decoder(_Received).decode
 
 
-def comment_place(entry: Entry) -> CommentPlace | None:
-    """Where a received comment was written, in a third of the time that it takes to decode it whole.
+def comment_place(entry: Entry) -> tuple[RepoId | None, Origin] | None:
+    """The repository and the place of a received comment, in a third of the time that it takes to decode it whole.
 
     ``None`` for any other entry, and for what only the codec can read.
     """
@@ -67,4 +58,4 @@ def comment_place(entry: Entry) -> CommentPlace | None:
         return None
     repository = said.source.repository
     repo = None if repository is None else repository.id
-    return CommentPlace(repo, Origin(said.item.id, said.comment.id))
+    return repo, Origin(said.item.id, said.comment.id)

@@ -15,6 +15,7 @@ from bot.frozen import replace
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
 from bot.record.comment_place import comment_place
+from bot.record.effect import Effect, effect
 from bot.record.entry import Committed, Entry
 from bot.record.group import GroupChanged
 from bot.record.inbound import FeatureInbound, ImportEnded, Inbound, OperatorSpoke, SweepDue
@@ -47,6 +48,7 @@ FOLD_VERSION = 7
 """Raise it when the same log folds to another state than before; snapshots of another version are not used."""
 
 _RECEIVED = codec.kind_of(Received)
+_DECIDED = codec.kind_of(Decided)
 
 
 def evolve(state: State, committed: Committed) -> State:
@@ -76,9 +78,13 @@ def fold_to(entries: Iterable[Committed], upto: Index, start: State | None = Non
         _pass(state, entry)
         if not committed.first:
             continue
-        if entry.kind == _RECEIVED and (comment := comment_place(entry)) is not None:
-            erasing.doom_words(state, comment.origin, entry.key, entry.index)
-            _await(state, entry.key, entry.index, comment.repo)
+        kind = entry.kind
+        if kind == _DECIDED and (decided := effect(entry)) is not None:
+            _decide(state, decided, entry.index)
+        elif kind == _RECEIVED and (comment := comment_place(entry)) is not None:
+            repo, origin = comment
+            erasing.doom_words(state, origin, entry.key, entry.index)
+            _await(state, entry.key, entry.index, repo)
         else:
             apply(state, codec.decode(entry), entry.key, entry.index)
     return state.persistent()
@@ -90,7 +96,7 @@ def _pass(branch: State, entry: Entry) -> None:
         raise BrokenInvariant(f"entry {entry.index} after {branch.applied}: the log has a gap")
     branch.applied = entry.index
     branch.recorded_at = entry.recorded_at
-    if entry.kind == _RECEIVED:
+    if branch.missed and entry.kind == _RECEIVED:
         deliveries.come(branch, entry.key)
 
 
@@ -144,7 +150,7 @@ def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
 
 def _await(branch: State, cause: str, index: Index, repo: RepoId | None) -> None:
     """Add ``cause``, which came from ``repo``, to those that wait for a decision."""
-    branch.waiting = branch.waiting.set(cause, Waiting(index, repo=repo))
+    branch.waiting = branch.waiting.set(cause, Waiting(index, None, 0, repo))
 
 
 def holds(state: State, decided: Decided) -> bool:
@@ -182,11 +188,11 @@ def writes(state: State, payload: Decided | Done | Failed | Settled) -> frozense
     return frozenset(trial.versions)
 
 
-def _decide(branch: State, decided: Decided, index: Index) -> None:
+def _decide(branch: State, decided: Decided | Effect, index: Index) -> None:
     waiting = branch.waiting.get(decided.cause)
     if waiting is None:
         return
-    if not holds(branch, decided):
+    if not stand(decided.based_on, branch):
         again = replace(waiting, parked=None, superseded=waiting.superseded + 1)
         branch.waiting = branch.waiting.set(decided.cause, again)
         return
@@ -194,18 +200,18 @@ def _decide(branch: State, decided: Decided, index: Index) -> None:
     branch.waiting = branch.waiting.delete(decided.cause)
 
 
-def _carry_out(branch: State, decided: Decided, index: Index) -> None:
+def _carry_out(branch: State, decided: Decided | Effect, index: Index) -> None:
     """Apply the facts and the actions of a decision that takes effect. Reads no version.
 
     Uses the time of the decision: the log's time never falls, even after a clock that was ahead is corrected.
     """
-    now = decided.observed.at
+    now, folds = decided.observed.at, facts.folds()
     branch.app = decided.observed.app
     for fact in decided.facts:
         erasing.doom(branch, fact, decided.cause, index)
-        facts.fold(branch, fact, index, now)
+        folds[type(fact)](branch, fact, index, now)
     if decided.actions:
-        outbox.enqueue(branch, decided, index, now)
+        outbox.enqueue(branch, decided.cause, decided.actions, index, now)
 
 
 def _repo(inbound: Inbound) -> RepoId | None:

@@ -53,11 +53,12 @@ class Fold(Generic[Found]):
 
 def fold(branch: State, fact: Fact, index: Index, now: Instant) -> None:
     """Apply ``fact``, found by the decision at ``index`` that was made at ``now``, to ``branch``."""
-    _folds()[type(fact)](branch, fact, index, now)
+    folds()[type(fact)](branch, fact, index, now)
 
 
 @cache
-def _folds() -> dict[type[Fact], Callable[[State, Any, Index, Instant], None]]:
+def folds() -> dict[type[Fact], Callable[[State, Any, Index, Instant], None]]:
+    """The function that applies each class of facts."""
     return {row.fact: row.write for row in with_features(FOLDS, "folds")}
 
 

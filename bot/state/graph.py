@@ -13,7 +13,7 @@ from bot.record.link import Link, MirrorEnd, Origin
 from bot.record.policy import FileKind, FilePlace
 from bot.state import keys, tables
 from bot.state.kept import kept
-from bot.state.model import LinkRecord, Proof, State, Statement, place_of
+from bot.state.model import LinkRecord, Proof, State, Statement
 from bot.state.native import NOT_NATIVE, Native
 from bot.state.said import Declaration, Vouch
 from bot.state.table import Key, Table, Value
@@ -24,6 +24,7 @@ BODIES = 8
 
 NO_RECORD = LinkRecord()
 """The record of a link without proof or declaration; never stored."""
+_ORIGIN, _WORDS = attrgetter("origin"), attrgetter("words")
 
 
 def state_evidence(branch: State, origin: Origin, statement: Statement, index: Index) -> None:
@@ -184,7 +185,7 @@ def _list_origin(branch: State, origin: Origin) -> None:
 
 
 def touch(branch: State, item: IssueId, index: Index) -> None:
-    bump(branch, keys.item_key(item), index)
+    branch.versions = branch.versions.set(keys.item_key(item), index)
 
 
 def bump(branch: State, key: str, index: Index) -> None:
@@ -194,9 +195,8 @@ def bump(branch: State, key: str, index: Index) -> None:
 def _prove(branch: State, link: Link, origin: Origin, fresh: list[Proof], index: Index) -> None:
     """Replace all that ``origin`` proves of ``link``. Texts stay declined or vouched for while they prove it."""
     record = branch.links.get(link, NO_RECORD)
-    place = place_of(origin)
-    first = bisect_left(record.proofs, place, key=Proof.place)
-    last = bisect_right(record.proofs, place, lo=first, key=Proof.place)
+    first = bisect_left(record.proofs, origin, key=_ORIGIN)
+    last = bisect_right(record.proofs, origin, lo=first, key=_ORIGIN)
     if first < last:
         # an edit that repeats the evidence does not make it younger, unless it counts only from now on
         old = record.proofs[first]
@@ -206,7 +206,7 @@ def _prove(branch: State, link: Link, origin: Origin, fresh: list[Proof], index:
             else proof
             for proof in fresh
         ]
-    fresh.sort(key=attrgetter("words"))
+    fresh.sort(key=_WORDS)
     proofs = (*record.proofs[:first], *fresh, *record.proofs[last:])
     if proofs == record.proofs:
         return

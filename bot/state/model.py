@@ -28,7 +28,6 @@ from bot.state.owed import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waitin
 from bot.state.said import Declaration, Vouch
 from bot.state.table import Table, Transient
 from bot.vocabulary import (
-    CommentId,
     Index,
     InstallationId,
     Instant,
@@ -79,15 +78,6 @@ class Proof:
     def by_right(self) -> bool:
         """Whether its writer has the right to confirm a link."""
         return self.provenance.right.covers(Permission.TRIAGE)
-
-    def place(self) -> tuple[RepoId, int, CommentId]:
-        """The sort key of the proofs of a link; those of one origin are sorted by their words."""
-        return place_of(self.origin)
-
-
-def place_of(origin: Origin) -> tuple[RepoId, int, CommentId]:
-    """The sort key of origins, in plain numbers, since it is compared far more often than anything else here."""
-    return origin.item.repo, origin.item.number, origin.comment
 
 
 @dataclass(frozen=True, slots=True)

@@ -99,7 +99,7 @@ def _join(branch: State, link: Link, carried: LinkRecord, index: Index) -> None:
     """Merge ``carried`` into what is known of ``link``."""
     known = branch.links.get(link, graph.NO_RECORD)
     proofs = tuple(
-        sorted({*known.proofs, *carried.proofs}, key=lambda one: (one.place(), one.words))
+        sorted({*known.proofs, *carried.proofs}, key=lambda one: (one.origin, one.words))
     )
     vouched = known.vouched or carried.vouched
     joined = LinkRecord(

@@ -3,6 +3,8 @@
 A newer ``Desired`` action replaces an older one that nobody has begun.
 """
 
+from collections.abc import Iterable
+
 from bot.frozen import replace
 from bot.record.action import (
     Action,
@@ -16,7 +18,7 @@ from bot.record.action import (
     action_id,
 )
 from bot.record.message import LimitReached
-from bot.record.payload import Attempting, Decided, Done, Failed, Settled
+from bot.record.payload import Attempting, Done, Failed, Settled
 from bot.state import graph, refusals
 from bot.state.clock import is_recent
 from bot.state.kept import kept
@@ -39,10 +41,12 @@ WRITTEN = 500
 """How many writes of content are remembered for each installation: as many as GitHub allows in an hour."""
 
 
-def enqueue(branch: State, decided: Decided, index: Index, now: Instant) -> None:
+def enqueue(
+    branch: State, cause: str, actions: Iterable[Action], index: Index, now: Instant
+) -> None:
     """Add the actions of a decision that takes effect to the outbox, in order."""
-    for ordinal, action in enumerate(decided.actions):
-        pending = Pending(decided.cause, action, (index, ordinal), as_of=index)
+    for ordinal, action in enumerate(actions):
+        pending = Pending(cause, action, (index, ordinal), as_of=index)
         if isinstance(action, Desired):
             pending = _superseding(branch, action, pending)
         if isinstance(action, Reply):
@@ -52,7 +56,7 @@ def enqueue(branch: State, decided: Decided, index: Index, now: Instant) -> None
             before = branch.restores.get(action.item, ())
             branch.restores = branch.restores.set(action.item, (*before, action)[-RESTORES:])
             graph.touch(branch, action.item, index)
-        _put(branch, action_id(decided.cause, ordinal), pending)
+        _put(branch, action_id(cause, ordinal), pending)
 
 
 def recent_replies(state: State, item: IssueId, now: Instant) -> tuple[Instant, ...]:

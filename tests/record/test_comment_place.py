@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.record import codec
-from bot.record.comment_place import CommentPlace, comment_place
+from bot.record.comment_place import comment_place
 from bot.record.entry import Entry
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
@@ -27,8 +27,8 @@ def test_the_place_of_a_comment_is_read() -> None:
     assert WRITTEN.source.repository is not None
 
     place = comment_place(entry(Received(WRITTEN)))
-    assert place == CommentPlace(WRITTEN.source.repository.id, origin)
-    assert comment_place(entry(Received(nowhere))) == CommentPlace(None, origin)
+    assert place == (WRITTEN.source.repository.id, origin)
+    assert comment_place(entry(Received(nowhere))) == (None, origin)
 
 
 @pytest.mark.parametrize(
