@@ -13,6 +13,7 @@ from typing import Any
 
 import yaml
 
+from bot.cluster.collector import resting_collector
 from bot.github import grant
 
 ROOT = Path(__file__).parent.parent
@@ -92,7 +93,9 @@ def path_of(file: Path) -> str:
 
 @cache
 def parsed() -> dict[Path, ast.Module]:
-    return {file: ast.parse(file.read_text("utf-8")) for file in CODE}
+    # CPython 3.11 fails if a finalizer of an earlier test formats a traceback meanwhile (gh-106905).
+    with resting_collector():
+        return {file: ast.parse(file.read_text("utf-8")) for file in CODE}
 
 
 @cache
