@@ -201,8 +201,10 @@ class Replica:
         None while texts may be about to be erased: the known one would go, but the new one must stay. A member
         of a group cannot tell, since others receive webhooks too; it stores each text anew.
         """
-        item = self.state.items.get(IssueId(place.repo, place.number))
+        item = self._context.state.items.get(IssueId(place.repo, place.number))
         if item is None or self._context.leaving:
             return None
-        known = (text for text in (item.title, item.body) if text is not None)
-        return next((text for text in known if self._context.words(text) == content), None)
+        for text in (item.title, item.body):
+            if text is not None and self._context.words(text) == content:
+                return text
+        return None

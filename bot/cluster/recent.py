@@ -23,12 +23,17 @@ class Recent:
 
     def add(self, run: tuple[Committed, ...]) -> None:
         """Keep ``run``, which begins right after ``head`` and is not empty."""
-        size = sum(len(one.entry.payload) + _ENTRY_BYTES for one in run)
+        size = sum([len(one.entry.payload) for one in run]) + _ENTRY_BYTES * len(run)
         self._runs.append((size, run))
         self._bytes += size
         while self._bytes > KEPT_BYTES:
             self._bytes -= self._runs.popleft()[0]
         self.head = run[-1].entry.index
+
+    def forget(self, upto: Index) -> None:
+        """Drop the runs that end at ``upto`` or before. Freeing them is cheaper while they are in the CPU's cache."""
+        while self._runs and self._runs[0][1][-1].entry.index <= upto:
+            self._bytes -= self._runs.popleft()[0]
 
     def after(self, position: Index) -> tuple[Committed, ...] | None:
         """The entries right after ``position``, up to the end of their run; None if they are not in memory."""

@@ -41,7 +41,7 @@ class Solo:
             self._writer = Writer(self._history, self._replica, self._now, listener)
             self._writer.start()
         opening = Proposal(TERM_STARTED, self._replica, b"")
-        (receipt,) = await self._ask(self._writer, (opening,), 0)
+        (receipt,) = await self._ask(self._writer, (opening,), 0, claims=True)
         self._fence = Fence(receipt.term, self._replica)
         return self._fence
 
@@ -92,17 +92,17 @@ class Solo:
         self._writer.join()
 
     def _ask(
-        self, writer: Writer, proposals: tuple[Proposal, ...], size: int
+        self, writer: Writer, proposals: tuple[Proposal, ...], size: int, *, claims: bool = False
     ) -> "asyncio.Future[tuple[Receipt, ...]]":
         answer: asyncio.Future[tuple[Receipt, ...]] = writer.loop.create_future()
         self._waiting += len(proposals)
-        writer.ask(Asked(proposals, size, answer))
+        writer.ask(Asked(proposals, size, answer, claims))
         return answer
 
     def _answered(self, group: Sequence[Asked], committed: tuple[Committed, ...]) -> None:
         """Called once for each group: gives the callers their receipts, and the entries to those who follow the log."""
         self._tail.add(committed)
-        own = committed[-sum(len(asked.proposals) for asked in group) :]
+        own = committed[-sum([len(asked.proposals) for asked in group]) :]
         receipts = tuple([Receipt(one.entry.index, one.entry.term) for one in own])
         end = 0
         for asked in group:
@@ -125,7 +125,8 @@ class Solo:
             asked.answer.set_exception(error)
 
     def _leading(self) -> Writer:
-        self._refuse_when_stopped()
+        if self._closing or self._tail.fault is not None:
+            self._refuse_when_stopped()
         if self._writer is None or self._fence is None:
             raise NotCommitted("this replica has not claimed the lead")
         return self._writer

@@ -17,6 +17,7 @@ class Tail:
         head = history.head()
         self._history = history
         self._recent = Recent(head.index)
+        self._positions: dict[object, Index] = {}  # how far each follower has read
         self._grown = asyncio.Event()
         self.last_recorded_at: Instant | None = head.recorded_at
         self.fault: Exception | None = None
@@ -38,21 +39,26 @@ class Tail:
 
     async def follow(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         """See ``Agreement.tail``."""
-        position = after
-        while True:
-            grown = self._grown
-            run = self._recent.after(position)
-            if run is None and position < self.head:
-                run = await asyncio.to_thread(self._history.page, position)
-            if run:
-                position = run[-1].entry.index
-                yield run
-            elif self.fault is not None:
-                self.refuse_when_stopped()
-            elif self.ended.is_set():
-                return
-            else:
-                await grown.wait()
+        follower = object()
+        self._positions[follower] = position = after
+        try:
+            while True:
+                grown = self._grown
+                run = self._recent.after(position)
+                if run is None and position < self.head:
+                    run = await asyncio.to_thread(self._history.page, position)
+                if run:
+                    self._positions[follower] = position = run[-1].entry.index
+                    yield run
+                    self._recent.forget(min(self._positions.values()))
+                elif self.fault is not None:
+                    self.refuse_when_stopped()
+                elif self.ended.is_set():
+                    return
+                else:
+                    await grown.wait()
+        finally:
+            del self._positions[follower]
 
     def refuse_when_stopped(self) -> None:
         if self.fault is not None:

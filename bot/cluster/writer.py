@@ -11,7 +11,7 @@ from dataclasses import replace
 from queue import SimpleQueue
 
 from bot.cluster.history import Change, History, Slot
-from bot.cluster.port import TERM_STARTED, Receipt
+from bot.cluster.port import Receipt
 from bot.frozen import dataclass
 from bot.record.entry import BATCH_LIMIT, Committed, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
@@ -34,10 +34,8 @@ class Asked:
     proposals: tuple[Proposal, ...]
     size: int
     answer: "asyncio.Future[tuple[Receipt, ...]]"
-
-    @property
-    def claims(self) -> bool:
-        return self.proposals[0].kind == TERM_STARTED
+    claims: bool = False
+    """It starts a term, and is written alone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,10 +122,11 @@ class Writer:
             asked = self._waiting[0]
             size += asked.size
             count += len(asked.proposals)
-            full = size > BATCH_LIMIT or count > GROUP_LIMIT
-            if group and (full or asked.claims or group[0].claims):
+            if group and (size > BATCH_LIMIT or count > GROUP_LIMIT or asked.claims):
                 break
             group.append(self._waiting.popleft())
+            if asked.claims:
+                break
         return group
 
     def _fetch(self) -> None:

@@ -30,7 +30,7 @@ class Checkpoints:
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         later = after.recorded_at // PERIOD > before.recorded_at // PERIOD
-        if later or isinstance(payload, TermStarted | GroupChanged):
+        if later or isinstance(payload, (TermStarted, GroupChanged)):
             self._due = after
 
     async def run(self) -> None:

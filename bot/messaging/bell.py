@@ -12,8 +12,10 @@ class Bell:
 
     def ring(self) -> None:
         self.rung += 1
-        for future in self._waiting:
-            _wake(future)
+        if self._waiting:
+            for future in self._waiting:
+                _wake(future)
+            self._waiting.clear()
 
     async def wait(self, seen: int, seconds: float | None = None) -> None:
         """Return when ``rung`` is not ``seen`` any more, or after ``seconds``."""
@@ -26,7 +28,7 @@ class Bell:
         try:
             await future
         finally:
-            del self._waiting[future]
+            self._waiting.pop(future, None)
             if timer is not None:
                 timer.cancel()
 

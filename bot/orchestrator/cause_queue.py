@@ -5,10 +5,8 @@ Each installation has a queue, and only the first cause of each is considered.
 
 from collections import deque
 from collections.abc import Callable
-from contextlib import AbstractAsyncContextManager, nullcontext
 from itertools import count
 
-from bot.frozen import dataclass
 from bot.orchestrator.incoming_text import source_of
 from bot.orchestrator.scheduler import Scheduler, Signal
 from bot.record.inbound import Inbound, InstallationChanged
@@ -27,28 +25,27 @@ class CauseQueue:
         self._order = count()
         self._queues: dict[InstallationId | None, deque[tuple[int, Signal]]] = {}
 
-    def taken(self, inbound: Inbound) -> AbstractAsyncContextManager[None]:
-        """Enter when it is the turn of ``inbound``, and start the next one at the end.
+    async def enter(self, inbound: Inbound) -> bool:
+        """Return when it is the turn of ``inbound``, and whether :meth:`leave` must be called at its end.
 
         Commands on the terminal do not wait, nor do changes of an installation, which may unblock the others.
         """
         source = source_of(inbound)
-        if source is None or isinstance(inbound, InstallationChanged):
-            return nullcontext()
-        return _Turn(self, source.installation)
-
-    async def enter(self, installation: InstallationId | None) -> None:
-        if self._room > 0 and not self._queues and not self._blocked(installation):
+        if source is None or type(inbound) is InstallationChanged:
+            return False
+        if self._room > 0 and not self._queues and not self._blocked(source.installation):
             self._room -= 1
-            return
+            return True
         signal = Signal(self._scheduler)
-        self._queues.setdefault(installation, deque()).append((next(self._order), signal))
+        self._queues.setdefault(source.installation, deque()).append((next(self._order), signal))
         self.look()
         await signal.wait()
+        return True
 
     def leave(self) -> None:
         self._room += 1
-        self.look()
+        if self._queues:
+            self.look()
 
     def look(self) -> None:
         """Start the next causes, since an installation may be unblocked or a turn has ended."""
@@ -62,17 +59,3 @@ class CauseQueue:
                 del self._queues[first]
             self._room -= 1
             signal.set()
-
-
-@dataclass(frozen=True, slots=True)
-class _Turn:
-    """A class, since ``asynccontextmanager`` costs several times as much, and every webhook takes a turn."""
-
-    queue: CauseQueue
-    installation: InstallationId | None
-
-    async def __aenter__(self) -> None:
-        await self.queue.enter(self.installation)
-
-    async def __aexit__(self, *_: object) -> None:
-        self.queue.leave()

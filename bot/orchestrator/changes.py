@@ -38,36 +38,16 @@ class Moved:
 class Changes:
     """What one decision changes, for the rules that keep something up to date on GitHub.
 
-    ``faces``: the items whose title or state changed. ``links``: the links that are shown otherwise than before.
-    ``linked``: the links that may show the repositories that the event is about. ``again``: items where everything that
-    is kept there must be checked.
+    ``faces``: the items whose title or state changed. ``again``: items where everything that is kept there must be
+    checked.
     """
 
+    before: State
+    after: State
     readers: Readers
     faces: frozenset[IssueId]
-    links: frozenset[Link]
-    linked: frozenset[Link]
+    moved: tuple[Moved, ...]
     again: tuple[IssueId, ...]
-
-    @property
-    def before(self) -> State:
-        return self.readers.before
-
-    @property
-    def after(self) -> State:
-        return self.readers.after
-
-    def moved(self) -> Iterator[Moved]:
-        yield from (Moved(item, frozenset((item.repo,)), face=True) for item in self.faces)
-        for link in self.links:
-            waits = link.relation is Relation.DEPENDS_ON
-            yield Moved(link.source, ends(link), waits=waits)
-            yield Moved(link.target, ends(link))
-        yield from {
-            Moved(item, ends(link), face=True, told=True)
-            for link in self.linked
-            for item in (link.source, link.target)
-        }
 
     def shows(self, moved: Moved, where: IssueId) -> bool:
         """Whether the readers of ``where`` can see the change. What is hidden from them changes nothing there."""
@@ -88,20 +68,33 @@ LastRule = Callable[[Inbound, Situation, Changes], Iterable[Action]]
 def changes(inbound: Inbound, before: State, after: State) -> Changes:
     """A new ``updated_at`` alone is no change."""
     items = window.changed(before.items, after.items)
-    links = window.changed(before.links, after.links)
-    linked = frozenset[Link]()
-    if isinstance(inbound, (RepositoryChanged, InstallationChanged)):
-        linked = frozenset(before.links)  # all that showed a name, or what its readers may know
+    faces = frozenset([item for item in items if _face(before, item) != _face(after, item)])
+    swept = inbound.items if isinstance(inbound, SweepDue) else ()
     return Changes(
+        before,
+        after,
         readers(inbound, before, after),
-        frozenset(item for item in items if _face(before, item) != _face(after, item)),
-        frozenset(link for link in links if _look(before, link) != _look(after, link)),
-        linked,
-        (
-            *(inbound.items if isinstance(inbound, SweepDue) else ()),
-            *_spoken_in_again(before, after),
-        ),
+        faces,
+        tuple(_moved(inbound, before, after, faces)),
+        (*swept, *_spoken_in_again(before, after)),
     )
+
+
+def _moved(
+    inbound: Inbound, before: State, after: State, faces: frozenset[IssueId]
+) -> Iterator[Moved]:
+    for item in faces:
+        yield Moved(item, frozenset((item.repo,)), face=True)
+    for link in window.changed(before.links, after.links):
+        if _look(before, link) != _look(after, link):
+            yield Moved(link.source, ends(link), waits=link.relation is Relation.DEPENDS_ON)
+            yield Moved(link.target, ends(link))
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged)):
+        yield from {  # all that showed a name, or what its readers may know
+            Moved(item, ends(link), face=True, told=True)
+            for link in before.links
+            for item in (link.source, link.target)
+        }
 
 
 def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:

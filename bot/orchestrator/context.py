@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from bot import frozen
 from bot.cluster.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.cluster.port import Fence
 from bot.errors import Outage
@@ -42,9 +43,6 @@ from bot.state import evolve
 from bot.state.clock import is_ahead
 from bot.state.model import State
 from bot.vocabulary import Duration, Index, InstallationId, Instant, Term
-
-MOST_DOUBLINGS = 20
-"""Limits the exponent; the longest pause is reached long before."""
 
 GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """Changes after which texts may be erased."""
@@ -139,11 +137,12 @@ class Context:
     def now(self) -> Instant:
         """Stands still while the clock catches up after a correction by seconds."""
         told = self._ports.now()
-        if is_ahead(self._latest, told):
+        if told >= self._latest:
+            self._latest = told
+        elif is_ahead(self._latest, told):
             self._pacer.set_back(Duration(self._latest - told))
             self._latest = told
             self.clock_set_back()
-        self._latest = max(self._latest, told)
         return self._latest
 
     @property
@@ -152,14 +151,9 @@ class Context:
         assert self.fence is not None, "asked by leaders only"
         return self.fence.term
 
-    def pause(self, failures: int) -> Duration:
-        """How long to wait before the next try after ``failures`` in a row."""
-        doubled = self.limits.first_retry << min(failures, MOST_DOUBLINGS)
-        return Duration(min(doubled, self.limits.longest_retry))
-
     def put_off(self, work: str, why: str, failures: int, name: str = "") -> Instant:
         """Say why ``work`` waits after ``failures`` in a row. Returns when to try again. ``name``: for the log."""
-        wait = self.pause(failures)
+        wait = self.limits.pause(failures)
         again = Instant(self.now + wait)
         self.delays.note(work, why, again, self.now)
         self.warn(f"{name or work}: {why}; asked again in {wait / 1000:.0f} s")
@@ -173,24 +167,25 @@ class Context:
 
     def record(self, committed: Committed) -> Payload | None:
         """Fold one entry. Returns its payload, unless it changes nothing."""
-        entry = committed.entry
+        entry, before = committed.entry, self.state
         payload = codec.decode(entry) if committed.first else None
-        before, self.state = self.state, evolve.fold(self.state, committed, payload)
-        self._ports.folded(before, self.state, payload)
-        if isinstance(payload, Received):
-            self.inbounds[entry.key] = payload.inbound
-            if isinstance(payload.inbound, GOING):
-                self.leaving.add(entry.key)
-        elif isinstance(payload, Erased):
+        self.state = after = evolve.fold(before, committed, payload)
+        self._ports.folded(before, after, payload)
+        key, waiting = entry.key, after.waiting.get(entry.key)
+        if type(payload) is Received:
+            self.inbounds[key] = payload.inbound
+            if type(payload.inbound) in GOING:
+                self.leaving.add(key)
+        elif type(payload) is Erased:
             self.words.forget(payload.texts)
-        waiting = self.state.waiting.get(entry.key)
         if waiting is None:
-            self.inbounds.pop(entry.key, None)
-            self.leaving.discard(entry.key)
-        if waiting is None or waiting.parked is not None:
-            _wake(self._undecided, entry.key)
+            self.inbounds.pop(key, None)
+            self.leaving.discard(key)
+        if self._undecided and (waiting is None or waiting.parked is not None):
+            _wake(self._undecided, key)
         _wake(self._told, entry.index)
-        _wake(self._late, (entry.kind, entry.key, entry.payload))
+        if self._late:
+            _wake(self._late, (entry.kind, key, entry.payload))
         return payload
 
     def recorded(self) -> None:
@@ -207,9 +202,7 @@ class Context:
     async def commit(self, proposal: Proposal) -> None:
         """Return when the state includes ``proposal``. With PBFT it may raise Disputed."""
         if self.fence is not None:
-            proposal = Proposal(
-                proposal.kind, proposal.key, proposal.payload, proposal.texts, self.term
-            )
+            proposal = frozen.replace(proposal, term=self.fence.term)
         while True:
             try:
                 (receipt,) = await self._ports.log.append([proposal])
@@ -263,8 +256,9 @@ class Context:
         short = sum(map(len, contents.values())) <= SHORT
         if short or sum(len(contents[text]) for text in unread(look, contents)) <= SHORT:
             return parsed(look, contents)
-        work = partial(parsed, look, contents)
-        return await asyncio.get_running_loop().run_in_executor(self._reader, work)
+        return await asyncio.get_running_loop().run_in_executor(
+            self._reader, parsed, look, contents
+        )
 
     async def in_thread(self, work: Callable[[], Result]) -> Result:
         return await asyncio.to_thread(work)  # not the reader: decisions wait for that
@@ -296,5 +290,5 @@ class Context:
 
 
 def _wake(signals: dict[Any, Signal], key: object) -> None:
-    if signals and (signal := signals.pop(key, None)) is not None:
+    if (signal := signals.pop(key, None)) is not None:
         signal.set()

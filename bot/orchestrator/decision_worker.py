@@ -27,6 +27,7 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Parked
 from bot.state import evolve
 from bot.state.model import State
+from bot.state.owed import Waiting
 from bot.state.slice import reads, slice_of
 from bot.vocabulary import Duration, InstallationId, Instant
 
@@ -55,7 +56,7 @@ class _Work:
     context: Context
     cause: str
     inbound: Inbound
-    since: Instant
+    since: Instant = Instant(0)
     answers: ResponseCache = field(default_factory=ResponseCache)
     failures: int = 0
     disputes: int = 0
@@ -110,36 +111,40 @@ class DecisionWorker:
             self._context.scheduler.start(self._in_order(lane))
 
     async def _in_order(self, lane: Hashable) -> None:
-        causes = self._lanes[lane]
+        context, causes = self._context, self._lanes[lane]
         while causes:
             cause = causes[0]
-            while self._waits(cause):
-                before = self._context.state.waiting[cause]
+            while before := self._waits(cause):
                 await self._decide(cause)
-                if self._context.state.waiting.get(cause) is before:  # nothing about it was logged
-                    soon = Instant(self._context.now + self._context.limits.first_retry)
-                    await self._context.scheduler.sleep_until(soon)
+                if context.state.waiting.get(cause) is before:  # nothing about it was logged
+                    await self._sleep(context.limits.first_retry)
             self._joined.remove(causes.popleft())
         del self._lanes[lane]
 
-    def _waits(self, cause: str) -> bool:
+    def _waits(self, cause: str) -> Waiting | None:
         waiting = self._context.state.waiting.get(cause)
-        return waiting is not None and waiting.parked is None
+        return waiting if waiting is not None and waiting.parked is None else None
+
+    async def _sleep(self, pause: Duration) -> None:
+        await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
 
     async def _decide(self, cause: str) -> None:
         """Try until the log says what became of ``cause``: decided, parked, or superseded and to be decided again."""
-        work = _Work(self._context, cause, self._context.inbounds[cause], self._context.now)
-        pause: Duration | None = AT_ONCE
-        while pause is not None and self._waits(cause):
-            if pause is not AT_ONCE:
-                await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
-            async with self._turns.taken(work.inbound):
-                pause = AT_ONCE
+        work = _Work(self._context, cause, self._context.inbounds[cause])
+        while True:
+            pause: Duration | None = AT_ONCE
+            counted = await self._turns.enter(work.inbound)
+            try:
                 while pause is AT_ONCE and self._waits(cause):
-                    try:
-                        pause = await self._try(work)
-                    except Disputed as dispute:
-                        pause = self._disputed(work, str(dispute))
+                    pause = await self._try(work)
+            except Disputed as dispute:
+                pause = self._disputed(work, str(dispute))
+            finally:
+                if counted:
+                    self._turns.leave()
+            if pause is None or not self._waits(cause):
+                return
+            await self._sleep(pause)
 
     async def _try(self, work: _Work) -> Duration | None:
         """Gather, decide, agree. Returns how long to wait before the next try, ``None`` once the outcome is logged."""

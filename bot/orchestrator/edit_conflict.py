@@ -23,10 +23,12 @@ Contents = Mapping[TextId, str]
 
 def seen(inbound: Inbound, known: State, me: UserId) -> tuple[BodySeen, ...]:
     """The edit that ``inbound`` reports, after the body that was known before, if it is the first one."""
-    if isinstance(inbound, ItemWritten) and inbound.moved_from is not None:
+    if not isinstance(inbound, ItemWritten):
+        return ()
+    if inbound.moved_from is not None:
         # ecos may take its section out of the body that was transferred
         return (BodySeen(inbound.item.id, inbound.item.body, inbound.item.updated_at),)
-    if not isinstance(inbound, ItemWritten) or inbound.change is not ItemChange.EDITED:
+    if inbound.change is not ItemChange.EDITED:
         return ()
     item, ours = inbound.item, inbound.source.sender.id == me
     before, noted = known.items.get(item.id), item.id in known.bodies

@@ -9,10 +9,11 @@ from collections.abc import Callable, Iterator
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
-from bot.orchestrator.context import MOST_DOUBLINGS, Context
+from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_pages import Importer, Lists
 from bot.orchestrator.import_piece import Piece
+from bot.orchestrator.limits import MOST_DOUBLINGS
 from bot.orchestrator.scheduler import Signal
 from bot.record.inbound import (
     ImportEnded,
@@ -246,14 +247,14 @@ class ImportWorker:
                 if one.again != NEVER:
                     one.ends, one.again = 0, Instant(0)
             self._wanted.set()
-        if isinstance(inbound, ItemDeleted | ItemTransferred):
+        if isinstance(inbound, (ItemDeleted, ItemTransferred)):
             for work in self._works.values():
                 if work.importer.repo == inbound.item.repo:
                     work.importer.gone.add(inbound.item)
 
     def noted(self, cause: str) -> None:
         """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
-        waiting, calm = self.context.state.waiting.get(cause), self.is_calm()
+        waiting, calm = self.context.state.waiting.get(cause), not self._works or self.is_calm()
         if waiting is not None and waiting.parked is None:
             self._undecided.add(cause)
         else:

@@ -47,7 +47,7 @@ class IncomingText:
     ``commands``: commands that ``by`` added are carried out. ``edited``: ``by`` changed a text; ``replaced`` is the
     text before, absent where GitHub did not send it. ``late``: a newer version of the text came before. ``owed``: this
     webhook says who changed the words, which came with somebody else's webhook before. So the words are known, and
-    their author is new.
+    their author is new. ``first``: no earlier version of it states anything, so it matters only if it does itself.
     """
 
     origin: Origin
@@ -61,6 +61,7 @@ class IncomingText:
     edited: bool = False
     replaced: TextId | None = None
     by_agent: bool = False
+    first: bool = False
 
     @property
     def mute(self) -> bool:
@@ -222,16 +223,17 @@ def _again(due: TextDue, known: State) -> tuple[IncomingText, ...]:
 def _body(
     item: ItemSnapshot, by: Actor, known: State, *, opening: bool = False, rewriting: bool = False
 ) -> tuple[IncomingText, ...]:
-    before, origin = known.items.get(item.id), Origin(item.id)
-    late = before is not None and before.updated_at > item.updated_at
+    before = known.items.get(item.id)
+    old = before.body if before else None
+    if item.body == old and (old is None or not (rewriting or opening)):
+        return ()  # the known text, or none
+    origin, late = Origin(item.id), before is not None and before.updated_at > item.updated_at
     statement = known.statements.get(origin)
     owed = rewriting and (statement is None or statement.provenance.by != by.id)
-    if late and not owed and not opening:
+    if (late or item.body == old) and not owed and not opening:
         return ()
-    old = before.body if before else None
-    if item.body == old and (old is None or not (owed or opening)):
-        return ()  # the known text, or none
-    return (IncomingText(origin, item.body, old, by, item.updated_at, opening, late, owed),)
+    at, first = item.updated_at, statement is None
+    return (IncomingText(origin, item.body, old, by, at, opening, late, owed, first=first),)
 
 
 def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[IncomingText, ...]:
@@ -253,5 +255,6 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
             late=statement is not None and statement.at > comment.updated_at,
             edited=inbound.edited,
             replaced=inbound.replaced,
+            first=statement is None and not inbound.edited,
         ),
     )

@@ -3,7 +3,8 @@
 They store nothing that must outlive them: pending work is in the log.
 """
 
-from typing import assert_never
+from collections.abc import Callable
+from typing import Any, assert_never
 
 from bot.orchestrator.action_worker import ActionWorker
 from bot.orchestrator.context import Context
@@ -90,6 +91,7 @@ class Leader:
         self._reconciling = ReconcileWorker(context, self._inbox)
         kept = {type(work): work for work in self._features if work.lasting and not lasting}
         self._features = tuple(kept.get(type(work), work) for work in self._works())
+        self._received, self._decided = self._hooks("received"), self._hooks("decided")
         works = (
             self._surveying,
             self._deciding,
@@ -115,13 +117,15 @@ class Leader:
                 self._surveying.received(inbound)
                 self._importing.received(inbound)
                 self._deciding.join(key)
-                for work in self._features:
-                    work.received(inbound)
+                for received in self._received:
+                    received(inbound)
             case Decided():
-                for work in self._features:
-                    work.decided(payload)
+                for decided in self._decided:
+                    decided(payload)
                 self._acting.decided(payload)
-                if any(isinstance(fact, WritingAllowed) for fact in payload.facts):
+                if payload.facts and any(
+                    isinstance(fact, WritingAllowed) for fact in payload.facts
+                ):
                     self._sweep()
             case Unparked():
                 self._deciding.join(key)
@@ -149,6 +153,12 @@ class Leader:
     def _works(self) -> tuple[FeatureWorker, ...]:
         kinds: tuple[type[FeatureWorker], ...] = with_features((), "works")
         return tuple(kind(self._context, self._around) for kind in kinds)
+
+    def _hooks(self, name: str) -> list[Callable[[Any], None]]:
+        """The method ``name`` of the few features that override it."""
+        idle = getattr(FeatureWorker, name)
+        hooks = (getattr(work, name) for work in self._features)
+        return [hook for hook in hooks if hook.__func__ is not idle]
 
     def _sweep(self) -> None:
         for cause, sweep in sweeps(self._context.state):

@@ -6,6 +6,9 @@ from bot.github.task import Patience
 from bot.record.draft import Spent
 from bot.vocabulary import DAY, Duration
 
+MOST_DOUBLINGS = 20
+"""Limits the exponent; the longest pause is reached long before."""
+
 
 @dataclass(frozen=True, slots=True)
 class Limits:
@@ -38,3 +41,8 @@ class Limits:
     gathering: int = 64
     acting: int = 4
     patience: Patience = field(default_factory=Patience)
+
+    def pause(self, failures: int) -> Duration:
+        """How long to wait before the next try after ``failures`` in a row."""
+        doubled = self.first_retry << min(failures, MOST_DOUBLINGS)
+        return Duration(min(doubled, self.longest_retry))

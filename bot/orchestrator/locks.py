@@ -6,10 +6,12 @@ nothing changed, so a missing lock costs a second try, but never correctness.
 """
 
 from collections import deque
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Collection, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 
 from bot.orchestrator.scheduler import Scheduler, Signal
+
+_NONE = nullcontext()
 
 
 class Locks:
@@ -28,9 +30,12 @@ class Locks:
             self._behind.setdefault(key, deque()).append(signal)
             await signal.wait()
 
-    @contextmanager
-    def held(self, keys: Iterable[str]) -> Iterator[None]:
+    def held(self, keys: Collection[str]) -> AbstractContextManager[None]:
         """Lock ``keys`` while an entry that changes them is on its way into the log."""
+        return self._held(keys) if keys else _NONE
+
+    @contextmanager
+    def _held(self, keys: Collection[str]) -> Iterator[None]:
         mine, writer = sorted(keys), object()  # the order of a set differs between processes
         self._writer.update(dict.fromkeys(mine, writer))
         try:

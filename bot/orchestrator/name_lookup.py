@@ -29,14 +29,14 @@ def owners(state: State) -> frozenset[str]:
     listed too.
     """
     named = state.policy.owners or ((state.first_owner,) if state.first_owner else ())
-    listed = {owner.casefold() for owner in named}
+    listed = frozenset(map(str.casefold, named))
     today = {
         former: account.login.casefold()
         for account in state.installations.values()
         for former in account.former
         if account.login.casefold() not in listed
     }
-    return frozenset(today.get(owner, owner) for owner in listed)
+    return frozenset(today.get(owner, owner) for owner in listed) if today else listed
 
 
 def called(state: State) -> frozenset[str]:

@@ -233,13 +233,11 @@ class Questions:
 
     def _same_second(self) -> bool:
         """Whether the order of two changes is unknown, since GitHub's times are whole seconds. Then GitHub is asked."""
-        before = self._state.items.get(self._own.id) if self._own else None
-        return (
-            before is not None
-            and self._own is not None
-            and before.updated_at == self._own.updated_at
-            and (before.state is not self._own.state or self._changed(before, self._own))
-        )
+        own = self._own
+        before = self._state.items.get(own.id) if own else None
+        if own is None or before is None or before == own or before.updated_at != own.updated_at:
+            return False
+        return before.state is not own.state or self._changed(before, own)
 
     def _changed(self, before: ItemSnapshot, own: ItemSnapshot) -> bool:
         words = self._words

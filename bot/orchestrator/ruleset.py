@@ -5,8 +5,8 @@ it, and return what to do on GitHub about it.
 """
 
 from collections.abc import Callable
-from itertools import chain
 
+from bot.frozen import replace
 from bot.orchestrator.changes import LastRule, changes
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.rules.command import command
@@ -16,8 +16,12 @@ from bot.orchestrator.rules.link_limit import partly
 from bot.orchestrator.rules.refresh import refresh
 from bot.orchestrator.rules.track import track
 from bot.orchestrator.situation import Situation
+from bot.record.action import Action
+from bot.record.fact import ItemObserved
 from bot.record.features import with_features
 from bot.record.inbound import CommentWritten, Inbound
+from bot.state.model import State
+from bot.vocabulary import ItemState
 
 RULES_VERSION = 6
 """Raised when the same situation would be decided differently. A replay compares only decisions of its own version."""
@@ -34,12 +38,27 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
     decision, now = NOTHING, situation
     for rule in with_features(RULES, "rules"):
         found = rule(inbound, now)
-        if found.facts:
-            now = now.after(found.facts)
-        if found.facts or found.actions:
+        if found is not NOTHING:
             decision += found
-    if now.known is situation.known and isinstance(inbound, CommentWritten) and not inbound.edited:
-        return decision  # a new comment that changes nothing needs no update on GitHub
-    changed = changes(inbound, situation.known, now.known)
-    last = (rule(inbound, situation, changed) for rule in with_features(LAST_RULES, "last_rules"))
-    return decision + Decision((), tuple(dict.fromkeys(chain.from_iterable(last))))
+            if found.facts:
+                now = now.after(found.facts)
+    if _is_remark(inbound, decision, situation.known):
+        return decision
+    changed, actions = changes(inbound, situation.known, now.known), list[Action]()
+    for last in with_features(LAST_RULES, "last_rules"):
+        actions += last(inbound, situation, changed)
+    return decision + Decision((), tuple(dict.fromkeys(actions)))
+
+
+def _is_remark(inbound: Inbound, decision: Decision, before: State) -> bool:
+    """Whether it is a new comment that changes at most the time of its item. Then the last rules would find nothing."""
+    if not isinstance(inbound, CommentWritten) or inbound.edited:
+        return False
+    if not decision.facts:
+        return True
+    match decision.facts:
+        case (ItemObserved(item, None),) if item.state is ItemState.OPEN:
+            known = before.items.get(item.id)
+            return known is not None and item == replace(known, updated_at=item.updated_at)
+        case _:
+            return False

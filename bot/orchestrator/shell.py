@@ -106,9 +106,9 @@ class Shell:
 
     def _record(self, committed: Committed) -> None:
         payload = self._context.record(committed)
-        if isinstance(payload, Decided):
+        if self._answers and isinstance(payload, Decided):
             self._tell(payload)
-        if self.leading:
+        if self._context.fence is not None:
             self._leader.hear(payload, committed.entry.key)
 
     def _tell(self, decided: Decided) -> None:

@@ -156,7 +156,8 @@ def freeze(
         spoken = look.spoken
     heard, same = [], _same(*_titles(inbound, known), looked.contents)
     for incoming in spoken:
-        same |= _same(incoming.text, incoming.before, looked.contents)
+        if incoming.before is not None:
+            same |= _same(incoming.text, incoming.before, looked.contents)
         if (one := hear(incoming, looked, observed)) is not None:
             heard.append(one)
     lost = edit_conflict.lost(inbound, known, observed.app.user, looked.contents)
@@ -175,10 +176,11 @@ def _same(
 def hear(
     incoming: IncomingText, looked: Looked, observed: Observed | None = None
 ) -> ReadText | None:
-    """What is new in a text, if anything is. ``observed`` is absent while it is being gathered."""
-    contents = looked.contents
+    """What is new in a text, if anything is that matters. ``observed`` is absent while it is being gathered."""
     reading = looked.readings.get(incoming.text, SILENT) if incoming.text else SILENT
-    placed = _commands(incoming, reading, looked)
+    if incoming.first and reading == SILENT:
+        return None
+    contents, placed = looked.contents, _commands(incoming, reading, looked)
     keys = frozenset(one.key for one in reading.placed) if reading.placed else _NO_KEYS
     stands = is_news(incoming, contents) and (
         observed is None or _same_words(incoming, contents) or not _overtaken(incoming, observed)

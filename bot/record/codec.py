@@ -8,7 +8,7 @@ every machine. Nothing here decides or checks rules.
 from collections.abc import Callable, Iterable
 from functools import cache
 from operator import attrgetter
-from typing import Any, Generic, TypeVar, Union, get_args
+from typing import Any, TypeVar, Union, get_args
 
 import msgspec
 
@@ -20,21 +20,25 @@ from bot.record.entry import Entry, Proposal
 from bot.record.fact import OperatorAnswered
 from bot.record.features import features
 from bot.record.kind import KINDS, NOUNS
-from bot.record.observed import Observed
 from bot.record.payload import (
     Decided,
     Erased,
     Payload,
-    Read,
     Received,
     TermStarted,
 )
 from bot.record.text import Text
-from bot.vocabulary import IssueId, ReplicaId, TextId
+from bot.record.written import (
+    One,
+    Tagged,
+    WrittenAnswer,
+    WrittenDecided,
+    WrittenReceived,
+    WrittenReply,
+)
+from bot.vocabulary import ReplicaId, TextId
 
 Shape = TypeVar("Shape")
-One = TypeVar("One")
-"""A value of a union in a document: :class:`Tagged`, or decoded together with the document."""
 
 _VERSION = b'{"version":'
 """How the document of an entry past version 1 begins; no type has a field of that name."""
@@ -45,42 +49,10 @@ _ERASED = KINDS[Erased]
 _NO_DETAILS = Details()
 
 
-class Tagged(msgspec.Struct, omit_defaults=True):
-    """One value of a union, as it is written."""
-
-    kind: str
-    data: msgspec.Raw
-    version: int = 1
-
-
-class _Reply(msgspec.Struct, omit_defaults=True):
-    item: IssueId
-    messages: tuple[Tagged, ...]
-    mistaken: tuple[str, ...] = ()
-
-
-class _OperatorAnswered(msgspec.Struct):
-    messages: tuple[Tagged, ...]
-
-
-class _Received(msgspec.Struct, Generic[One]):
-    inbound: One
-
-
-class _Decided(msgspec.Struct, Generic[One], gc=False):
-    cause: str
-    based_on: tuple[Read, ...]
-    observed: Observed
-    policy: str
-    rules: int
-    facts: tuple[One, ...]
-    actions: tuple[One, ...]
-
-
 def _spelled(value: Any) -> tuple[Tagged, ...]:
     """Called by msgspec for types that it does not know."""
     assert isinstance(value, Details), f"no noun holds a {type(value).__name__}"
-    return _tag_all(value)
+    return _tag_all(value) if value else ()
 
 
 def _unspelled(shape: type, value: Any) -> Details:
@@ -89,8 +61,8 @@ def _unspelled(shape: type, value: Any) -> Details:
 
 
 _encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_spelled)
-_decode_reply = msgspec.json.Decoder(_Reply).decode
-_decode_answered = msgspec.json.Decoder(_OperatorAnswered).decode
+_decode_reply = msgspec.json.Decoder(WrittenReply).decode
+_decode_answered = msgspec.json.Decoder(WrittenAnswer).decode
 _decode_tagged = msgspec.json.Decoder(tuple[Tagged, ...]).decode
 _decode_any = msgspec.json.Decoder().decode
 
@@ -102,7 +74,7 @@ def kind_of(noun: type) -> str:
 
 def encode(payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal:
     """The proposal that writes ``payload`` under ``key``, with the texts that it refers to."""
-    return Proposal(kind_of(type(payload)), key, to_bytes(payload), texts)
+    return Proposal(KINDS[type(payload)], key, to_bytes(payload), texts)
 
 
 def decode(entry: Entry) -> Payload:
@@ -147,7 +119,7 @@ def from_bytes(kind: str, data: bytes) -> Any:
 
 def tag(noun: Any) -> Tagged:
     """A value of a union as part of a document, with its kind."""
-    kind = kind_of(type(noun))
+    kind = KINDS[type(noun)]
     return Tagged(kind, msgspec.Raw(_encoder.encode(_wire(noun))), upcasters.current(kind))
 
 
@@ -193,9 +165,9 @@ def _reader(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
         case "operator-answered":
             return lambda data: _answered(_decode_answered(data))
         case "received":
-            return _at_once(_Received, _received)
+            return _at_once(WrittenReceived, _received)
         case "decided":
-            return _at_once(_Decided, _decided)
+            return _at_once(WrittenDecided, _decided)
         case _:
             return decoder(NOUNS[kind])
 
@@ -247,25 +219,17 @@ _bare = attrgetter("data")
 
 
 def _wire(noun: Any) -> Any:
-    match noun:
-        case Received():
-            return _Received(tag(noun.inbound))
-        case Decided():
-            return _Decided(
-                noun.cause,
-                noun.based_on,
-                noun.observed,
-                noun.policy,
-                noun.rules,
-                _tag_all(noun.facts),
-                _tag_all(noun.actions),
-            )
-        case Reply():
-            return _Reply(noun.item, _tag_all(noun.messages), noun.mistaken)
-        case OperatorAnswered():
-            return _OperatorAnswered(_tag_all(noun.messages))
-        case _:
-            return noun
+    shape = type(noun)
+    if shape is Received:
+        return WrittenReceived(tag(noun.inbound))
+    if shape is Decided:
+        facts, actions = tuple(map(tag, noun.facts)), tuple(map(tag, noun.actions))
+        return WrittenDecided(
+            noun.cause, noun.based_on, noun.observed, noun.policy, noun.rules, facts, actions
+        )
+    if shape is Reply:
+        return WrittenReply(noun.item, _tag_all(noun.messages), noun.mistaken)
+    return WrittenAnswer(_tag_all(noun.messages)) if shape is OperatorAnswered else noun
 
 
 def _tag_all(nouns: Iterable[Any]) -> tuple[Tagged, ...]:
@@ -276,26 +240,26 @@ def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
     return tuple(map(untag, tagged))
 
 
-def _reply(wire: _Reply) -> Reply:
+def _reply(wire: WrittenReply) -> Reply:
     return Reply(wire.item, _untag_all(wire.messages), wire.mistaken)
 
 
-def _answered(wire: _OperatorAnswered) -> OperatorAnswered:
+def _answered(wire: WrittenAnswer) -> OperatorAnswered:
     return OperatorAnswered(_untag_all(wire.messages))
 
 
 _MADE: dict[type, tuple[type, Callable[[Any], Any]]] = {
-    Reply: (_Reply, _reply),
-    OperatorAnswered: (_OperatorAnswered, _answered),
+    Reply: (WrittenReply, _reply),
+    OperatorAnswered: (WrittenAnswer, _answered),
 }
 """Values whose format in the log differs: that format, and the function that makes the value from it."""
 
 
-def _received(wire: _Received[One], noun: Callable[[One], Any]) -> Received:
+def _received(wire: WrittenReceived[One], noun: Callable[[One], Any]) -> Received:
     return Received(noun(wire.inbound))
 
 
-def _decided(wire: _Decided[One], noun: Callable[[One], Any]) -> Decided:
+def _decided(wire: WrittenDecided[One], noun: Callable[[One], Any]) -> Decided:
     return Decided(
         wire.cause,
         wire.based_on,

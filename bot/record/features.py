@@ -4,8 +4,9 @@ So the log is always read with all features known, whatever was imported before.
 loaded.
 """
 
-import sys
+from functools import cache
 from importlib import import_module
+from types import ModuleType
 from typing import Any, TypeVar
 
 Row = TypeVar("Row")
@@ -13,22 +14,24 @@ Row = TypeVar("Row")
 
 def features() -> tuple[Any, ...]:
     """``FEATURES`` of ``bot.features``; ``bot/orchestrator/feature.py`` documents the fields."""
-    module = sys.modules.get("bot.features")
-    if module is None or not hasattr(module, "FEATURES"):
-        module = import_module("bot.features")
-    found: tuple[Any, ...] = module.FEATURES
+    found: tuple[Any, ...] = _module().FEATURES
     return found
 
 
 def with_features(core: tuple[Row, ...], name: str) -> tuple[Row, ...]:
     """The rows of the core, then those of the features, from their field ``name``."""
-    listed = features()
+    listed = _module().FEATURES
     known = _joined.get(name)
     if known is not None and known[0] is core and known[1] is listed:
         return known[2]
     joined = (*core, *(row for feature in listed for row in getattr(feature, name)))
     _joined[name] = core, listed, joined
     return joined
+
+
+@cache
+def _module() -> ModuleType:
+    return import_module("bot.features")
 
 
 _joined: dict[str, tuple[tuple[Any, ...], tuple[Any, ...], tuple[Any, ...]]] = {}

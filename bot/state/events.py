@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from bot.frozen import dataclass, field
 from bot.record.fact import ItemObserved
 from bot.record.link import Link
-from bot.record.payload import Decided, Done, Payload
+from bot.record.payload import Decided, Done, Payload, Received
 from bot.state import evolve, keys
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, RepoId
@@ -55,6 +55,13 @@ class EventSource:
 
     types: tuple[str, ...]
     changes: Callable[[Transition], Iterable[Change]]
+
+
+def is_uneventful(payload: Payload | None) -> bool:
+    """True for the most frequent entries that lead to no event: all inbounds, and decisions that change nothing."""
+    if type(payload) is Decided:
+        return not (payload.facts or payload.actions)
+    return type(payload) is Received
 
 
 def transition(before: State, after: State, payload: Payload | None) -> Transition | None:

@@ -3,6 +3,8 @@
 Two decisions conflict iff one changes a key that the other read. A decision may read nothing else.
 """
 
+from functools import lru_cache
+
 from bot.vocabulary import IssueId, RepoId
 
 POLICY = "policy"
@@ -18,6 +20,7 @@ def item_key(item: IssueId) -> str:
     return f"item:{item.repo}/{item.number}"
 
 
+@lru_cache(maxsize=1024)
 def parse_item_key(key: str) -> IssueId | None:
     """The item of an ``item:`` key, ``None`` for keys of another kind."""
     if not key.startswith("item:"):

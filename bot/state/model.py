@@ -6,7 +6,6 @@ The docstrings give the invariants. Only ``evolve`` and its folds make a new sta
 
 import dataclasses
 from dataclasses import field, fields
-from operator import attrgetter
 from typing import Any
 
 from immutables import Map
@@ -158,7 +157,7 @@ def _tables() -> Map[str, Table[Any, Any]]:
     return Map({table.name: Map() for table in declared})
 
 
-@dataclasses.dataclass(slots=True)
+@dataclasses.dataclass
 class State:
     """Everything that ecos knows, as of entry ``applied``. Treat it as frozen: a fold writes only on its own branch.
 
@@ -234,7 +233,9 @@ class State:
 
     def branch(self) -> "State":
         """A copy to write on; it shares each table until that is replaced."""
-        return State(*_fields(self))
+        state = object.__new__(State)
+        state.__dict__ = self.__dict__.copy()  # a tenth of the time of ``__init__``
+        return state
 
     def transient(self) -> "State":
         """A copy for many entries in a row: its tables are changed in place, until it is :meth:`persistent`."""
@@ -280,6 +281,6 @@ class State:
         return self.named(name) or (None if former is None else self.repositories.get(former))
 
 
-_fields = attrgetter(*State.__slots__)
+FIELDS = tuple(one.name for one in fields(State))
 TABLES = tuple(one.name for one in fields(State) if one.default_factory is Map)
 """The names of the fields that are tables."""

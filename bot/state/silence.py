@@ -16,6 +16,8 @@ def silent_until(item: IssueId, state: State) -> Instant:
 
 def changed(before: State, after: State) -> frozenset[IssueId]:
     """The items of a slice for which that time has changed."""
+    if before.tables is after.tables:
+        return frozenset()
     return frozenset(item for table in _silences() for item in table.changed(before, after))
 
 

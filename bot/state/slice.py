@@ -14,10 +14,10 @@ from bot.record.link import Link, Origin
 from bot.record.payload import Read
 from bot.state import keys, tables
 from bot.state.kept import kept
-from bot.state.model import NEVER, LinkRecord, State
+from bot.state.model import FIELDS, NEVER, LinkRecord, State
 from bot.state.owed import Own
 from bot.state.table import Table, Value
-from bot.state.window import Window
+from bot.state.window import Window, part_of
 from bot.vocabulary import Index, IssueId
 
 Items = Mapping[IssueId, None]
@@ -41,7 +41,7 @@ def slice_of(state: State, wanted: Iterable[str]) -> State:
     versions: dict[str, Index] = {}
     for key in sorted(wanted):
         versions[key] = state.versions.get(key, NEVER)
-        if key not in ALWAYS and (item := keys.parse_item_key(key)) is not None:
+        if (item := keys.parse_item_key(key)) is not None:
             items[item] = None
     found = Slice(state, items)
     found.versions = Map(versions)
@@ -59,7 +59,9 @@ class Slice(State):
         self.among = items
 
     def branch(self) -> State:
-        return Slice(self, None)
+        copy = Slice(self, None)
+        copy.__dict__ = self.__dict__ | copy.__dict__  # with the fields that are made already
+        return copy
 
 
 class _Field:
@@ -113,7 +115,7 @@ def _own_at(state: State, items: Items) -> Window[tuple[IssueId, Aspect], Own]:
 
 def _narrowed() -> dict[str, Narrow]:
     """How each field of the state looks in a slice; fields that are not named here are empty there."""
-    found: dict[str, Narrow] = {name: partial(_nothing, name) for name in State.__slots__}
+    found: dict[str, Narrow] = {name: partial(_nothing, name) for name in FIELDS}
     whole = ("applied", "policy", "policy_hash", "first_owner", "installations", "repositories")
     for name in (*whole, "files", "names", "former"):
         found[name] = partial(_whole, name)
@@ -141,7 +143,7 @@ def _whole(name: str, state: State, items: Items) -> object:
 
 
 def _by_item(name: str, state: State, items: Items) -> object:
-    return Window(getattr(state, name), items.__contains__, items.keys)
+    return part_of(getattr(state, name), items)
 
 
 for _name, _narrow in _narrowed().items():

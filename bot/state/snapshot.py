@@ -5,7 +5,6 @@ A snapshot only saves folding the log again; the log is authoritative. A snapsho
 """
 
 from collections.abc import Mapping
-from dataclasses import fields
 from hashlib import sha256
 from types import GenericAlias
 from typing import Any, TypeAlias
@@ -16,7 +15,6 @@ from bot.errors import BrokenInvariant
 from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Restore
-from bot.record.codec import Tagged
 from bot.record.draft import Spent
 from bot.record.fact import BodySeen
 from bot.record.inbound import ItemSnapshot
@@ -25,9 +23,10 @@ from bot.record.observed import AppSeen
 from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place
+from bot.record.written import Tagged
 from bot.state.account import Account
 from bot.state.evolve import FOLD_VERSION
-from bot.state.model import TABLES, LinkRecord, Repository, State, Statement
+from bot.state.model import FIELDS, TABLES, LinkRecord, Repository, State, Statement
 from bot.state.owed import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable, declared
@@ -128,7 +127,7 @@ class _Snapshot:
 
 def save(state: State) -> bytes:
     """The canonical bytes of ``state``."""
-    values: dict[str, Any] = {name: _spelled(getattr(state, name)) for name in _FIELDS}
+    values: dict[str, Any] = {name: _spelled(getattr(state, name)) for name in FIELDS}
     values["outbox"] = tuple((key, _wire(pending)) for key, pending in values["outbox"])
     values["tables"] = tuple(
         codec.part(name, _spelled(table)) for name, table in sorted(state.tables.items()) if table
@@ -143,7 +142,7 @@ def load(data: bytes) -> State:
         raise BrokenInvariant(
             f"a snapshot of fold version {snapshot.fold_version} where {FOLD_VERSION} is needed"
         )
-    values: dict[str, Any] = {name: getattr(snapshot.state, name) for name in _FIELDS}
+    values: dict[str, Any] = {name: getattr(snapshot.state, name) for name in FIELDS}
     values["outbox"] = tuple((key, _pending(wire)) for key, wire in values["outbox"])
     values |= {name: Map(values[name]) for name in TABLES}
     values["tables"] = _tables({one.kind: one for one in snapshot.state.tables})
@@ -153,9 +152,6 @@ def load(data: bytes) -> State:
 def state_hash(state: State) -> StateHash:
     """Identifies the state: replicas at the same index and fold version have the same hash."""
     return StateHash(sha256(save(state)).hexdigest())
-
-
-_FIELDS = [field.name for field in fields(State)]
 
 
 def _spelled(value: object) -> Any:

@@ -1,15 +1,15 @@
 """The tables of the state: persistent ``Map``s, replaced by ``Transient``s while many entries are folded in a row.
 
 All have the same interface: ``table = table.set(key, value)``. A ``Map`` returns a new one and stays unchanged, and so
-does the ``Window`` that a decision reads through. A ``Transient`` is changed in place, which is several times as fast,
-so only the fold that made it may hold it.
+do the ``Window`` and ``Part`` that a decision reads. A ``Transient`` is changed in place, which is several times as
+fast, so only the fold that made it may hold it.
 """
 
 from typing import Self, TypeAlias
 
 from immutables import Map
 
-from bot.state.window import Key, Value, Window
+from bot.state.window import Key, Part, Value, Window
 
 __all__ = ["Key", "Table", "Transient", "Value"]
 
@@ -28,4 +28,4 @@ class Transient(dict[Key, Value]):
         return self
 
 
-Table: TypeAlias = Map[Key, Value] | Transient[Key, Value] | Window[Key, Value]
+Table: TypeAlias = Map[Key, Value] | Transient[Key, Value] | Window[Key, Value] | Part[Key, Value]

@@ -12,7 +12,7 @@ from bot.record.features import with_features
 from bot.state import keys, window
 from bot.state.model import State
 from bot.state.table import Key, Table, Value
-from bot.state.window import Window
+from bot.state.window import Window, part_of
 from bot.vocabulary import Index, IssueId
 
 
@@ -106,9 +106,10 @@ class SeenTables(Mapping[str, Table[Any, Any]]):
     def __getitem__(self, name: str) -> Table[Any, Any]:
         if name in self._written:
             return self._written[name]
-        if name not in self._parts:
-            self._parts[name] = _window(_by_name()[name], self._state, self._items)
-        return self._parts[name]
+        part = self._parts.get(name)
+        if part is None:
+            part = self._parts[name] = _window(_by_name()[name], self._state, self._items)
+        return part
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._state.tables)
@@ -130,7 +131,7 @@ def _window(
     if table.whole:
         return whole
     if table.item is None:
-        return Window(whole, items.__contains__, lambda: table.keys_at(state, items))
+        return part_of(whole, items)
     return Window(
         whole,
         lambda key: key in whole and table.item_of(key, whole[key]) in items,

@@ -4,7 +4,7 @@ Writes are stored beside the table, which stays unchanged, and return a new wind
 window never shows a key outside its part.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from enum import Enum
 from typing import Any, Final, Generic, TypeVar
 
@@ -83,9 +83,34 @@ class Window(Mapping[Key, Value], Generic[Key, Value]):
         return self._written.keys()
 
 
+class Part(dict[Key, Value]):
+    """The values of a few keys of a table. Read as fast as a ``dict``; a write returns a :class:`Window` over it."""
+
+    __slots__ = ("_keys",)
+    _keys: Collection[Key]
+
+    def set(self, key: Key, value: Value) -> Window[Key, Value]:
+        return self._window().set(key, value)
+
+    def delete(self, key: Key) -> Window[Key, Value]:
+        return self._window().delete(key)
+
+    def _window(self) -> Window[Key, Value]:
+        return Window(self, self.__contains__, self._keys.__iter__)
+
+
+def part_of(table: Mapping[Key, Value], keys: Collection[Key]) -> Part[Key, Value]:
+    part: Part[Key, Value] = Part()
+    part._keys = keys  # noqa: SLF001 an ``__init__`` in Python would double the time
+    for key in keys:
+        if key in table:
+            part[key] = table[key]
+    return part
+
+
 def changed(before: Mapping[Key, Value], after: Mapping[Key, Value]) -> Sequence[Key]:
     """The keys of a window whose value differs from that before; only written keys are compared."""
-    assert isinstance(after, Window), "decisions are made on slices alone"
     if after is before:
         return ()
+    assert isinstance(after, Window), "decisions are made on slices alone"
     return [key for key in after.written() if after.get(key) != before.get(key)]

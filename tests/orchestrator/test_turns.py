@@ -1,7 +1,5 @@
 """Whose turn it is to be decided: first come, first served, among those whose installation is open."""
 
-from contextlib import AsyncExitStack
-
 import pytest
 
 from bot.orchestrator.cause_queue import CauseQueue
@@ -30,14 +28,15 @@ class Waiting:
         self.scheduler = Scheduler(lambda: Instant(0), lambda error: None)
         self.turns = CauseQueue(self.scheduler, most, self.shut.__contains__)
         self.begun: list[str] = []
-        self._ends: dict[str, AsyncExitStack] = {}
+        self._counted: dict[str, bool] = {}
 
     async def join(self, name: str, inbound: Inbound) -> list[str]:
         self.scheduler.start(self._take(name, inbound))
         return await self.settled()
 
     async def end(self, name: str) -> list[str]:
-        await self._ends[name].aclose()
+        if self._counted[name]:
+            self.turns.leave()
         return await self.settled()
 
     async def open(self) -> list[str]:
@@ -50,8 +49,7 @@ class Waiting:
         return self.begun
 
     async def _take(self, name: str, inbound: Inbound) -> None:
-        self._ends[name] = AsyncExitStack()
-        await self._ends[name].enter_async_context(self.turns.taken(inbound))
+        self._counted[name] = await self.turns.enter(inbound)
         self.begun.append(name)
 
 

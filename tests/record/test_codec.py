@@ -30,6 +30,7 @@ from bot.record.link import MirrorEnd
 from bot.record.observed import Lacks, Observed, RelationSeen
 from bot.record.payload import Parked, Payload, TermStarted
 from bot.record.text import Place
+from bot.record.written import Tagged
 from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 from tests.record.nouns import NOUNS, OPEN, drawn, filled
 
@@ -242,7 +243,7 @@ def test_a_version_that_only_a_newer_ecos_writes_stops_us() -> None:
     with pytest.raises(BrokenInvariant, match="parked version 2 was written by a newer ecos"):
         codec.decode(entry("parked", b'{"version":2,"cause":"c","why":"r"}'))
     with pytest.raises(BrokenInvariant, match="newer ecos"):
-        codec.untag(codec.Tagged("react", codec.tag(ROCKET).data, 2))
+        codec.untag(Tagged("react", codec.tag(ROCKET).data, 2))
 
 
 def test_no_noun_has_a_field_that_could_be_taken_for_its_version() -> None:

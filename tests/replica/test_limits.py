@@ -42,7 +42,7 @@ def test_one_cause_gathered_for_at_a_time_is_slow_and_ends_the_same() -> None:
 def test_what_is_superseded_again_and_again_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
     village = Village(Course(limits=Limits(superseded=3)))
     village.flow()
-    monkeypatch.setattr(evolve, "holds", lambda *_: False)
+    monkeypatch.setattr(evolve, "stand", lambda *_: False)
     village.say("tom", "WAZAA#29", "/ecos help")
     village.flow()
 

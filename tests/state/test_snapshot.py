@@ -16,7 +16,7 @@ from bot.record.clients import InboxRead, TokenChanged
 from bot.record.group import GroupChanged
 from bot.record.payload import Payload
 from bot.state import evolve, facts, graph, snapshot
-from bot.state.model import State
+from bot.state.model import FIELDS, State
 from bot.vocabulary import Index
 from tests.state.golden_log import HASHES, golden_log
 from tests.state.logs import Writer, logs
@@ -70,7 +70,7 @@ def test_the_order_in_which_a_state_grew_does_not_show(log: Writer, dice: Random
         return Map(pairs)
 
     twin = log.state.branch()
-    for name in State.__slots__:
+    for name in FIELDS:
         if isinstance(getattr(twin, name), Map):
             setattr(twin, name, regrown(getattr(twin, name)))
     twin.tables = Map({name: regrown(Map(table)) for name, table in twin.tables.items()})

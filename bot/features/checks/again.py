@@ -25,7 +25,7 @@ class FurtherChecks(FeatureWorker):
     """Proposes what is to be decided next."""
 
     def decided(self, decided: Decided) -> None:
-        if decided.cause.startswith(f"{PREFIX}:"):
+        if not (decided.facts or decided.actions) or decided.cause.startswith(f"{PREFIX}:"):
             return
         context = self._context
         for nth, inbound in enumerate(_further(decided, context.state)):

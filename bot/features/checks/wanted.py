@@ -131,7 +131,7 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
     for item, aspect in window.changed(before.own, after.own):
         if aspect in (CHECK, QUEUE_CHECK):
             yield item
-    for moved in changed.moved():
+    for moved in changed.moved:
         if changed.shows(moved, moved.item):
             yield moved.item
         if moved.waits:
@@ -140,7 +140,7 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
             for one in (link.source, *closing(link.source, after)):
                 if link.target == moved.item and changed.readers.know(ends(link), one.repo):
                     yield one
-    if isinstance(inbound, RepositoryChanged | InstallationChanged | ItemTransferred):
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         for (item, aspect), own in after.own.items():
             hidden = not all(may_know(after, repo, item.repo) for repo in own.names)
             if aspect in (CHECK, QUEUE_CHECK) and hidden:

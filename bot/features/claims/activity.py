@@ -49,17 +49,17 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
 def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
     state = situation.known
     match inbound:
+        case CommentWritten():
+            claims = CLAIMS.of(state)
+            items = [one for one in _concerned(inbound.item, state) if one in claims]
+            if items and not inbound.imported and inbound.source.sender.id != situation.me:
+                yield from _alive(items, inbound.source.sender, state)
+                if not inbound.edited and not any(one.reading.placed for one in situation.heard):
+                    yield from _addressed(items, inbound, state)
         case ItemWritten(item=ItemSnapshot(kind=ItemKind.ISSUE)) if inbound.item.id in state.items:
             yield from _issue(inbound, situation)
         case ItemWritten(source, item, imported=False):
             yield from _alive(_concerned(item, state), source.sender, state)
-        case CommentWritten(source, item, imported=False) if source.sender.id != situation.me:
-            items = [one for one in _concerned(item, state) if one in CLAIMS.of(state)]
-            if not items:
-                return
-            yield from _alive(items, source.sender, state)
-            if not inbound.edited and not any(one.reading.placed for one in situation.heard):
-                yield from _addressed(items, inbound, state)
         case Pushed(source):
             yield from _alive(_pushed_for(inbound), source.sender, state)
         case _:
@@ -140,8 +140,9 @@ def _marked(
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     match inbound:
-        case ItemWritten(_, item) | CommentWritten(_, item) if item.kind is ItemKind.PULL_REQUEST:
-            yield from map(item_key, _concerned(item, state))
+        case CommentWritten() | ItemWritten():
+            if inbound.item.kind is ItemKind.PULL_REQUEST:
+                yield from map(item_key, _concerned(inbound.item, state))
         case Pushed():
             yield from map(item_key, _pushed_for(inbound))
         case StaffingChanged(offers):

@@ -41,7 +41,7 @@ def _changes(step: Transition) -> Iterator[Change]:
 
 
 def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
-    if not isinstance(fact, ItemClaimed | ClaimStaged | ClaimEnded | HolderAddressed):
+    if not isinstance(fact, (ItemClaimed, ClaimStaged, ClaimEnded, HolderAddressed)):
         return
     item = fact.item
     claim = fact if isinstance(fact, ItemClaimed) else CLAIMS.of(step.before).get(item)
@@ -63,7 +63,7 @@ def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
 def _offers(step: Transition) -> Iterator[Change]:
     if OFFERS.of(step.before) is OFFERS.of(step.after) or not isinstance(step.payload, Decided):
         return
-    for fact in (one for one in step.payload.facts if isinstance(one, OfferSet | ItemClaimed)):
+    for fact in (one for one in step.payload.facts if isinstance(one, (OfferSet, ItemClaimed))):
         was, now = (offered_to(fact.item, state) for state in (step.before, step.after))
         if was and was != now:
             end = fact.end if isinstance(fact, OfferSet) else OfferEnd.TAKEN

@@ -22,7 +22,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     known, after = before.known, changes.after
     items = sorted(window.changed(known.items, after.items))
     rewritten = [item for item in items if _body(known, item) != _body(after, item)]
-    moving = isinstance(inbound, RepositoryChanged | InstallationChanged | ItemTransferred)
+    moving = isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred))
     for purpose in Purpose:
         affected = _affected(purpose, changes, rewritten)
         if moving:

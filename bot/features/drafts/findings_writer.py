@@ -29,7 +29,7 @@ class FindingsWriter(DraftWriter):
             try:
                 report, texts = await self._read(name, draft)
             except Outage as outage:
-                pause = context.pause(next(failures))
+                pause = context.limits.pause(next(failures))
                 context.warn(f"draft {name}: {outage}; asked again in {pause / 1000:.0f} s")
                 await Signal(context.scheduler).wait(Instant(context.now + pause))
             else:

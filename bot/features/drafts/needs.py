@@ -40,6 +40,14 @@ from bot.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
 def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
     """People who approve or reject a draft, edit its proposal, or asked for updates of the section."""
     match inbound:
+        case CommentWritten():
+            by = inbound.source.sender
+            if (
+                inbound.edited
+                and not by.bot
+                and proposal_in(inbound.item.id, inbound.comment.id, state)
+            ):
+                yield by
         case DraftJudged():
             yield inbound.by
         case SectionDue(item):
@@ -50,9 +58,6 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
             draft = OPEN.of(state).get(name)
             if draft is not None and draft.anew:
                 yield Actor(draft.by.by, draft.by.login)
-        case CommentWritten(source, item, comment, edited=True):
-            if proposal_in(item.id, comment.id, state) and not source.sender.bot:
-                yield source.sender
         case _:
             return
 
@@ -117,6 +122,8 @@ def places_of(
 
 async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[Text, ...]]:
     """What the proposals of approved drafts show, and a person's new version of a draft."""
+    if isinstance(asked.inbound, CommentWritten) and not (asked.said or asked.inbound.edited):
+        return (), ()
     seen: list[Detail] = []
     for name in _approved(asked):
         seen.append(await _proposal(asking, name, asked.state, asked.own))

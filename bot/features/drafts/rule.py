@@ -58,6 +58,8 @@ from bot.vocabulary import IssueId, Permission
 
 def draft(inbound: Inbound, situation: Situation) -> Decision:
     """Only open drafts matter; inbounds about others change nothing."""
+    if isinstance(inbound, CommentWritten):
+        return _edited(inbound, situation) if inbound.edited else NOTHING
     if isinstance(inbound, AboutDraft):
         known = OPEN.of(situation.known).get(inbound.draft)
         return NOTHING if known is None else _of(inbound, known, situation)
@@ -68,8 +70,6 @@ def draft(inbound: Inbound, situation: Situation) -> Decision:
             return _noted(inbound, situation)
         case SectionDue(item):
             return _due(item, situation)
-        case CommentWritten(edited=True):
-            return _edited(inbound, situation)
         case _:
             return NOTHING
 

@@ -95,7 +95,7 @@ def _dependants(changed: Changes) -> Iterator[IssueId]:
             and changed.readers.know(ends(link), link.source.repo)
         ):
             yield link.source
-    for moved in changed.moved():
+    for moved in changed.moved:
         sources = {moved.item} if moved.waits else set()
         for link in changed.waits_at(moved.item) if moved.face else ():
             if changed.readers.know(ends(link), link.source.repo):

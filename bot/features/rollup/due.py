@@ -32,7 +32,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
             yield Refresh(item, ROLL_UP)
     for item in sorted({*_masters(inbound, before, changes)} | _proposals(changes)):
         yield Refresh(item, ROLL_UP)
-    if isinstance(inbound, RepositoryChanged | InstallationChanged | ItemTransferred):
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         yield from _telling_too_much(after)
 
 
@@ -48,7 +48,7 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
     if isinstance(inbound, CommentWritten) and _tampered(inbound, before):
         yield inbound.item.id
     yield from (one for one in masters if _body(one, changed.before) != _body(one, changed.after))
-    for moved in changed.moved():
+    for moved in changed.moved:
         near = {*_near(changed, moved.item, masters)}
         for link in changed.waits_at(moved.item) if moved.face or moved.waits else ():
             if link.target == moved.item:
@@ -99,7 +99,7 @@ def _proposals(changed: Changes) -> set[IssueId]:
         and (
             len(places) > 1
             or changed.readers.hear(place.repo)
-            or any(changed.shows(moved, place) for moved in changed.moved())
+            or any(changed.shows(moved, place) for moved in changed.moved)
         )
     }
 

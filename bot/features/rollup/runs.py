@@ -87,7 +87,8 @@ def observe(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, WorkflowRan):
         return Decision(tuple(_news(inbound, situation.known)))
     item = lane_of(inbound)
-    return NOTHING if item is None else Decision(tuple(_moved(item, situation.known)))
+    facts = () if item is None else _moved(item, situation.known)
+    return Decision(facts) if facts else NOTHING
 
 
 def _news(ran: WorkflowRan, known: State) -> Iterator[Fact]:
@@ -100,14 +101,16 @@ def _news(ran: WorkflowRan, known: State) -> Iterator[Fact]:
             yield RunObserved(item, run)
 
 
-def _moved(item: IssueId, known: State) -> Iterator[Fact]:
-    runs, head = RUNS.of(known).get(item, ()), known.heads.get(item)
+def _moved(item: IssueId, known: State) -> tuple[Fact, ...]:
+    table, head = RUNS.of(known), known.heads.get(item)
+    runs = table.get(item)
     if runs and runs[0].commit == head:
-        return
-    if runs:
-        yield RunsOutdated(item)
-    early = RUNS.of(known).get(home(item.repo), ()) if head is not None else ()
-    yield from (RunObserved(item, one) for one in early if one.commit == head)
+        return ()
+    outdated = (RunsOutdated(item),) if runs else ()
+    if head is None:
+        return outdated
+    early = table.get(home(item.repo), ())
+    return (*outdated, *(RunObserved(item, one) for one in early if one.commit == head))
 
 
 def _places(ran: WorkflowRan, state: State) -> list[IssueId]:

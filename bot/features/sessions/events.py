@@ -12,7 +12,7 @@ OPENED, JOINED, CLOSED = TYPES = ("session.opened", "session.joined", "session.c
 
 def _changes(step: Transition) -> Iterator[Change]:
     for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
-        if not isinstance(fact, SessionOpened | SessionJoined | SessionClosed):
+        if not isinstance(fact, (SessionOpened, SessionJoined, SessionClosed)):
             continue
         data = {"session": fact.session, "by": str(fact.by) if fact.by else None}
         before = SESSIONS.of(step.before).get(fact.session)

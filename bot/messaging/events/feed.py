@@ -16,7 +16,7 @@ from bot.record import codec
 from bot.record.clients import InboxRead
 from bot.record.payload import Payload
 from bot.state import evolve
-from bot.state.events import Transition, transition
+from bot.state.events import Transition, is_uneventful, transition
 from bot.state.model import State
 from bot.vocabulary import Instant
 
@@ -45,8 +45,12 @@ class Feed:
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Called with each entry that the replica folds, so that it is not folded twice."""
-        self._recent.append((before, after, payload))
-        self._folded.ring()
+        timed = self._saved < before.applied  # ``run`` will save the progress in time
+        if before is self._at and timed and is_uneventful(payload):
+            self._at = after
+        else:
+            self._recent.append((before, after, payload))
+            self._folded.ring()
 
     @property
     def behind(self) -> int:

@@ -36,6 +36,8 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
     """State what each new text proves now, and restore what people had stated of links that are back."""
     if isinstance(inbound, SweepDue):
         return Decision(tuple(_restored(situation.known)))
+    if not situation.heard and not isinstance(inbound, CommentDeleted):
+        return NOTHING
     source, written_in = source_of(inbound), spoken_in(inbound)
     if source is None or source.repository is None or written_in is None:
         return NOTHING
@@ -65,7 +67,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
                     origin, heard.incoming.text, provenance, heard.incoming.at, evidence, part
                 )
             )
-    return Decision(tuple(facts))
+    return Decision(tuple(facts)) if facts else NOTHING
 
 
 def _restored(known: State) -> Iterator[Fact]:

@@ -20,7 +20,7 @@ from bot.vocabulary import IssueId, Permission
 
 def partly(inbound: Inbound, situation: Situation) -> Decision:
     """Write the notice for authors who may link items, unless the reply to a command contains it."""
-    source = source_of(inbound)
+    source = source_of(inbound) if situation.heard else None
     if source is None or source.repository is None or is_imported(inbound):
         return NOTHING
     for heard in situation.heard:

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.frozen import replace
-from bot.orchestrator.decision import Decision
+from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.incoming_text import is_imported, is_late, item_of, source_of
 from bot.orchestrator.situation import Situation
 from bot.record.fact import (
@@ -39,18 +39,21 @@ from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibil
 
 def track(inbound: Inbound, situation: Situation) -> Decision:
     """Record what the webhook showed and what was fetched."""
-    return Decision(tuple(_facts(inbound, situation)))
+    facts = tuple(_facts(inbound, situation))
+    return Decision(facts) if facts else NOTHING
 
 
 def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
     source = source_of(inbound)
     match inbound:
+        case CommentWritten() if not inbound.imported:
+            yield from _shown(inbound, source, situation)
         case _ if is_late(inbound, situation.known):
             return
         case ImportEnded(repo, since):
             yield Imported(repo, since)
-        case CommentWritten(imported=True):
-            pass  # its item is known already
+        case CommentWritten():
+            pass  # imported: its item is known already
         case InstallationChanged():
             yield from _installation(inbound, situation)
         case RepositoryChanged(source, RepositoryChange.DELETED) if source.repository:
@@ -67,17 +70,24 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
                 yield ItemObserved(replace(inbound.to, body=None))  # that webhook brings its text
             yield ItemRemoved(inbound.item, moved_to=to, followed=moved, linked=moved)
         case _:
-            if source is not None and not is_imported(inbound):
-                told = isinstance(inbound, RepositoryChanged)
-                former = inbound.former if isinstance(inbound, RepositoryChanged) else None
-                yield from _where(source, situation, told, former)
-            item = item_of(inbound)
-            if item is not None and not _is_echo(inbound, source, situation):
-                at = inbound.since if isinstance(inbound, ItemWritten) else None
-                yield from _item(_as_fetched(item, situation), situation, at)
-            if isinstance(inbound, ItemWritten):
-                yield from _head(inbound, situation)
-    yield from _fetched(situation, source)
+            yield from _shown(inbound, source, situation)
+    if situation.observed.items:
+        yield from _fetched(situation, source)
+
+
+def _shown(inbound: Inbound, source: Source | None, situation: Situation) -> Iterator[Fact]:
+    """The repository and the item as ``inbound`` shows them."""
+    if source is not None and not is_imported(inbound):
+        if isinstance(inbound, RepositoryChanged):
+            yield from _where(source, situation, True, inbound.former)
+        else:
+            yield from _where(source, situation, False, None)
+    item = item_of(inbound)
+    if item is not None and not _is_echo(inbound, source, situation):
+        at = inbound.since if isinstance(inbound, ItemWritten) else None
+        yield from _item(_as_fetched(item, situation), situation, at)
+    if isinstance(inbound, ItemWritten):
+        yield from _head(inbound, situation)
 
 
 def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> bool:
