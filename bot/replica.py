@@ -189,6 +189,7 @@ class Replica:
             ),
             count,
             lag=lag,
+            encode=self._context.own.encode,
         )
 
     async def _propose(self, proposal: Proposal) -> None:

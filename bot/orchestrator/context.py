@@ -23,12 +23,12 @@ from bot.orchestrator.call_queue import CallQueue
 from bot.orchestrator.delays import Delays
 from bot.orchestrator.limits import Limits
 from bot.orchestrator.locks import Locks
+from bot.orchestrator.own_entries import OwnEntries
 from bot.orchestrator.ports import Ports
 from bot.orchestrator.reading import fetched, parsed, unread
 from bot.orchestrator.scheduler import Result, Scheduler, Signal
 from bot.orchestrator.situation import Look, Looked
 from bot.orchestrator.text_cache import TextCache
-from bot.record import codec
 from bot.record.entry import Committed, Proposal
 from bot.record.inbound import (
     Inbound,
@@ -76,6 +76,7 @@ class Context:
         self.state = State()
         self.history = ports.history
         self.words = TextCache(ports.history.text)
+        self.own = OwnEntries()
         self.pages = pages
         self.limits = limits
         self.crews, self.session = ports.crews, ports.session
@@ -168,7 +169,7 @@ class Context:
     def record(self, committed: Committed) -> Payload | None:
         """Fold one entry. Returns its payload, unless it changes nothing."""
         entry, before = committed.entry, self.state
-        payload = codec.decode(entry) if committed.first else None
+        payload = self.own.decode(entry) if committed.first else None
         self.state = after = evolve.fold(before, committed, payload)
         self._ports.folded(before, after, payload)
         key, waiting = entry.key, after.waiting.get(entry.key)
@@ -197,7 +198,7 @@ class Context:
                 watch.signal.set()
 
     async def propose(self, payload: Payload, cause: str, texts: tuple[Text, ...] = ()) -> None:
-        await self.commit(codec.encode(payload, cause, texts))
+        await self.commit(self.own.encode(payload, cause, texts))
 
     async def commit(self, proposal: Proposal) -> None:
         """Return when the state includes ``proposal``. With PBFT it may raise Disputed."""

@@ -21,7 +21,6 @@ from bot.orchestrator.read_set import keys_read
 from bot.orchestrator.response_cache import ResponseCache
 from bot.orchestrator.ruleset import RULES_VERSION, decide
 from bot.orchestrator.situation import Look, Looked, freeze
-from bot.record import codec
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Parked
@@ -168,7 +167,7 @@ class DecisionWorker:
         if decided is None:
             work.answers = ResponseCache()  # what they say may be out of date
             return AT_ONCE
-        proposal = codec.encode(decided, cause, gathered.texts)
+        proposal = context.own.encode(decided, cause, gathered.texts)
         if len(proposal.payload) > ENTRY_LIMIT:
             return await self._take_less(work, gathered, len(proposal.payload))
         with context.locks.held(writes):

@@ -18,6 +18,7 @@ from bot.record import codec
 from bot.record.entry import ENTRY_LIMIT, Proposal
 from bot.record.inbound import Inbound
 from bot.record.payload import Received, cause_of
+from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
 from bot.webhooks.connection import RETRY_AFTER
 from bot.webhooks.deadline import Deadlines
@@ -89,6 +90,7 @@ class Door:
     count: Callable[[str, str], None]
     memory: Memory = field(default_factory=lambda: Memory(MEMORY))
     lag: Lag | None = None
+    encode: Callable[[Received, str, tuple[Text, ...]], Proposal] = codec.encode
     _deadlines: Deadlines = field(init=False)
 
     def __post_init__(self) -> None:
@@ -169,7 +171,7 @@ class Door:
         if not self.admits(meaning.inbound):
             return NOT_LISTED
         key = cause_of(self.hook.app_id, delivery)
-        proposal = codec.encode(Received(meaning.inbound), key, meaning.texts)
+        proposal = self.encode(Received(meaning.inbound), key, meaning.texts)
         if len(proposal.payload) > ENTRY_LIMIT:
             _log.error("delivery exceeds an entry", delivery=delivery, size=len(proposal.payload))
             return TOO_MUCH
