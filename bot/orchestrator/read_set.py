@@ -5,10 +5,12 @@ from collections.abc import Iterator
 from bot.orchestrator.incoming_text import lane_of, repositories_of
 from bot.orchestrator.needs import needs
 from bot.record.inbound import (
+    CommentWritten,
     Inbound,
     InstallationChanged,
     ItemDeleted,
     ItemTransferred,
+    ItemWritten,
     RelationChanged,
     SweepDue,
 )
@@ -27,14 +29,20 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
         yield keys.item_key(lane)
         if lane in state.links_of:
             yield from map(keys.item_key, _dependants(lane, state)[:DEPENDANTS])
+    for one in needs():
+        yield from one.keys(inbound, state)
+    if not isinstance(inbound, (CommentWritten, ItemWritten)):
+        yield from _elsewhere(inbound, state)
+
+
+def _elsewhere(inbound: Inbound, state: State) -> Iterator[str]:
+    """What the rarer inbounds concern besides their own item."""
     if isinstance(inbound, RelationChanged):
         yield keys.item_key(inbound.link.target)
     if isinstance(inbound, ItemDeleted):
         yield from map(keys.item_key, _related(inbound.item, state))
     if isinstance(inbound, SweepDue):
         yield from map(keys.item_key, inbound.items)
-    for one in needs():
-        yield from one.keys(inbound, state)
     if isinstance(inbound, ItemTransferred):
         yield from map(keys.item_key, _tells_of(inbound.item, state))
         if inbound.to is not None:

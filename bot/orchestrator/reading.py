@@ -4,7 +4,6 @@ Its time is limited for any text (see ``bot.text.reader``). It must not read the
 depends on besides the words is in the :class:`Look`.
 """
 
-import re
 from collections.abc import Callable, Mapping
 
 from bot.commands.parser import parse
@@ -16,7 +15,7 @@ from bot.vocabulary import TextId
 
 PLAIN = 1_000
 """Texts of at most so many characters are not parsed if they contain no sign of a link or command."""
-_SIGNS = re.compile(r"[#@/&\\]|gh-", re.IGNORECASE)
+_SIGNS = ("#", "@", "/", "&", "\\", "gh-")
 """Each mention of an item and each command contains one of them."""
 
 
@@ -44,7 +43,7 @@ def unread(look: Look, contents: Mapping[TextId, str]) -> list[TextId]:
 
 
 def _reading(content: str, grammar: Grammar) -> Reading:
-    if len(content) <= PLAIN and _SIGNS.search(content) is None:
+    if len(content) <= PLAIN and not any(map(content.lower().__contains__, _SIGNS)):
         return SILENT
     document = read_text(content)
     whole = document.read_to == len(content)

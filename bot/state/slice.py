@@ -6,6 +6,7 @@ checks the leader.
 
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, partial
+from operator import attrgetter
 
 from immutables import Map
 
@@ -23,6 +24,12 @@ from bot.vocabulary import Index, IssueId
 Items = Mapping[IssueId, None]
 Narrow = Callable[[State, Items], object]
 ALWAYS = (keys.POLICY, keys.REPOSITORIES)
+_WHOLE = (
+    *("applied", "policy", "policy_hash", "files", "first_owner"),
+    *("installations", "repositories", "names", "former"),
+)
+"""The fields that a slice has whole."""
+_whole = attrgetter(*_WHOLE)
 
 
 def reads(state: State, wanted: Iterable[str]) -> tuple[Read, ...]:
@@ -44,14 +51,14 @@ def slice_of(state: State, wanted: Iterable[str]) -> State:
         if (item := keys.parse_item_key(key)) is not None:
             items[item] = None
     found = Slice(state, items)
-    found.versions = Map(versions)
+    found.__dict__.update(zip(_WHOLE, _whole(state), strict=True), versions=Map(versions))
     return found
 
 
 class Slice(State):
     """The part of ``whole`` that belongs to ``items``; without them, a copy of it.
 
-    Each field is made when it is first needed, since most decisions need few: see :class:`_Field`.
+    Most fields are made when they are first needed, since most decisions need few: see :class:`_Field`.
     """
 
     def __init__(self, whole: State, items: Items | None) -> None:
@@ -114,11 +121,8 @@ def _own_at(state: State, items: Items) -> Window[tuple[IssueId, Aspect], Own]:
 
 
 def _narrowed() -> dict[str, Narrow]:
-    """How each field of the state looks in a slice; fields that are not named here are empty there."""
+    """How the other fields of the state look in a slice; those that are not named here are empty there."""
     found: dict[str, Narrow] = {name: partial(_nothing, name) for name in FIELDS}
-    whole = ("applied", "policy", "policy_hash", "first_owner", "installations", "repositories")
-    for name in (*whole, "files", "names", "former"):
-        found[name] = partial(_whole, name)
     by_item = ("items", "moved", "since", "origins_of", "links_of", "replies", "limited", "spoken")
     for name in (*by_item, "heads", "headed", "mistaken", "refused", "restores", "bodies"):
         found[name] = partial(_by_item, name)
@@ -136,10 +140,6 @@ _empty = cache(State)
 
 def _nothing(name: str, state: State, items: Items) -> object:
     return getattr(_empty(), name)
-
-
-def _whole(name: str, state: State, items: Items) -> object:
-    return getattr(state, name)
 
 
 def _by_item(name: str, state: State, items: Items) -> object:

@@ -23,6 +23,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     items = sorted(window.changed(known.items, after.items))
     rewritten = [item for item in items if _body(known, item) != _body(after, item)]
     moving = isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred))
+    if not (rewritten or moving or changes.again) and known.tables is after.tables:
+        return
     for purpose in Purpose:
         affected = _affected(purpose, changes, rewritten)
         if moving:

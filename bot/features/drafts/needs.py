@@ -63,6 +63,8 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
 
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, CommentWritten):
+        return
     if isinstance(inbound, DraftInbound):
         yield from _keys_about(inbound.item, state)
     gone = inbound.item if isinstance(inbound, ItemTransferred) else None

@@ -13,13 +13,13 @@ from bot.orchestrator.incoming_text import lane_of
 from bot.orchestrator.needs import Needs
 from bot.orchestrator.situation import Situation
 from bot.record.fact import Fact, HeadObserved
-from bot.record.inbound import Inbound, ItemWritten, RunSnapshot, WorkflowRan
+from bot.record.inbound import CommentWritten, Inbound, ItemWritten, RunSnapshot, WorkflowRan
 from bot.record.kind import kind
 from bot.state import keys
 from bot.state.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemState, RepoId
+from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
 
 UNUSED = Duration(35 * DAY)
 """A workflow that did not run on the default branch for so long, while others did, was deleted or disabled."""
@@ -86,6 +86,8 @@ def observe(inbound: Inbound, situation: Situation) -> Decision:
     """Note a run that is the newest of its workflow. At a new commit, drop the runs on the one before."""
     if isinstance(inbound, WorkflowRan):
         return Decision(tuple(_news(inbound, situation.known)))
+    if isinstance(inbound, CommentWritten) and inbound.item.kind is ItemKind.ISSUE:
+        return NOTHING
     item = lane_of(inbound)
     facts = () if item is None else _moved(item, situation.known)
     return Decision(facts) if facts else NOTHING
