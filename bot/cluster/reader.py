@@ -6,6 +6,7 @@ write-ahead log from shrinking.
 
 import json
 import re
+import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
@@ -23,6 +24,9 @@ from bot.cluster.schema import close, open_reader
 from bot.record.entry import BATCH_LIMIT, Committed, Entry
 from bot.record.text import Place, text_id
 from bot.vocabulary import Index, Instant, StateHash, TextId
+
+_ROWS = 256
+"""Entries that a replay reads at once: about 250 KB, and 64 MB at worst."""
 
 _COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM entries
     WHERE hash IS NOT NULL AND """
@@ -98,15 +102,17 @@ class LedgerReader:
     def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
         return chain.from_iterable(self._pages(after, limit))
 
-    def _pages(self, after: Index, limit: int | None) -> Iterator[tuple[Committed, ...]]:
-        left = limit
-        while left is None or left > 0:
-            page = self.page(after, PAGE if left is None else min(PAGE, left))
-            if not page:
+    def _pages(self, after: Index, limit: int | None) -> Iterator[Iterator[Committed]]:
+        """Unlike :meth:`page`, it makes each entry only when it is read, and runs no Python for it."""
+        left = sys.maxsize if limit is None else limit
+        while left > 0:
+            with self._reading, closing(self._reader.execute(_PAGE, (after,))) as cursor:
+                rows = [*islice(cursor, min(_ROWS, left))]
+            if not rows:
                 return
-            yield page
-            after = page[-1].entry.index
-            left = None if left is None else left - len(page)
+            *columns, firsts = zip(*rows, strict=True)
+            yield map(Committed, map(Entry, *columns), map(bool, firsts))
+            after, left = rows[-1][0], left - len(rows)
 
     def entry(self, index: Index) -> Committed | None:
         row = self._one(_ENTRY, (index,))

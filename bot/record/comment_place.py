@@ -1,12 +1,26 @@
 """Reads only what a replay needs of received comments, the entries that it reads most."""
 
+from typing import final
+
 import msgspec
 
+from bot.frozen import dataclass
+from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.link import Origin
+from bot.record.payload import Payload
 from bot.vocabulary import CommentId, IssueId, RepoId
 
 _COMMENT = b'{"inbound":{"kind":"comment-written",'
+
+
+@final
+@dataclass(frozen=True, slots=True)
+class CommentPlace:
+    """Where a comment was written."""
+
+    repo: RepoId | None
+    origin: Origin
 
 
 class _Repository(msgspec.Struct, gc=False):
@@ -45,17 +59,17 @@ class _Received(msgspec.Struct, gc=False):
 _decode = msgspec.json.Decoder(_Received).decode
 
 
-def comment_place(entry: Entry) -> tuple[RepoId | None, Origin] | None:
-    """The repository and the place of a received comment, in a third of the time that it takes to decode it whole.
+def comment_place(entry: Entry) -> CommentPlace | Payload:
+    """Where a received comment was written, in a third of the time that it takes to decode it whole.
 
-    ``None`` for any other entry, and for what only the codec can read.
+    Any other entry is decoded whole, as is a comment of another version. Raises as ``codec.decode``.
     """
     if not entry.payload.startswith(_COMMENT):
-        return None
+        return codec.decode(entry)
     try:
         said = _decode(entry.payload).inbound.data
     except msgspec.MsgspecError:
-        return None
+        return codec.decode(entry)
     repository = said.source.repository
     repo = None if repository is None else repository.id
-    return repo, Origin(said.item.id, said.comment.id)
+    return CommentPlace(repo, Origin(said.item.id, said.comment.id))

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from functools import cache
 from operator import attrgetter
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, final
 
 import msgspec
 
@@ -12,11 +12,9 @@ from bot.record.action import Action
 from bot.record.entry import Entry
 from bot.record.fact import Fact
 from bot.record.observed import AppSeen
-from bot.record.payload import Decided, Read
+from bot.record.payload import Decided, Payload, Read
+from bot.record.written import One
 from bot.vocabulary import Instant
-
-Found = TypeVar("Found")
-Wanted = TypeVar("Wanted")
 
 _OPENING = codec.opening(codec.kind_of(Decided))
 _bare = attrgetter("data")
@@ -27,37 +25,39 @@ class _Observed(msgspec.Struct, gc=False):
     app: AppSeen
 
 
-class _Effect(msgspec.Struct, Generic[Found, Wanted], gc=False):
+@final
+class Effect(msgspec.Struct, gc=False):
+    """The fields of ``Decided`` that the fold reads."""
+
     cause: str
     based_on: tuple[Read, ...]
     observed: _Observed
-    facts: tuple[Found, ...]
-    actions: tuple[Wanted, ...]
+    facts: tuple[Fact, ...]
+    actions: tuple[Action, ...]
 
 
-Effect = _Effect[Fact, Action]
-"""The fields of ``Decided`` that the fold reads."""
+class _Written(msgspec.Struct, Generic[One], gc=False):
+    cause: str
+    based_on: tuple[Read, ...]
+    observed: _Observed
+    facts: tuple[One, ...]
+    actions: tuple[One, ...]
 
 
-def effect(entry: Entry) -> Effect | None:
-    """The effect of a decision, in two thirds of the time that it takes to decode it whole.
-
-    ``None`` for what only the codec can read.
-    """
+def effect(entry: Entry) -> Effect | Payload:
+    """The effect of a decision; the whole of one that was written in another version. Raises as ``codec.decode``."""
     if not entry.payload.startswith(_OPENING):
-        return None
+        return codec.decode(entry)
     try:
         found = _decoder()(entry.payload)
     except (msgspec.MsgspecError, ValueError):
-        return None
-    if found.facts:
-        found.facts = tuple(map(_bare, found.facts))
-    if found.actions:
-        found.actions = tuple(map(_bare, found.actions))
-    return found
+        return codec.decode(entry)
+    facts = (*map(_bare, found.facts),) if found.facts else ()
+    actions = (*map(_bare, found.actions),) if found.actions else ()
+    return Effect(found.cause, found.based_on, found.observed, facts, actions)
 
 
 @cache
-def _decoder() -> Callable[[bytes], _Effect[Any, Any]]:
-    shape: Any = _Effect
-    return codec.decoder(shape[codec.tagged_today(), codec.tagged_today()])
+def _decoder() -> Callable[[bytes], _Written[Any]]:
+    shape: Any = _Written
+    return codec.decoder(shape[codec.tagged_today()])

@@ -5,7 +5,8 @@ for the same cause has no effect either. Only this fold may stop a replica: an e
 invariant.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from itertools import islice
 from typing import assert_never
 
 from immutables import Map
@@ -14,7 +15,7 @@ from bot.errors import BrokenInvariant
 from bot.frozen import replace
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
-from bot.record.comment_place import comment_place
+from bot.record.comment_place import CommentPlace, comment_place
 from bot.record.effect import Effect, effect
 from bot.record.entry import Committed, Entry
 from bot.record.group import GroupChanged
@@ -48,7 +49,13 @@ FOLD_VERSION = 7
 """Raise it when the same log folds to another state than before; snapshots of another version are not used."""
 
 _RECEIVED = codec.kind_of(Received)
-_DECIDED = codec.kind_of(Decided)
+_READERS: dict[str, Callable[[Entry], Payload | Effect | CommentPlace]] = {
+    codec.kind_of(Decided): effect,
+    _RECEIVED: comment_place,
+}
+"""Of the most frequent entries, :func:`fold_to` decodes only what it needs."""
+_RUN = 64
+"""Entries that are decoded in a row, and then folded: that suits the CPU's caches better than taking turns."""
 
 
 def evolve(state: State, committed: Committed) -> State:
@@ -71,22 +78,22 @@ def fold_to(entries: Iterable[Committed], upto: Index, start: State | None = Non
     The result is the same as with :func:`evolve`. Nobody sees the states in between, so one state is changed in place.
     """
     state = (State() if start is None else start).transient()
-    for committed in entries:
-        entry = committed.entry
-        if entry.index > upto:
-            break
-        _pass(state, entry)
-        if not committed.first:
-            continue
-        kind = entry.kind
-        if kind == _DECIDED and (decided := effect(entry)) is not None:
-            _decide(state, decided, entry.index)
-        elif kind == _RECEIVED and (comment := comment_place(entry)) is not None:
-            repo, origin = comment
-            erasing.doom_words(state, origin, entry.key, entry.index)
-            _await(state, entry.key, entry.index, repo)
-        else:
-            apply(state, codec.decode(entry), entry.key, entry.index)
+    wanted = islice(entries, max(0, upto - state.applied))
+    while run := [*islice(wanted, _RUN)]:
+        needed = [
+            _READERS.get(one.entry.kind, codec.decode)(one.entry) if one.first else None
+            for one in run
+        ]
+        for committed, found in zip(run, needed, strict=True):
+            entry = committed.entry
+            _pass(state, entry)
+            if type(found) is Effect:
+                _decide(state, found, entry.index)
+            elif type(found) is CommentPlace:
+                erasing.doom_words(state, found.origin, entry.key, entry.index)
+                _await(state, entry.key, entry.index, found.repo)
+            elif found is not None:
+                apply(state, found, entry.key, entry.index)
     return state.persistent()
 
 

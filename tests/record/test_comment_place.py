@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
-from bot.record.comment_place import comment_place
+from bot.record.comment_place import CommentPlace, comment_place
 from bot.record.entry import Entry
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
@@ -27,8 +28,8 @@ def test_the_place_of_a_comment_is_read() -> None:
     assert WRITTEN.source.repository is not None
 
     place = comment_place(entry(Received(WRITTEN)))
-    assert place == (WRITTEN.source.repository.id, origin)
-    assert comment_place(entry(Received(nowhere))) == (None, origin)
+    assert place == CommentPlace(WRITTEN.source.repository.id, origin)
+    assert comment_place(entry(Received(nowhere))) == CommentPlace(None, origin)
 
 
 @pytest.mark.parametrize(
@@ -36,7 +37,7 @@ def test_the_place_of_a_comment_is_read() -> None:
     [Received(filled(CommentDeleted)), Received(filled(ItemWritten)), Parked("cause", "reason")],
 )
 def test_all_else_is_left_to_the_codec(payload: Payload) -> None:
-    assert comment_place(entry(payload)) is None
+    assert comment_place(entry(payload)) == payload
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}}}", b'},"version":2}}'), (b'"item":', b'"at":')])
@@ -44,4 +45,5 @@ def test_so_is_a_comment_that_another_ecos_spelled(old: bytes, new: bytes) -> No
     written = entry(Received(WRITTEN))
     assert old in written.payload
 
-    assert comment_place(replace(written, payload=written.payload.replace(old, new, 1))) is None
+    with pytest.raises((BrokenInvariant, NewerLedger)):
+        comment_place(replace(written, payload=written.payload.replace(old, new, 1)))

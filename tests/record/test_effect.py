@@ -1,16 +1,20 @@
 """A replay reads only the effect of a decision, and leaves other versions and damage to the codec."""
 
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from hypothesis import given, settings
 
+from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
-from bot.record.effect import effect
+from bot.record.effect import Effect, effect
 from bot.record.entry import Entry
 from bot.record.payload import Decided
 from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import drawn, filled
+
+GOLDEN = Path(__file__).parent / "golden"
 
 
 def entry(payload: bytes) -> Entry:
@@ -23,9 +27,7 @@ def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
     payload = codec.to_bytes(decided)
     found = effect(entry(payload))
 
-    if found is None:
-        assert payload.count(b'"version":2') > 1, "only a value past version 1 needs the codec"
-        return
+    assert isinstance(found, Effect if payload.count(b'"version":2') == 1 else (Effect, Decided))
     assert (found.cause, found.based_on) == (decided.cause, decided.based_on)
     assert (found.observed.at, found.observed.app) == (decided.observed.at, decided.observed.app)
     assert (found.facts, found.actions) == (decided.facts, decided.actions)
@@ -34,16 +36,22 @@ def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
 @pytest.mark.parametrize(
     ("old", "new"),
     [
-        (b'{"version":2,', b"{"),
         (b'{"version":2,', b'{"version":21,'),
         (b'"facts":[]', b'"facts":[{"kind":"from-a-newer-ecos","data":{}}]'),
         (b'"cause":"', b'"cause":"\xff'),
         (b"]}", b"]"),
     ],
 )
-def test_all_else_is_left_to_the_codec(old: bytes, new: bytes) -> None:
+def test_what_the_codec_refuses_is_refused(old: bytes, new: bytes) -> None:
     payload = codec.to_bytes(replace(filled(Decided), facts=(), actions=()))
     assert old in payload
-    assert effect(entry(payload)) is not None
+    assert isinstance(effect(entry(payload)), Effect)
 
-    assert effect(entry(payload.replace(old, new))) is None
+    with pytest.raises((BrokenInvariant, NewerLedger)):
+        effect(entry(payload.replace(old, new)))
+
+
+def test_an_older_version_is_decoded_whole() -> None:
+    payload = (GOLDEN / "decided.before.json").read_bytes()
+
+    assert effect(entry(payload)) == codec.from_bytes("decided", payload)
