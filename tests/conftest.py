@@ -19,6 +19,10 @@ from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
 from bot.cluster.collector import calm_collector, resting_collector
+from bot.orchestrator.own_entries import OwnEntries
+from bot.record import codec
+from bot.record.entry import Entry
+from bot.record.payload import Payload
 from tests.choice import left_out
 from tests.cluster import etcd_servers
 from tests.messaging import redis_servers
@@ -116,6 +120,22 @@ def _logs_as_nobody_set_them_up() -> Iterator[None]:
     """A test may run the terminal in its own process, which sets the logs up for good."""
     yield
     structlog.reset_defaults()
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _own_entries_equal_their_bytes() -> Iterator[None]:
+    """A replica folds its own entries without decoding them. After a restart, or elsewhere, they must be the same."""
+    remembered = OwnEntries.decode
+
+    def compared(self: OwnEntries, entry: Entry) -> Payload:
+        own = (entry.kind, entry.payload) in self._proposed
+        payload = remembered(self, entry)
+        assert not own or payload == codec.decode(entry)
+        return payload
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(OwnEntries, "decode", compared)
+        yield
 
 
 @pytest.fixture(scope="session", autouse=True)

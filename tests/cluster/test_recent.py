@@ -1,6 +1,10 @@
 """What is kept in memory for those who follow closely, and that it is bounded."""
 
+import pytest
+
+from bot.cluster.memory import Memory
 from bot.cluster.recent import KEPT_BYTES, Recent
+from bot.cluster.tail import Tail
 from bot.record.entry import Committed, Entry
 from bot.vocabulary import Index, Instant, Term
 
@@ -30,3 +34,20 @@ def test_the_oldest_runs_are_let_go() -> None:
         recent.add(run(index, index, KEPT_BYTES // 4))
     assert recent.after(Index(5)) is None
     assert recent.after(Index(6)) == run(7, 7, KEPT_BYTES // 4)
+
+
+@pytest.mark.anyio
+async def test_a_run_is_kept_until_every_follower_has_read_it() -> None:
+    """The history is empty, so what a follower gets comes from memory."""
+    tail = Tail(Memory())
+    tail.add(run(1, 2))
+    tail.add(run(3, 3))
+    tail.add(run(4, 4))
+    fast, slow = tail.follow(Index(0)), tail.follow(Index(0))
+    kept = tail._recent
+
+    assert await anext(slow) == run(1, 2)
+    assert [await anext(fast) for _ in range(3)] == [run(1, 2), run(3, 3), run(4, 4)]
+    assert (kept.after(Index(0)), kept.after(Index(2))) == (None, run(3, 3))
+    assert [await anext(slow) for _ in range(2)] == [run(3, 3), run(4, 4)]
+    assert (kept.after(Index(2)), kept.after(Index(3))) == (None, run(4, 4))

@@ -139,6 +139,16 @@ class Decider(Writer):
         heard = CommentWritten(self.source(item, by), known, comment, edited=number > 1)
         self.hear(heard, *self.rights(item))
 
+    def remark(self, item: IssueId, body: str, state: ItemState | None = None) -> None:
+        """A new comment. As on GitHub, the item gets a new time. The webhook may be the first to show a ``state``."""
+        known = self.state.items.get(item) or self.snapshot(item, "", ItemState.OPEN)
+        now = Instant(START + len(self.entries))
+        comment = CommentSnapshot(
+            CommentId(10 + len(self.entries)), ANNA, self.text(body), now, now
+        )
+        shown = replace(known, updated_at=now, state=state or known.state)
+        self.hear(CommentWritten(self.source(item), shown, comment), *self.rights(item))
+
     def remove(self, item: IssueId, number: int | None = None) -> None:
         known = self.state.items.get(item)
         if number is None or known is None:

@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.orchestrator import ruleset
+from bot.orchestrator import ruleset, situation
 from bot.orchestrator.replay import Outcome, Replayed, replay
 from bot.orchestrator.rules.command import command
 from bot.orchestrator.rules.track import track
@@ -56,6 +56,7 @@ def rivers(draw: st.DrawFn) -> Decider:
     steps: dict[str, Callable[[], None]] = {
         "open": lambda: decider.open(draw(item), draw(body), draw(some(ItemState)), draw(by)),
         "comment": lambda: decider.comment(draw(item), draw(number), draw(body), draw(by)),
+        "remark": lambda: decider.remark(draw(item), draw(body), draw(st.none() | some(ItemState))),
         "remove": lambda: decider.remove(draw(item), draw(st.none() | number)),
         "hide": lambda: decider.hide(draw(some((WAZAA, FLUENCE))), draw(some(Visibility))),
         "type": lambda: decider.type(*draw(body).removeprefix("/ecos ").split()),
@@ -184,3 +185,34 @@ def test_what_was_parked_and_retried_is_decided_again() -> None:
     decider.write(decider.decided("1/stuck", inbound, ()), "1/stuck")
 
     assert outcomes(decider) == [Outcome.SAME]
+
+
+def without_shortcuts(decider: Decider) -> set[Outcome]:
+    """Replay with all rules on all texts, also those that say nothing."""
+    spoken = situation.incoming_texts
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(ruleset, "_is_remark", lambda *_: False)
+        patch.setattr(
+            situation,
+            "incoming_texts",
+            lambda *given: tuple(replace(one, first=False) for one in spoken(*given)),
+        )
+        return set(outcomes(decider))
+
+
+@given(rivers())
+def test_the_shortcuts_for_plain_comments_change_no_decision(decider: Decider) -> None:
+    assert without_shortcuts(decider) == {Outcome.SAME}
+
+
+def test_a_plain_comment_or_body_still_counts_where_it_changes_something() -> None:
+    decider = Decider()
+    decider.settle_in()
+    decider.open(PLAN, "Depends on: #2")
+    decider.remark(ITEMS[1], "hello")
+    decider.remark(ITEMS[1], "hello", ItemState.CLOSED)
+    decider.remark(ITEMS[1], "hello", ItemState.OPEN)
+    decider.open(PLAN, "hello")
+
+    assert not decider.state.links
+    assert without_shortcuts(decider) == {Outcome.SAME}

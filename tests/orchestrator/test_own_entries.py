@@ -1,0 +1,40 @@
+"""A replica does not decode what it has just encoded, and decodes all else."""
+
+from bot.orchestrator.own_entries import MOST, OwnEntries
+from bot.record import codec
+from bot.record.entry import Entry, Proposal
+from bot.record.payload import Parked
+from bot.vocabulary import Index, Instant, Term
+
+PARKED = Parked("cause", "reason")
+
+
+def committed(proposal: Proposal) -> Entry:
+    return Entry(Index(7), Term(1), proposal.kind, proposal.key, proposal.payload, Instant(0))
+
+
+def test_a_payload_is_remembered_until_it_is_committed() -> None:
+    own = OwnEntries()
+    proposal = own.encode(PARKED, "key")
+
+    assert proposal == codec.encode(PARKED, "key")
+    assert own.decode(committed(proposal)) is PARKED
+    again = own.decode(committed(proposal))
+    assert again == PARKED
+    assert again is not PARKED
+
+
+def test_another_entry_with_the_same_key_is_decoded() -> None:
+    own, other = OwnEntries(), Parked("cause", "another reason")
+    own.encode(PARKED, "key")
+
+    assert own.decode(committed(codec.encode(other, "key"))) == other
+
+
+def test_what_is_never_committed_is_dropped() -> None:
+    own = OwnEntries()
+    first = own.encode(PARKED, "key")
+    for nth in range(MOST):
+        own.encode(Parked("cause", str(nth)), "key")
+
+    assert own.decode(committed(first)) is not PARKED
