@@ -25,7 +25,7 @@ The value is set at commit, stored with the entry, and part of the hash chain.
 """
 SNAPSHOTS_KEPT = 3
 PAGE = 256
-"""Entries read at once; also limited to about a megabyte of payloads."""
+"""Entries read at once."""
 
 Erases = Callable[[Entry], Iterable[TextId]]
 """Returns the texts that are deleted when an entry is committed. This package never reads the payload itself."""

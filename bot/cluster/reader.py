@@ -10,7 +10,8 @@ import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
-from itertools import chain, islice
+from itertools import chain, islice, repeat
+from operator import eq
 from pathlib import Path
 from typing import Any, Self
 
@@ -24,9 +25,6 @@ from bot.cluster.schema import close, open_reader
 from bot.record.entry import BATCH_LIMIT, Committed, Entry
 from bot.record.text import Place, text_id
 from bot.vocabulary import Index, Instant, StateHash, TextId
-
-_ROWS = 256
-"""Entries that a replay reads at once: about 250 KB, and 64 MB at worst."""
 
 _COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM entries
     WHERE hash IS NOT NULL AND """
@@ -103,15 +101,15 @@ class LedgerReader:
         return chain.from_iterable(self._pages(after, limit))
 
     def _pages(self, after: Index, limit: int | None) -> Iterator[Iterator[Committed]]:
-        """Unlike :meth:`page`, it makes each entry only when it is read, and runs no Python for it."""
+        """Unlike :meth:`page`, it runs no Python for each entry, so it has no limit in bytes: 64 MB at worst."""
         left = sys.maxsize if limit is None else limit
         while left > 0:
             with self._reading, closing(self._reader.execute(_PAGE, (after,))) as cursor:
-                rows = [*islice(cursor, min(_ROWS, left))]
+                rows = [*islice(cursor, min(PAGE, left))]
             if not rows:
                 return
             *columns, firsts = zip(*rows, strict=True)
-            yield map(Committed, map(Entry, *columns), map(bool, firsts))
+            yield map(Committed, map(Entry, *columns), map(eq, firsts, repeat(1)))
             after, left = rows[-1][0], left - len(rows)
 
     def entry(self, index: Index) -> Committed | None:

@@ -44,8 +44,7 @@ class CauseQueue:
 
     def leave(self) -> None:
         self._room += 1
-        if self._queues:
-            self.look()
+        self.look()
 
     def look(self) -> None:
         """Start the next causes, since an installation may be unblocked or a turn has ended."""

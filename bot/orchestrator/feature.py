@@ -68,6 +68,7 @@ class Feature:
     works: tuple[type[FeatureWorker], ...] = ()
     """Its coroutines, which run while a replica leads."""
     last_rules: tuple[LastRule, ...] = ()
-    """What it must do on GitHub after a decision. They are called last, with the state before and after."""
+    """What it must do on GitHub after a decision. They are called last, with the state before and after; but not
+    for a new comment that changes at most the ``updated_at`` of its item."""
     events: tuple[EventSource, ...] = ()
     """What other programs hear of it."""

@@ -254,7 +254,7 @@ class ImportWorker:
 
     def noted(self, cause: str) -> None:
         """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
-        waiting, calm = self.context.state.waiting.get(cause), not self._works or self.is_calm()
+        waiting, calm = self.context.state.waiting.get(cause), self.is_calm()
         if waiting is not None and waiting.parked is None:
             self._undecided.add(cause)
         else:

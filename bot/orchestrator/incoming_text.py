@@ -47,7 +47,8 @@ class IncomingText:
     ``commands``: commands that ``by`` added are carried out. ``edited``: ``by`` changed a text; ``replaced`` is the
     text before, absent where GitHub did not send it. ``late``: a newer version of the text came before. ``owed``: this
     webhook says who changed the words, which came with somebody else's webhook before. So the words are known, and
-    their author is new. ``first``: no earlier version of it states anything, so it matters only if it does itself.
+    their author is new. ``unrecorded``: the state has no statement at ``origin``, and it is no edit of a comment. Such
+    a text can be ignored if it has no links or commands.
     """
 
     origin: Origin
@@ -61,7 +62,7 @@ class IncomingText:
     edited: bool = False
     replaced: TextId | None = None
     by_agent: bool = False
-    first: bool = False
+    unrecorded: bool = False
 
     @property
     def mute(self) -> bool:
@@ -232,8 +233,8 @@ def _body(
     owed = rewriting and (statement is None or statement.provenance.by != by.id)
     if (late or item.body == old) and not owed and not opening:
         return ()
-    at, first = item.updated_at, statement is None
-    return (IncomingText(origin, item.body, old, by, at, opening, late, owed, first=first),)
+    at, new = item.updated_at, statement is None
+    return (IncomingText(origin, item.body, old, by, at, opening, late, owed, unrecorded=new),)
 
 
 def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[IncomingText, ...]:
@@ -255,6 +256,6 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
             late=statement is not None and statement.at > comment.updated_at,
             edited=inbound.edited,
             replaced=inbound.replaced,
-            first=statement is None and not inbound.edited,
+            unrecorded=statement is None and not inbound.edited,
         ),
     )

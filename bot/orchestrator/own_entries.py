@@ -6,7 +6,7 @@ from bot.record.payload import Payload
 from bot.record.text import Text
 
 MOST = 256
-"""Payloads. More are there only under heavy load, or if many were never committed; then all are dropped."""
+"""At most so many payloads are remembered; at this limit all are dropped."""
 
 
 class OwnEntries:

@@ -42,7 +42,7 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
             decision += found
             if found.facts:
                 now = now.after(found.facts)
-    if _is_remark(inbound, decision, situation.known):
+    if _is_plain_comment(inbound, decision, situation.known):
         return decision
     changed, actions = changes(inbound, situation.known, now.known), list[Action]()
     for last in with_features(LAST_RULES, "last_rules"):
@@ -50,8 +50,11 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
     return decision + Decision((), tuple(dict.fromkeys(actions)))
 
 
-def _is_remark(inbound: Inbound, decision: Decision, before: State) -> bool:
-    """Whether it is a new comment that changes at most the time of its item. Then the last rules would find nothing."""
+def _is_plain_comment(inbound: Inbound, decision: Decision, before: State) -> bool:
+    """Whether it is a new comment that changes at most the time of its item. Then the last rules would find nothing.
+
+    The item must be open, since observing a closed one drops its newest commit.
+    """
     if not isinstance(inbound, CommentWritten) or inbound.edited:
         return False
     if not decision.facts:

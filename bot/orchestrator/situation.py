@@ -89,7 +89,8 @@ class ReadText:
 
 @dataclass(frozen=True, slots=True)
 class Situation:
-    """``known`` is the slice of the state that ``based_on`` names; ``heard`` are the new texts, body first.
+    """``known`` is the slice of the state that ``based_on`` names; ``heard`` are the new texts, body first,
+    without those that have no links or commands and had none before.
 
     ``kept``: new text id → the known one with the same words, so that equal texts stay one text. ``lost``: a person's
     edit that a write of ecos has replaced.
@@ -176,9 +177,9 @@ def _same(
 def hear(
     incoming: IncomingText, looked: Looked, observed: Observed | None = None
 ) -> ReadText | None:
-    """What is new in a text, if anything is that matters. ``observed`` is absent while it is being gathered."""
+    """What is new in a text; ``None`` if nothing relevant is. ``observed`` is absent while it is being gathered."""
     reading = looked.readings.get(incoming.text, SILENT) if incoming.text else SILENT
-    if incoming.first and reading == SILENT:
+    if incoming.unrecorded and reading == SILENT:
         return None
     contents, placed = looked.contents, _commands(incoming, reading, looked)
     keys = frozenset(one.key for one in reading.placed) if reading.placed else _NO_KEYS

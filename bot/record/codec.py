@@ -1,4 +1,4 @@
-"""Encodes payloads as bytes and decodes them: the only place that knows the format of the log.
+"""Encodes payloads as bytes and decodes them. With ``written.py``, it defines the format of the log.
 
 Every value of a union is written as ``{"kind": …, "data": …}`` (and ``"version"`` past 1), everything else as plain
 JSON with named fields; an entry's own document begins with its ``"version"`` past 1. Equal values give equal bytes on
@@ -189,7 +189,7 @@ def _at_once(
 
     def read(data: bytes | msgspec.Raw) -> Any:
         try:
-            return made(fast(data), _bare)
+            return made(fast(data), bare)
         except msgspec.ValidationError:
             return made(slow(data), untag)
 
@@ -215,7 +215,8 @@ def _today(kind: str, noun: type) -> type:
     return msgspec.defstruct(noun.__name__, [("wire", shape)], rename={"wire": "data"}, **options)
 
 
-_bare = attrgetter("data")
+bare = attrgetter("data")
+"""Takes the value out of one of :func:`tagged_today`."""
 
 
 def _wire(noun: Any) -> Any:

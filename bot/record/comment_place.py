@@ -59,7 +59,7 @@ class _Received(msgspec.Struct, gc=False):
 _decode = msgspec.json.Decoder(_Received).decode
 
 
-def comment_place(entry: Entry) -> CommentPlace | Payload:
+def place_or_payload(entry: Entry) -> CommentPlace | Payload:
     """Where a received comment was written, in a third of the time that it takes to decode it whole.
 
     Any other entry is decoded whole, as is a comment of another version. Raises as ``codec.decode``.

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from functools import cache
-from operator import attrgetter
 from typing import Any, Generic, final
 
 import msgspec
@@ -17,12 +16,14 @@ from bot.record.written import One
 from bot.vocabulary import Instant
 
 _OPENING = codec.opening(codec.kind_of(Decided))
-_bare = attrgetter("data")
 
 
 class _Observed(msgspec.Struct, gc=False):
     at: Instant
     app: AppSeen
+    details: tuple[
+        ()
+    ] = ()  # any detail is left to the codec, which refuses the kinds of a newer ecos
 
 
 @final
@@ -44,16 +45,19 @@ class _Written(msgspec.Struct, Generic[One], gc=False):
     actions: tuple[One, ...]
 
 
-def effect(entry: Entry) -> Effect | Payload:
-    """The effect of a decision; the whole of one that was written in another version. Raises as ``codec.decode``."""
+def effect_or_payload(entry: Entry) -> Effect | Payload:
+    """The effect of a decision. One with details, or of another version, is decoded whole, which may raise.
+
+    The fields that are skipped are not validated; the hash chain shows damage there.
+    """
     if not entry.payload.startswith(_OPENING):
         return codec.decode(entry)
     try:
         found = _decoder()(entry.payload)
     except (msgspec.MsgspecError, ValueError):
         return codec.decode(entry)
-    facts = (*map(_bare, found.facts),) if found.facts else ()
-    actions = (*map(_bare, found.actions),) if found.actions else ()
+    facts = (*map(codec.bare, found.facts),) if found.facts else ()
+    actions = (*map(codec.bare, found.actions),) if found.actions else ()
     return Effect(found.cause, found.based_on, found.observed, facts, actions)
 
 

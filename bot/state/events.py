@@ -58,7 +58,7 @@ class EventSource:
 
 
 def is_uneventful(payload: Payload | None) -> bool:
-    """True for the most frequent entries that lead to no event: all inbounds, and decisions that change nothing."""
+    """True for the most frequent entries that lead to no event: ``Received``, and decisions that change nothing."""
     if type(payload) is Decided:
         return not (payload.facts or payload.actions)
     return type(payload) is Received

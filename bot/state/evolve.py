@@ -7,6 +7,7 @@ invariant.
 
 from collections.abc import Callable, Iterable
 from itertools import islice
+from sys import maxsize
 from typing import assert_never
 
 from immutables import Map
@@ -15,8 +16,8 @@ from bot.errors import BrokenInvariant
 from bot.frozen import replace
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
-from bot.record.comment_place import CommentPlace, comment_place
-from bot.record.effect import Effect, effect
+from bot.record.comment_place import CommentPlace, place_or_payload
+from bot.record.effect import Effect, effect_or_payload
 from bot.record.entry import Committed, Entry
 from bot.record.group import GroupChanged
 from bot.record.inbound import FeatureInbound, ImportEnded, Inbound, OperatorSpoke, SweepDue
@@ -50,8 +51,8 @@ FOLD_VERSION = 7
 
 _RECEIVED = codec.kind_of(Received)
 _READERS: dict[str, Callable[[Entry], Payload | Effect | CommentPlace]] = {
-    codec.kind_of(Decided): effect,
-    _RECEIVED: comment_place,
+    codec.kind_of(Decided): effect_or_payload,
+    _RECEIVED: place_or_payload,
 }
 """Of the most frequent entries, :func:`fold_to` decodes only what it needs."""
 _RUN = 64
@@ -75,10 +76,10 @@ def fold(state: State, committed: Committed, payload: Payload | None) -> State:
 def fold_to(entries: Iterable[Committed], upto: Index, start: State | None = None) -> State:
     """The state after entry ``upto``, from ``entries`` that follow ``start`` or begin the log.
 
-    The result is the same as with :func:`evolve`. Nobody sees the states in between, so one state is changed in place.
+    For a sound log, the result is that of :func:`evolve`. Nobody sees the states between, so one is changed in place.
     """
     state = (State() if start is None else start).transient()
-    wanted = islice(entries, max(0, upto - state.applied))
+    wanted = islice(entries, max(0, min(upto - state.applied, maxsize)))
     while run := [*islice(wanted, _RUN)]:
         needed = [
             _READERS.get(one.entry.kind, codec.decode)(one.entry) if one.first else None

@@ -51,7 +51,7 @@ def slice_of(state: State, wanted: Iterable[str]) -> State:
         if (item := keys.parse_item_key(key)) is not None:
             items[item] = None
     found = Slice(state, items)
-    found.__dict__.update(zip(_WHOLE, _whole(state), strict=True), versions=Map(versions))
+    found.versions = Map(versions)
     return found
 
 
@@ -64,6 +64,8 @@ class Slice(State):
     def __init__(self, whole: State, items: Items | None) -> None:
         self.whole = whole
         self.among = items
+        if items is not None:
+            self.__dict__.update(zip(_WHOLE, _whole(whole), strict=True))
 
     def branch(self) -> State:
         copy = Slice(self, None)

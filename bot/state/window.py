@@ -1,7 +1,7 @@
 """The part of a table that may be read. Values are looked up when they are needed, so making a window costs nothing.
 
 Writes are stored beside the table, which stays unchanged, and return a new window; the old one does not see them. A
-window never shows a key outside its part.
+window never shows a key outside its part. Where the keys are few and known, a :class:`Part` copies their values.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

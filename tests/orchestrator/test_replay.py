@@ -191,11 +191,11 @@ def without_shortcuts(decider: Decider) -> set[Outcome]:
     """Replay with all rules on all texts, also those that say nothing."""
     spoken = situation.incoming_texts
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(ruleset, "_is_remark", lambda *_: False)
+        patch.setattr(ruleset, "_is_plain_comment", lambda *_: False)
         patch.setattr(
             situation,
             "incoming_texts",
-            lambda *given: tuple(replace(one, first=False) for one in spoken(*given)),
+            lambda *given: tuple(replace(one, unrecorded=False) for one in spoken(*given)),
         )
         return set(outcomes(decider))
 

@@ -6,7 +6,7 @@ import pytest
 
 from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
-from bot.record.comment_place import CommentPlace, comment_place
+from bot.record.comment_place import CommentPlace, place_or_payload
 from bot.record.entry import Entry
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
@@ -27,9 +27,9 @@ def test_the_place_of_a_comment_is_read() -> None:
     nowhere = replace(WRITTEN, source=replace(WRITTEN.source, repository=None))
     assert WRITTEN.source.repository is not None
 
-    place = comment_place(entry(Received(WRITTEN)))
+    place = place_or_payload(entry(Received(WRITTEN)))
     assert place == CommentPlace(WRITTEN.source.repository.id, origin)
-    assert comment_place(entry(Received(nowhere))) == CommentPlace(None, origin)
+    assert place_or_payload(entry(Received(nowhere))) == CommentPlace(None, origin)
 
 
 @pytest.mark.parametrize(
@@ -37,13 +37,13 @@ def test_the_place_of_a_comment_is_read() -> None:
     [Received(filled(CommentDeleted)), Received(filled(ItemWritten)), Parked("cause", "reason")],
 )
 def test_all_else_is_left_to_the_codec(payload: Payload) -> None:
-    assert comment_place(entry(payload)) == payload
+    assert place_or_payload(entry(payload)) == payload
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}}}", b'},"version":2}}'), (b'"item":', b'"at":')])
-def test_so_is_a_comment_that_another_ecos_spelled(old: bytes, new: bytes) -> None:
+def test_a_newer_or_damaged_comment_is_refused(old: bytes, new: bytes) -> None:
     written = entry(Received(WRITTEN))
     assert old in written.payload
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
-        comment_place(replace(written, payload=written.payload.replace(old, new, 1)))
+        place_or_payload(replace(written, payload=written.payload.replace(old, new, 1)))

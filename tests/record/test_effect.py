@@ -8,13 +8,18 @@ from hypothesis import given, settings
 
 from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
-from bot.record.effect import Effect, effect
+from bot.record.detail import Details
+from bot.record.effect import Effect, effect_or_payload
 from bot.record.entry import Entry
+from bot.record.observed import Observed
 from bot.record.payload import Decided
 from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import drawn, filled
 
 GOLDEN = Path(__file__).parent / "golden"
+BARE = replace(
+    filled(Decided), observed=replace(filled(Observed), details=Details()), facts=(), actions=()
+)
 
 
 def entry(payload: bytes) -> Entry:
@@ -24,10 +29,10 @@ def entry(payload: bytes) -> Entry:
 @given(drawn(Decided))
 @settings(max_examples=40)
 def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
-    payload = codec.to_bytes(decided)
-    found = effect(entry(payload))
+    decided = replace(decided, observed=replace(decided.observed, details=Details()))
+    found = effect_or_payload(entry(codec.to_bytes(decided)))
 
-    assert isinstance(found, Effect if payload.count(b'"version":2') == 1 else (Effect, Decided))
+    assert isinstance(found, (Effect, Decided))
     assert (found.cause, found.based_on) == (decided.cause, decided.based_on)
     assert (found.observed.at, found.observed.app) == (decided.observed.at, decided.observed.app)
     assert (found.facts, found.actions) == (decided.facts, decided.actions)
@@ -38,20 +43,21 @@ def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
     [
         (b'{"version":2,', b'{"version":21,'),
         (b'"facts":[]', b'"facts":[{"kind":"from-a-newer-ecos","data":{}}]'),
+        (b'"details":[]', b'"details":[{"kind":"from-a-newer-ecos","data":{}}]'),
         (b'"cause":"', b'"cause":"\xff'),
         (b"]}", b"]"),
     ],
 )
-def test_what_the_codec_refuses_is_refused(old: bytes, new: bytes) -> None:
-    payload = codec.to_bytes(replace(filled(Decided), facts=(), actions=()))
+def test_a_newer_or_damaged_decision_is_refused(old: bytes, new: bytes) -> None:
+    payload = codec.to_bytes(BARE)
     assert old in payload
-    assert isinstance(effect(entry(payload)), Effect)
+    assert isinstance(effect_or_payload(entry(payload)), Effect)
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
-        effect(entry(payload.replace(old, new)))
+        effect_or_payload(entry(payload.replace(old, new)))
 
 
 def test_an_older_version_is_decoded_whole() -> None:
     payload = (GOLDEN / "decided.before.json").read_bytes()
 
-    assert effect(entry(payload)) == codec.from_bytes("decided", payload)
+    assert effect_or_payload(entry(payload)) == codec.from_bytes("decided", payload)

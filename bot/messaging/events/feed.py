@@ -45,8 +45,8 @@ class Feed:
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Called with each entry that the replica folds, so that it is not folded twice."""
-        timed = self._saved < before.applied  # ``run`` will save the progress in time
-        if before is self._at and timed and is_uneventful(payload):
+        unsaved = self._saved < before.applied  # then ``run`` wakes by itself, to save the progress
+        if before is self._at and unsaved and is_uneventful(payload):
             self._at = after
         else:
             self._recent.append((before, after, payload))
