@@ -190,6 +190,7 @@ async def webhooks(events: int) -> Measures:
     gc.collect()
     gc.freeze()
     memory = machine.resident_mb(os.getpid())
+    await replica.context.scheduler.idled()  # a new leader first checks all that it keeps on GitHub
     for nth in range(WEBHOOKS // 10):
         await replica.webhook(nth)
     spent = []
