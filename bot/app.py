@@ -71,6 +71,7 @@ from bot.sessions.service import Sessions
 from bot.sessions.store import Store
 from bot.state.model import State
 from bot.untrusted.service import PbftService
+from bot.untrusted.status import DropMeters
 from bot.untrusted.times import Times
 from bot.vocabulary import Instant
 from bot.webhooks.door import Hook
@@ -197,6 +198,8 @@ class Bot:
         self.registry.register(self.messaging)
         if self.group is not None:
             self.registry.register(GroupMeters(self.group.status))
+        if (pbft := self.pbft) is not None:
+            self.registry.register(DropMeters(lambda: pbft.engine.member.dropped))
 
     @property
     def state(self) -> State:

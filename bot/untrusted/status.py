@@ -1,7 +1,10 @@
 """The condition of a PBFT group as one member sees it, with the proofs of lies."""
 
-from collections.abc import Mapping
-from dataclasses import replace
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from prometheus_client.core import CounterMetricFamily, Metric
+from prometheus_client.registry import Collector
 
 from bot.cluster.pbft.requests import replica_of
 from bot.config.pbft import PbftFile
@@ -14,6 +17,21 @@ from bot.group.status import UP, GroupStatus, Lie, Row, SignedVote
 from bot.vocabulary import ReplicaId
 
 Reports = Mapping[ReplicaId, Report]
+
+
+@dataclass(frozen=True, slots=True)
+class DropMeters(Collector):
+    """The messages that this member dropped, by reason."""
+
+    dropped: Callable[[], Mapping[str, int]]
+
+    def collect(self) -> Iterator[Metric]:
+        family = CounterMetricFamily(
+            "ecos_pbft_dropped", "Messages of other members that were invalid.", labels=["reason"]
+        )
+        for reason, count in sorted(self.dropped().items()):
+            family.add_metric([reason], count)
+        yield family
 
 
 def status_of(

@@ -11,6 +11,7 @@ import httpx
 import pytest
 
 from bot.cluster.outcome import Refused
+from bot.cluster.pbft.runner import TOPIC
 from bot.config.clock import wall_clock
 from bot.errors import UserMistake
 from bot.frozen import replace
@@ -234,6 +235,7 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
                 group.service("executor").mesh.me.replica, "as-app", b"["
             )
 
+        group.service("b").mesh.tell(group.service("executor").mesh.me.replica, TOPIC, b"garbage")
         send, issue = group["b"].github.send, f"{reader.repository_path(WAZAA)}/issues/29"
         more = {"permissions": {"issues": "write"}}
         outcomes = await asyncio.gather(
@@ -251,4 +253,7 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
         assert isinstance(await send(Call(InstallationId(home + 1), "GET", issue)), NoToken)
         async with httpx.AsyncClient(trust_env=False) as client:
             assert (await client.post(f"{group.up['b'].url}/mcp")).status_code == 404
+            metrics = await client.get(f"{group.up['executor'].url}/metrics")
+        # the calls above were sent after the garbage, on the same connection
+        assert 'ecos_pbft_dropped_total{reason="bytes that are no message"} 1.0' in metrics.text
         assert (group["executor"].ledger.head(), group.life.comments()) == (head, [])
