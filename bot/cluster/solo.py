@@ -125,8 +125,7 @@ class Solo:
             asked.answer.set_exception(error)
 
     def _leading(self) -> Writer:
-        if self._closing or self._tail.fault is not None:
-            self._refuse_when_stopped()
+        self._refuse_when_stopped()
         if self._writer is None or self._fence is None:
             raise NotCommitted("this replica has not claimed the lead")
         return self._writer

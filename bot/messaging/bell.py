@@ -12,10 +12,9 @@ class Bell:
 
     def ring(self) -> None:
         self.rung += 1
-        if self._waiting:
-            for future in self._waiting:
-                _wake(future)
-            self._waiting.clear()
+        for future in self._waiting:
+            _wake(future)
+        self._waiting.clear()
 
     async def wait(self, seen: int, seconds: float | None = None) -> None:
         """Return when ``rung`` is not ``seen`` any more, or after ``seconds``."""

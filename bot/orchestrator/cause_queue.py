@@ -31,7 +31,7 @@ class CauseQueue:
         Commands on the terminal do not wait, nor do changes of an installation, which may unblock the others.
         """
         source = source_of(inbound)
-        if source is None or type(inbound) is InstallationChanged:
+        if source is None or isinstance(inbound, InstallationChanged):
             return False
         if self._room > 0 and not self._queues and not self._blocked(source.installation):
             self._room -= 1

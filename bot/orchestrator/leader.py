@@ -123,9 +123,7 @@ class Leader:
                 for decided in self._decided:
                     decided(payload)
                 self._acting.decided(payload)
-                if payload.facts and any(
-                    isinstance(fact, WritingAllowed) for fact in payload.facts
-                ):
+                if any(isinstance(fact, WritingAllowed) for fact in payload.facts):
                     self._sweep()
             case Unparked():
                 self._deciding.join(key)

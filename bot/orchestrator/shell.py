@@ -108,7 +108,7 @@ class Shell:
         payload = self._context.record(committed)
         if self._answers and isinstance(payload, Decided):
             self._tell(payload)
-        if self._context.fence is not None:
+        if self.leading:
             self._leader.hear(payload, committed.entry.key)
 
     def _tell(self, decided: Decided) -> None:

@@ -74,7 +74,7 @@ def kind_of(noun: type) -> str:
 
 def encode(payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal:
     """The proposal that writes ``payload`` under ``key``, with the texts that it refers to."""
-    return Proposal(KINDS[type(payload)], key, to_bytes(payload), texts)
+    return Proposal(kind_of(type(payload)), key, to_bytes(payload), texts)
 
 
 def decode(entry: Entry) -> Payload:
@@ -102,13 +102,13 @@ def erased_by(entry: Entry) -> tuple[TextId, ...]:
 
 def to_bytes(noun: Any) -> bytes:
     """The canonical bytes of a value: equal values, equal bytes."""
-    return opening(KINDS[type(noun)]) + _encoder.encode(_wire(noun))[1:]
+    return opening(kind_of(type(noun))) + _encoder.encode(_wire(noun))[1:]
 
 
 def opening(kind: str) -> bytes:
     """How the document of an entry of ``kind`` begins in its current version, up to its first field."""
-    version = upcasters.VERSIONS.get(kind)
-    return b"{" if version is None else b"%s%d," % (_VERSION, version)
+    version = upcasters.current(kind)
+    return b"{" if version == 1 else b"%s%d," % (_VERSION, version)
 
 
 def from_bytes(kind: str, data: bytes) -> Any:
@@ -119,7 +119,7 @@ def from_bytes(kind: str, data: bytes) -> Any:
 
 def tag(noun: Any) -> Tagged:
     """A value of a union as part of a document, with its kind."""
-    kind = KINDS[type(noun)]
+    kind = kind_of(type(noun))
     return Tagged(kind, msgspec.Raw(_encoder.encode(_wire(noun))), upcasters.current(kind))
 
 
@@ -224,7 +224,7 @@ def _wire(noun: Any) -> Any:
     if shape is Received:
         return WrittenReceived(tag(noun.inbound))
     if shape is Decided:
-        facts, actions = tuple(map(tag, noun.facts)), tuple(map(tag, noun.actions))
+        facts, actions = _tag_all(noun.facts), _tag_all(noun.actions)
         return WrittenDecided(
             noun.cause, noun.based_on, noun.observed, noun.policy, noun.rules, facts, actions
         )

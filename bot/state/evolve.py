@@ -158,7 +158,7 @@ def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
 
 def _await(branch: State, cause: str, index: Index, repo: RepoId | None) -> None:
     """Add ``cause``, which came from ``repo``, to those that wait for a decision."""
-    branch.waiting = branch.waiting.set(cause, Waiting(index, None, 0, repo))
+    branch.waiting = branch.waiting.set(cause, Waiting(index, repo=repo))
 
 
 def holds(state: State, decided: Decided) -> bool:

@@ -185,7 +185,7 @@ def _list_origin(branch: State, origin: Origin) -> None:
 
 
 def touch(branch: State, item: IssueId, index: Index) -> None:
-    branch.versions = branch.versions.set(keys.item_key(item), index)
+    bump(branch, keys.item_key(item), index)
 
 
 def bump(branch: State, key: str, index: Index) -> None:

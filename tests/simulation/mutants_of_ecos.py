@@ -28,7 +28,7 @@ from bot.orchestrator.rules import command
 from bot.record.payload import Attempting, Payload
 from bot.state import evolve, graph
 from bot.text.section import with_section as written
-from bot.vocabulary import DraftId, Index, Instant, IssueId, Permission, Term
+from bot.vocabulary import DraftId, Index, Instant, Permission, Term
 from tests.simulation.mutants import Patch, Table, planting
 from tests.simulation.mutants_of_groups import pausing
 
@@ -100,13 +100,13 @@ def _(patch: Patch) -> None:
 
 @mutant("one replica folds otherwise", range(1, 3), "P5")
 def _(patch: Patch) -> None:
-    def touch(branch: Any, item: IssueId, index: Index) -> None:
-        seen.append(item)
-        before(branch, item, Index(index + (len(seen) % 50 == 0)))
+    def bump(branch: Any, key: str, index: Index) -> None:
+        seen.append(key)
+        before(branch, key, Index(index + (len(seen) % 50 == 0)))
 
-    seen: list[IssueId] = []
-    before = graph.touch
-    patch.setattr(graph, "touch", touch)
+    seen: list[str] = []
+    before = graph.bump
+    patch.setattr(graph, "bump", bump)
 
 
 @mutant("what did not come is not asked for", range(1, 6), "progress")

@@ -79,9 +79,9 @@ def _shown(inbound: Inbound, source: Source | None, situation: Situation) -> Ite
     """The repository and the item as ``inbound`` shows them."""
     if source is not None and not is_imported(inbound):
         if isinstance(inbound, RepositoryChanged):
-            yield from _where(source, situation, True, inbound.former)
+            yield from _where(source, situation, told=True, former=inbound.former)
         else:
-            yield from _where(source, situation, False, None)
+            yield from _where(source, situation, told=False, former=None)
     item = item_of(inbound)
     if item is not None and not _is_echo(inbound, source, situation):
         at = inbound.since if isinstance(inbound, ItemWritten) else None
