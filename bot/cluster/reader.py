@@ -101,7 +101,7 @@ class LedgerReader:
         return chain.from_iterable(self._pages(after, limit))
 
     def _pages(self, after: Index, limit: int | None) -> Iterator[Iterator[Committed]]:
-        """Unlike :meth:`page`, it runs no Python for each entry, so it has no limit in bytes: 64 MB at worst."""
+        """Faster than :meth:`page`, since it does not add up sizes. A page may therefore have up to 64 MB."""
         left = sys.maxsize if limit is None else limit
         while left > 0:
             with self._reading, closing(self._reader.execute(_PAGE, (after,))) as cursor:

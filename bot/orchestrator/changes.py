@@ -38,8 +38,8 @@ class Moved:
 class Changes:
     """What one decision changes, for the rules that keep something up to date on GitHub.
 
-    ``faces``: the items whose title or state changed. ``again``: items where everything that is kept there must be
-    checked.
+    ``faces``: the items whose title or state changed. ``moved``: the changes to items and links that readers may see.
+    ``again``: items where everything that is kept there must be checked.
     """
 
     before: State

@@ -21,9 +21,8 @@ _OPENING = codec.opening(codec.kind_of(Decided))
 class _Observed(msgspec.Struct, gc=False):
     at: Instant
     app: AppSeen
-    details: tuple[
-        ()
-    ] = ()  # any detail is left to the codec, which refuses the kinds of a newer ecos
+    details: tuple[()] = ()
+    """A decision with details is left to the codec, which refuses those of a newer ecos."""
 
 
 @final

@@ -56,7 +56,7 @@ _READERS: dict[str, Callable[[Entry], Payload | Effect | CommentPlace]] = {
 }
 """Of the most frequent entries, :func:`fold_to` decodes only what it needs."""
 _RUN = 64
-"""Entries that are decoded in a row, and then folded: that suits the CPU's caches better than taking turns."""
+"""Entries that are decoded together before they are folded. That is slightly faster than one at a time."""
 
 
 def evolve(state: State, committed: Committed) -> State:

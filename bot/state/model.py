@@ -234,7 +234,7 @@ class State:
     def branch(self) -> "State":
         """A copy to write on; it shares each table until that is replaced."""
         state = object.__new__(State)
-        state.__dict__ = self.__dict__.copy()  # a tenth of the time of ``__init__``
+        state.__dict__ = self.__dict__.copy()  # faster than ``__init__``
         return state
 
     def transient(self) -> "State":

@@ -101,7 +101,7 @@ class Part(dict[Key, Value]):
 
 def part_of(table: Mapping[Key, Value], keys: Collection[Key]) -> Part[Key, Value]:
     part: Part[Key, Value] = Part()
-    part._keys = keys  # noqa: SLF001 an ``__init__`` in Python would double the time
+    part._keys = keys  # noqa: SLF001 saves the call of an ``__init__``
     for key in keys:
         if key in table:
             part[key] = table[key]
