@@ -31,8 +31,9 @@ def entry(payload: bytes) -> Entry:
 def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
     decided = replace(decided, observed=replace(decided.observed, details=Details()))
     found = effect_or_payload(entry(codec.to_bytes(decided)))
+    versions = {codec.tag(one).version for one in (*decided.facts, *decided.actions)}
 
-    assert isinstance(found, (Effect, Decided))
+    assert isinstance(found, Effect if versions <= {1} else Decided)
     assert (found.cause, found.based_on) == (decided.cause, decided.based_on)
     assert (found.observed.at, found.observed.app) == (decided.observed.at, decided.observed.app)
     assert (found.facts, found.actions) == (decided.facts, decided.actions)
