@@ -6,7 +6,7 @@ import pytest
 
 from bot.commands.parser import parse
 from bot.orchestrator import reading
-from bot.orchestrator.situation import Look, Reading
+from bot.orchestrator.situation import SILENT, Look, Reading
 from bot.text.links import find_links
 from bot.text.reader import read
 from bot.text.relations import grammar
@@ -24,7 +24,7 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
     dice = random.Random(seed)
     some = dice.sample(WORDS, dice.randint(1, 6))
     text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: reading.PLAIN]
-    assert reading._reading(text, grammar()) is reading.SILENT
+    assert reading._reading(text, grammar()) is SILENT
     document, words = read(text), grammar(aliases=frozenset({"wazaa"}))
 
     assert document.read_to == len(text)

@@ -13,6 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.orchestrator import ruleset, situation
+from bot.orchestrator.incoming_text import incoming_texts
 from bot.orchestrator.replay import Outcome, Replayed, replay
 from bot.orchestrator.rules.command import command
 from bot.orchestrator.rules.track import track
@@ -189,13 +190,12 @@ def test_what_was_parked_and_retried_is_decided_again() -> None:
 
 def without_shortcuts(decider: Decider) -> set[Outcome]:
     """Replay with all rules on all texts, also those that say nothing."""
-    spoken = situation.incoming_texts
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(ruleset, "_is_plain_comment", lambda *_: False)
         patch.setattr(
             situation,
             "incoming_texts",
-            lambda *given: tuple(replace(one, unrecorded=False) for one in spoken(*given)),
+            lambda *given: tuple(replace(one, unrecorded=False) for one in incoming_texts(*given)),
         )
         return set(outcomes(decider))
 
