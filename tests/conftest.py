@@ -5,6 +5,7 @@ It must never hide a failure: no retries, no sleeps, no time limits that depend 
 
 import os
 import socket
+import sys
 from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
 from functools import cache
@@ -135,6 +136,20 @@ def _own_entries_equal_their_bytes() -> Iterator[None]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(OwnEntries, "decode", compared)
+        yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _finalizers_may_run_out_of_stack() -> Iterator[None]:
+    """Tests of deeply nested input fill the stack. If the garbage collector runs just then, any finalizer fails."""
+    report = sys.unraisablehook
+
+    def hook(unraisable: "sys.UnraisableHookArgs") -> None:
+        if unraisable.exc_type is not RecursionError:
+            report(unraisable)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(sys, "unraisablehook", hook)
         yield
 
 
