@@ -23,7 +23,7 @@ from bot.record.inbound import CommentWritten, Inbound
 from bot.state.model import State
 from bot.vocabulary import ItemState
 
-RULES_VERSION = 6
+RULES_VERSION = 7
 """Raised when the same situation would be decided differently. A replay compares only decisions of its own version."""
 
 Rule = Callable[[Inbound, Situation], Decision]

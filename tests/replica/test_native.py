@@ -6,6 +6,7 @@ import pytest
 
 from bot.features.native import wanted
 from bot.features.native.facts import Mirror, MirrorEnded
+from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status
 from bot.lab.sandbox.journal import Requested
@@ -14,7 +15,7 @@ from bot.orchestrator.audience import Audience
 from bot.record.link import Link, MirrorEnd
 from bot.record.message import WhyShown
 from bot.record.payload import Decided, Done, Failed
-from bot.vocabulary import Duration, Relation, Visibility
+from bot.vocabulary import CommentId, Duration, Relation, Visibility
 from tests.conftest import LONG
 from tests.replica.village import Village, place, policy
 from tests.replica.virtual import Course
@@ -482,3 +483,53 @@ def test_a_late_write_from_before_a_crash_is_taken_back_with_the_words(relation:
     for nth in range(start, end, EVERY):
         village = withdrawn(relation, Course(crashes=frozenset({nth})))
         assert native(village) == set(), f"after a crash before effect {nth}"
+
+
+def flipped(relation: str, stated: bool, pause: int, village: Village) -> Village:
+    """The words go and come back if they are ``stated`` at first, else they come and go."""
+    words = f"{WORDS[relation]} {FLUENCE}"
+    first, second = (words, "Nothing.") if stated else ("Nothing.", words)
+    comment = village.say("anna", CHORE, first)
+    village.flow().wait(60_000)
+    village.edit("anna", comment, second)
+    village.wait(pause)
+    village.edit("anna", comment, first)
+    village.flow().wait(60_000)
+    return village
+
+
+@EITHER
+@pytest.mark.parametrize("stated", [False, True])
+def test_words_that_change_while_their_relation_is_written_count(
+    relation: str, stated: bool
+) -> None:
+    for pause in range(500, 1_700, 200):
+        village = flipped(relation, stated, pause, settled())
+        assert native(village) == ({(CHORE, relation, FLUENCE)} if stated else set()), pause
+
+
+@pytest.mark.parametrize("stated", [False, True])
+def test_a_list_that_does_not_show_the_last_write_yet_is_not_believed(stated: bool) -> None:
+    for seed in range(3):
+        plan = FaultPlan(stale_lists=Duration(9_000), seed=seed)
+        village = flipped(WAITS, stated, 2_000, settled(plan=plan))
+        assert native(village) == ({(CHORE, WAITS, FLUENCE)} if stated else set()), seed
+
+
+@EITHER
+def test_a_late_removal_does_not_outlast_words_that_came_back(relation: str) -> None:
+    rule = Rule(
+        LateWrite(Duration(9_000)), method="DELETE", path="(blocked_by/|sub_issue$)", times=1
+    )
+    village = settled(plan=FaultPlan(rules=(rule,)))
+    words = f"{WORDS[relation]} {FLUENCE}"
+    comment = says(village, CHORE, words)
+    village.edit("anna", CommentId(comment), "Nothing.")
+    while not any(isinstance(one, Call) and one.method == "DELETE" for one in village.effects):
+        village.step()
+    village.edit("anna", CommentId(comment), words)
+    village.wait(500)
+    village.die()
+    village.flow().wait(60_000)
+
+    assert native(village) == {(CHORE, relation, FLUENCE)}

@@ -33,6 +33,7 @@ async def look(task: Task) -> Seen | Denied | Later:
         remove=Call(task.installation, "DELETE", f"{path}/{id_}"),
         at=listed.at,
         full=max(len(listed.body), blocker.body.blocking) >= MOST[Relation.DEPENDS_ON],
+        listed=True,
     )
 
 

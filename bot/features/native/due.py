@@ -45,8 +45,10 @@ def _due(inbound: Inbound, told: Readers) -> Iterator[Link]:
     lets = _lets(inbound, moved)
     yield from _placed(inbound, told)
     every = moved or heard or lets
-    for link in sorted(after.links if every else changed | _met(before, after) | stirred):
-        if wanted.due(link, after):
+    for link in sorted(changed.union(after.links if every else _met(before, after) | stirred)):
+        if wanted.reverses(link, before, after):
+            yield link
+        elif wanted.due(link, after):
             fresh = not wanted.due(link, before) or link in stirred
             spoken = link.source in heard or link.target in heard
             if fresh or link in changed or spoken or (lets and _let_in(link, inbound, told)):

@@ -1,8 +1,8 @@
 """Makes or removes GitHub's own relation for a link. Relations that somebody else made are left alone.
 
-GitHub keeps a set, so a repeated write changes nothing. After a write of unknown outcome, the relation counts as
-missing only once the write would be visible. An older GitHub Enterprise Server answers 404: then only the mirror is
-given up.
+GitHub keeps a set, so a repeated write changes nothing. After a write of unknown outcome, which may have added or
+removed the relation, GitHub is believed only once the write would be visible. An older GitHub Enterprise Server answers
+404: then only the mirror is given up.
 """
 
 from bot.features.native import dependency, sub_issue
@@ -10,10 +10,10 @@ from bot.features.native.facts import MirrorEnded
 from bot.features.native.relation import Seen, link_of
 from bot.github.classify import Denied, Later, Success, ask, failure
 from bot.github.repetition import patient_failure, too_soon
-from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.github.task import Performed, Postponed, Result, Settled, Settlement, Task
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
-from bot.vocabulary import Relation
+from bot.vocabulary import Instant, Relation
 
 _LOOK = {Relation.PART_OF: sub_issue.look, Relation.DEPENDS_ON: dependency.look}
 
@@ -23,9 +23,10 @@ async def mirror(task: Task) -> Result:
     seen = await _look(task)
     if not isinstance(seen, Seen):
         return failure(task, seen)
-    end, wait = _already(task, seen), too_soon(task, seen.at)
-    if wait is not None and end in (None, MirrorEnd.GONE, MirrorEnd.FULL):
-        return wait  # an earlier attempt to add it may still take effect
+    wait = too_soon(task, seen.at) or _lagging(task, seen)
+    if wait is not None:
+        return wait
+    end = _already(task, seen)
     if end is not None:
         return Performed(200, as_of=task.as_of, already=True, details=Details(MirrorEnded(end)))
     meaning = await ask(task, seen.add if task.present else seen.remove)
@@ -54,6 +55,16 @@ async def settle_mirror(task: Task) -> Settlement:
 
 async def _look(task: Task) -> Seen | Denied | Later:
     return await _LOOK[link_of(task).relation](task)
+
+
+def _lagging(task: Task, seen: Seen) -> Postponed | None:
+    """A list that says that nothing is to do may not show the previous action yet: read it again later."""
+    if not seen.listed or seen.stands is not task.present or task.tries.uncertain:
+        return None
+    believed = Instant((task.tries.since or seen.at) + task.patience.settle)
+    if seen.at >= believed:
+        return None
+    return Postponed("GitHub's list may be out of date", believed, uncertain=False)
 
 
 def _already(task: Task, seen: Seen) -> MirrorEnd | None:

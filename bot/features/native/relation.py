@@ -19,7 +19,9 @@ from bot.vocabulary import Instant
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """``taken``: the issue has another parent, so this relation cannot be added; ``full``: one has too many of them."""
+    """``taken``: the issue has another parent, so this relation cannot be added; ``full``: one has too many of them;
+    ``listed``: ``stands`` comes from a list, and lists may be out of date.
+    """
 
     stands: bool
     add: Call
@@ -27,6 +29,7 @@ class Seen:
     at: Instant
     taken: bool = False
     full: bool = False
+    listed: bool = False
 
 
 @dataclass(frozen=True, slots=True)

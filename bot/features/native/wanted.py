@@ -36,6 +36,15 @@ def due(link: Link, state: State) -> bool:
     return record.native.ours
 
 
+def reverses(link: Link, before: State, after: State) -> bool:
+    """Whether a write that was due, and may be running, must be undone. The state shows it only after its receipt."""
+    return (
+        due(link, before)
+        and _homes(link, after) is not None
+        and wanted(link, before) is not wanted(link, after)
+    )
+
+
 def wanted(link: Link, state: State) -> bool:
     """Whether GitHub should show ``link``."""
     ends = (link.source.repo, link.target.repo)
