@@ -48,7 +48,7 @@ class IncomingText:
     text before, absent where GitHub did not send it. ``late``: a newer version of the text came before. ``owed``: this
     webhook says who changed the words, which came with somebody else's webhook before. So the words are known, and
     their author is new. ``unrecorded``: the state has no statement at ``origin``, and it is no edit of a comment. Such
-    a text can be ignored if it has no links or commands.
+    a text can be ignored if it has no links or commands. ``newer``: a comment changed after its known version.
     """
 
     origin: Origin
@@ -63,6 +63,7 @@ class IncomingText:
     replaced: TextId | None = None
     by_agent: bool = False
     unrecorded: bool = False
+    newer: bool = False
 
     @property
     def mute(self) -> bool:
@@ -257,5 +258,6 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
             edited=inbound.edited,
             replaced=inbound.replaced,
             unrecorded=statement is None and not inbound.edited,
+            newer=statement is not None and statement.at < comment.updated_at,
         ),
     )

@@ -225,7 +225,16 @@ def is_news(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
     """Whether the words at the origin changed, or their author. An erased text is never new."""
     if incoming.text is not None and incoming.text not in contents:
         return False
-    return incoming.owed if _same_words(incoming, contents) else not incoming.late
+    if not _same_words(incoming, contents):
+        return not incoming.late
+    return incoming.owed or _reverts(incoming, contents)
+
+
+def _reverts(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    """Whether an edit restored the known words. It counts, so that the earlier edit is late when its webhook comes."""
+    replaced = contents.get(incoming.replaced) if incoming.replaced is not None else None
+    now = contents[incoming.text] if incoming.text is not None else ""
+    return incoming.newer and replaced not in (None, now)
 
 
 def _same_words(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:

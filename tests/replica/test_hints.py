@@ -64,6 +64,20 @@ def test_the_last_words_of_a_comment_count(order: Order, pause: int) -> None:
     assert bool(asked(village, f"/issues/comments/{comment}")) is (pause == 0)
 
 
+@in_order
+@pytest.mark.parametrize("pause", [0, 2_000], ids=["within a second", "two seconds apart"])
+def test_an_edit_that_was_reverted_does_not_count(order: Order, pause: int) -> None:
+    village = settled()
+    comment = village.say("tom", "WAZAA#29", "Depends on #31")
+    village.flow().wait(2_000)
+    village.edit("tom", comment, "Depends on #30")
+    village.now = Instant(village.now + pause)
+    village.edit("tom", comment, "Depends on #31")
+    carry(village, order)
+
+    assert village.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
+
+
 def test_without_asking_again_the_first_words_would_stay(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Questions, "unclear_comment", lambda _: ())
     village = settled()
