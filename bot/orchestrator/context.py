@@ -200,25 +200,25 @@ class Context:
     async def propose(self, payload: Payload, cause: str, texts: tuple[Text, ...] = ()) -> None:
         await self.commit(self.own.encode(payload, cause, texts))
 
-    async def commit(self, proposal: Proposal) -> None:
-        """Return when the state includes ``proposal``. With PBFT it may raise Disputed."""
+    async def commit(self, *batch: Proposal) -> None:
+        """Return when the state includes all of ``batch``. With PBFT it may raise Disputed."""
         if self.fence is not None:
-            proposal = frozen.replace(proposal, term=self.fence.term)
+            batch = tuple([frozen.replace(one, term=self.fence.term) for one in batch])
         while True:
             try:
-                (receipt,) = await self._ports.log.append([proposal])
+                receipts = await self._ports.log.append(batch)
             except (Overloaded, NoLeader):
                 await asyncio.sleep(BUSY_PAUSE)
                 continue
             except OutcomeUnknown:
-                index = await self._found(proposal)
+                index = await self._found(batch[-1])
             except Disputed:
                 raise
             except Outage as error:  # without a working log nothing may be done
                 self.broke(error)
                 await self.scheduler.for_ever()
             else:
-                index = receipt.index
+                index = receipts[-1].index
             if index > self.state.applied:
                 self._told[index] = signal = Signal(self.scheduler)
                 await signal.wait()

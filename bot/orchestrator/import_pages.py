@@ -8,8 +8,9 @@ duplicates count once. What is older than the known state is skipped. Commands a
 meant for ecos.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
+from itertools import groupby, islice
 from typing import TypeVar
 
 from bot.cluster.history import Reading
@@ -23,7 +24,8 @@ from bot.github.standing import stands
 from bot.orchestrator import rereading
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_differences import Differences
-from bot.orchestrator.import_piece import Piece, Texts, Way, source_at
+from bot.orchestrator.import_piece import IMPORTED, Piece, Texts, Way, source_at
+from bot.orchestrator.reading import is_plain
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,
@@ -43,6 +45,8 @@ from bot.vocabulary import Index, Instant, IssueId, ItemKind, RepoId, UserId
 NOBODY = Actor(UserId(0), "")
 ITEMS = "issues"
 COMMENTS = ("comments", "review comments")
+BATCH = 25
+"""The most pieces that are proposed together."""
 
 Found = TypeVar("Found")
 
@@ -154,10 +158,9 @@ class Importer:
                     raise
                 self.lists.unread[what] = str(refusal)
                 return
-            for found in page:
-                news = piece(found)
-                if news is not None:
-                    await self.way.say(news)
+            for batch in _batches(page):
+                if pieces := [*filter(None, map(piece, batch))]:
+                    await self.way.say(*pieces)
             call = reader.next_page(replace(call, imports=repository.snapshot.name), outcome)
         self.lists.read.add(what)
         self.lists.unread.pop(what, None)
@@ -212,13 +215,24 @@ class Importer:
         return Piece(self._cause(f"head/{found.number}@{found.commit}"), inbound)
 
     def _cause(self, what: str) -> str:
-        return f"import:{self.since}:{self.repo}/{what}"
+        return f"{IMPORTED}{self.since}:{self.repo}/{what}"
 
     def _source(self) -> Source:
         return source_at(self._repository(), NOBODY)
 
     def _repository(self) -> Repository:
         return self.around.state().repositories[self.repo]
+
+
+def _batches(page: Iterable[Found]) -> Iterator[list[Found]]:
+    """Texts without links share their commits. Others go alone, to reuse what was asked for those before."""
+    for plain, run in groupby(page, _is_plain):
+        while batch := [*islice(run, BATCH if plain else 1)]:
+            yield batch
+
+
+def _is_plain(found: object) -> bool:
+    return isinstance(found, ItemRead | CommentRead) and is_plain(found.body or "")
 
 
 def _is_news(found: ItemRead, id_: IssueId, state: State) -> bool:

@@ -24,6 +24,9 @@ from bot.record.text import Place, Text, salted
 from bot.state.model import Repository
 from bot.vocabulary import DeliveryId, IssueId, TextId
 
+IMPORTED = "import:"
+"""Begins the cause of each piece."""
+
 Listed = (
     ItemWritten
     | CommentWritten
@@ -51,8 +54,8 @@ class Way(Protocol):
 
     async def send(self, call: Call) -> Outcome: ...
 
-    async def say(self, piece: Piece) -> None:
-        """Return when ``piece`` is decided."""
+    async def say(self, *pieces: Piece) -> None:
+        """Return when all ``pieces`` are decided."""
 
     async def let_others_go(self) -> None: ...
 

@@ -1,7 +1,7 @@
 """When a repository is imported, and how fast: one at a time in each installation, with lower priority than webhooks.
 
-It stores nothing: after a crash it lists again, and skips what is in the log. It proposes the next piece when the last
-one is decided, so that somebody who writes to ecos waits for one piece at most.
+It stores nothing: after a crash it lists again, and skips what is in the log. It proposes the next pieces when the last
+ones are decided, so that somebody who writes to ecos waits for one batch at most.
 """
 
 from collections.abc import Callable, Iterator
@@ -12,7 +12,7 @@ from bot.github.port import Call, Outcome
 from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_pages import Importer, Lists
-from bot.orchestrator.import_piece import Piece
+from bot.orchestrator.import_piece import IMPORTED, Piece
 from bot.orchestrator.limits import MOST_DOUBLINGS
 from bot.orchestrator.scheduler import Signal
 from bot.record.inbound import (
@@ -83,7 +83,7 @@ class _Work:
             await self._turn()
             await self.importer.run()
             if not self.progress.lists.unread:
-                await self.say(Piece(f"import:{since}:{repo}", ImportEnded(repo, since)))
+                await self.say(Piece(f"{IMPORTED}{since}:{repo}", ImportEnded(repo, since)))
         except _Unwanted:
             pass
 
@@ -92,10 +92,13 @@ class _Work:
         await self._turn()
         return outcome
 
-    async def say(self, piece: Piece) -> None:
-        if not self._context.history.by_key(piece.cause):
-            await self._context.propose(Received(piece.inbound), piece.cause, piece.texts)
-        await self._context.decided(piece.cause)
+    async def say(self, *pieces: Piece) -> None:
+        context = self._context
+        if new := [one for one in pieces if not context.history.by_key(one.cause)]:
+            batch = (context.own.encode(Received(one.inbound), one.cause, one.texts) for one in new)
+            await context.commit(*batch)
+        for one in pieces:
+            await context.decided(one.cause)
         await self._turn()
 
     def believes(self, what: str) -> bool:
@@ -128,8 +131,9 @@ class ImportWorker:
         self.moved: Callable[[], None] = lambda: None
         self._around = around
         self._works: dict[InstallationId, _Work] = {}
-        waiting = context.state.waiting.items()
-        self._undecided = {cause for cause, one in waiting if one.parked is None}
+        self._undecided: set[str] = set()
+        for cause in context.state.waiting:
+            self.noted(cause)
         self._homes: set[InstallationId] = set()
         self._progress: dict[tuple[RepoId, Index], _Progress] = {}
         self._refused: dict[str, Instant] = {}
@@ -255,7 +259,7 @@ class ImportWorker:
     def noted(self, cause: str) -> None:
         """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
         waiting, calm = self.context.state.waiting.get(cause), self.is_calm()
-        if waiting is not None and waiting.parked is None:
+        if waiting is not None and waiting.parked is None and not cause.startswith(IMPORTED):
             self._undecided.add(cause)
         else:
             self._undecided.discard(cause)
@@ -263,8 +267,8 @@ class ImportWorker:
             self._moved()
 
     def is_calm(self) -> bool:
-        """Whether few other causes are undecided. Webhooks go first; each import has one undecided cause at most."""
-        return len(self._undecided) <= FEW + len(self._works)
+        """Whether few other causes are undecided. Webhooks go first."""
+        return len(self._undecided) <= FEW
 
     def busy(self, repo: RepoId) -> bool:
         """Whether an import in progress may change what is shown in ``repo``, so that one update at its end is better.

@@ -42,8 +42,13 @@ def unread(look: Look, contents: Mapping[TextId, str]) -> list[TextId]:
     ]
 
 
+def is_plain(content: str) -> bool:
+    """Whether ``content`` has no link or command, as far as that is known without parsing it."""
+    return len(content) <= PLAIN and not any(map(content.lower().__contains__, _SIGNS))
+
+
 def _reading(content: str, grammar: Grammar) -> Reading:
-    if len(content) <= PLAIN and not any(map(content.lower().__contains__, _SIGNS)):
+    if is_plain(content):
         return SILENT
     document = read_text(content)
     whole = document.read_to == len(content)

@@ -1,6 +1,6 @@
 """What a repository held before ecos came is read once, whatever dies meanwhile, and nobody is answered for it."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
 
@@ -14,13 +14,15 @@ from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.world import World
 from bot.orchestrator import incoming_text, ruleset
 from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.import_pages import BATCH
 from bot.orchestrator.import_worker import FEW
+from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten, ImportEnded, Inbound, ItemWritten
 from bot.record.payload import Decided, Received
 from bot.vocabulary import CommentId, RepoName
 from tests.conftest import LONG
 from tests.replica.village import Village, place, policy, village_store
-from tests.replica.virtual import Course
+from tests.replica.virtual import Course, Life
 from tests.sandbox.client import START
 
 MANY = 300
@@ -199,8 +201,32 @@ def test_who_speaks_meanwhile_goes_first() -> None:
 
     crowds = list(_others_before_each_piece(village))
     assert len(crowds) > 60
-    assert max(crowds) > FEW, "people did speak"
+    assert max(crowds) >= FEW, "people did speak"
     assert sum(crowd > FEW + 2 for crowd in crowds) <= 2, "one of each installation was on its way"
+
+
+def test_texts_without_links_share_their_commits(monkeypatch: pytest.MonkeyPatch) -> None:
+    world = World(village_store())
+    for _ in range(BATCH * 2):
+        world.act(acts.OpenIssue("tom", WAZAA, "Work", "Plain words."), START)
+    for nth in range(3):
+        world.act(acts.OpenIssue("tom", WAZAA, "More", f"Part of #{40 + nth}"), START)
+    for hook in world.due_webhooks(START):
+        world.delivered(hook, 202, START)
+    sizes, append = [], Life.append
+
+    async def counted(life: Life, batch: Sequence[Proposal]) -> object:
+        sizes.append(len(batch))
+        return await append(life, batch)
+
+    monkeypatch.setattr(Life, "append", counted)
+    village = Village(store=replace(world.store, deliveries=Map()))
+    village.flow()
+
+    assert sizes.count(BATCH) == 2
+    assert len(village.state.items) == len(village.world.store.issues)
+    assert len(village.links()) == 3
+    assert asked(village, "/collaborators/tom/permission") == 1
 
 
 def _others_before_each_piece(village: Village) -> Iterator[int]:
