@@ -50,6 +50,8 @@ _TEXTS_FROM = (
 )
 _SNAPSHOT = """SELECT idx, fold_version, state_hash, blob FROM snapshots
     WHERE fold_version = ? ORDER BY idx DESC LIMIT 1"""
+_RUN = 64
+"""Entries that :meth:`LedgerReader.read` fetches at once: so few that they stay in the CPU's cache."""
 
 
 class LedgerReader:
@@ -101,11 +103,11 @@ class LedgerReader:
         return chain.from_iterable(self._pages(after, limit))
 
     def _pages(self, after: Index, limit: int | None) -> Iterator[Iterator[Committed]]:
-        """Faster than :meth:`page`, since it does not add up sizes. A page may therefore have up to 64 MB."""
+        """Faster than :meth:`page`, since it does not add up sizes. A page may therefore have up to 16 MB."""
         left = sys.maxsize if limit is None else limit
         while left > 0:
             with self._reading, closing(self._reader.execute(_PAGE, (after,))) as cursor:
-                rows = [*islice(cursor, min(PAGE, left))]
+                rows = [*islice(cursor, min(_RUN, left))]
             if not rows:
                 return
             *columns, firsts = zip(*rows, strict=True)

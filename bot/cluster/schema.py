@@ -25,6 +25,8 @@ _PATIENCE_MS = 100
 _FULL = 2
 _STATEMENTS = 320
 """Prepared statements that are kept: the writer has one for each number of rows."""
+_READER_PAGES = 32
+"""SQLite drops a reader's cache after each write, and a long read through a large one is slower."""
 _BESIDE = ("-wal", "-shm", "-journal")
 """Suffixes of the files that SQLite keeps beside a database."""
 _NAME = "name the bot's folder in ECOS_DATA_DIR"
@@ -102,6 +104,7 @@ def open_reader(path: Path, vfs: str | None) -> apsw.Connection:
         db = _connect_at_rest(path, vfs)
     with _closed_on_failure(db, path):
         _refuse_strangers(db, path)
+        db.pragma("cache_size", _READER_PAGES)
         if not db.table_exists("main", "meta"):
             raise Misconfigured(f"{path}: an empty file, not a ledger: {_RESTORE}")
     return db

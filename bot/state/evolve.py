@@ -55,8 +55,6 @@ _READERS: dict[str, Callable[[Entry], Payload | Effect | CommentPlace]] = {
     _RECEIVED: place_or_payload,
 }
 """Of the most frequent entries, :func:`fold_to` decodes only what it needs."""
-_RUN = 64
-"""Entries that are decoded together before they are folded. That is slightly faster than one at a time."""
 
 
 def evolve(state: State, committed: Committed) -> State:
@@ -79,22 +77,19 @@ def fold_to(entries: Iterable[Committed], upto: Index, start: State | None = Non
     For a sound log, the result is that of :func:`evolve`. Nobody sees the states between, so one is changed in place.
     """
     state = (State() if start is None else start).transient()
-    wanted = islice(entries, max(0, min(upto - state.applied, maxsize)))
-    while run := [*islice(wanted, _RUN)]:
-        needed = [
-            _READERS.get(one.entry.kind, codec.decode)(one.entry) if one.first else None
-            for one in run
-        ]
-        for committed, found in zip(run, needed, strict=True):
-            entry = committed.entry
-            _pass(state, entry)
-            if type(found) is Effect:
-                _decide(state, found, entry.index)
-            elif type(found) is CommentPlace:
-                erasing.doom_words(state, found.origin, entry.key, entry.index)
-                _await(state, entry.key, entry.index, found.repo)
-            elif found is not None:
-                apply(state, found, entry.key, entry.index)
+    for committed in islice(entries, max(0, min(upto - state.applied, maxsize))):
+        entry = committed.entry
+        _pass(state, entry)
+        if not committed.first:
+            continue
+        found = _READERS.get(entry.kind, codec.decode)(entry)
+        if type(found) is Effect:
+            _decide(state, found, entry.index)
+        elif type(found) is CommentPlace:
+            erasing.doom_words(state, found.origin, entry.key, entry.index)
+            _await(state, entry.key, entry.index, found.repo)
+        else:
+            apply(state, found, entry.key, entry.index)
     return state.persistent()
 
 
