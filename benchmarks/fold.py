@@ -1,14 +1,15 @@
 """``fold``: folds a million events into the state: facts in memory, and whole entries from a ledger.
 
-Seconds are CPU time, for ecos and its peer: folding never waits, and other processes on the machine must not count.
+Seconds are CPU time, for ecos and its peer: folding never waits, and other processes on the machine must not count. The
+replays of both take turns every :data:`CHUNK` entries, since the machine's speed changes within seconds.
 """
 
-import json
 import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from itertools import islice
+from contextlib import contextmanager
+from itertools import chain, islice
 from pathlib import Path
 from typing import Any
 
@@ -33,7 +34,7 @@ from bot.vocabulary import Index, Instant, ReplicaId, Term
 CHUNK = 10_000
 GROUP = 512
 PEER_EVENTS = 100_000
-"""The peer is much slower, so it gets a tenth of the events; figures are per second."""
+"""The peer takes long to write its events, so it has fewer, and replays them several times."""
 
 IN_MEMORY, FROM_LEDGER = "facts in memory", "entries from the ledger"
 PERSISTENT = "facts in memory, old states stay whole"
@@ -53,11 +54,10 @@ def run(size: Size) -> dict[str, Any]:
                 rows.add(IN_MEMORY, _facts(size.events, State().transient()))
             rows.add(PERSISTENT, _facts(size.events, State()))
             rows.add(BARE, _bare(size.events))
-            rows.add(FROM_LEDGER, _entries(path))
+            _scan(path)  # brings the file into the system's cache, where the peer's is
             rows.add(SCAN, _scan(path))
-            peer = peers.eventsourcing()
-            if peer is not None:
-                rows.add(PEER, _peer(peer, folder, min(PEER_EVENTS, size.events)))
+            with _peer(rows, folder, min(PEER_EVENTS, size.events)) as turn:
+                rows.add(FROM_LEDGER, _entries(path, turn))
     pairs = ((IN_MEMORY, BARE), (FROM_LEDGER, SCAN), (FROM_LEDGER, PEER))
     missing = {} if peers.eventsourcing() else {PEER: peers.MISSING}
     return {
@@ -120,13 +120,19 @@ def _bare(events: int) -> Measures:
     return {"events_per_s": events / spent, "seconds": spent}
 
 
-def _entries(path: Path) -> Measures:
-    """The same as a start without a snapshot."""
+def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
+    """The same as a start without a snapshot. ``turn`` is called with the size of each chunk before it is read."""
+
+    def chunks(entries: Iterator[Committed], end: Index) -> Iterator[Iterator[Committed]]:
+        for done in range(0, end, CHUNK):
+            turn(min(CHUNK, end - done))
+            yield islice(entries, CHUNK)
+
     with LedgerReader(path) as ledger:
         end = ledger.head().index
         start = time.process_time()
         with resting_collector():
-            state = evolve.fold_to(ledger.read(), end)
+            state = evolve.fold_to(chain.from_iterable(chunks(ledger.read(), end)), end)
         spent = time.process_time() - start
     assert state.applied == end
     return {
@@ -146,11 +152,25 @@ def _scan(path: Path) -> Measures:
     return {"events_per_s": count / spent, "seconds": spent}
 
 
-def _peer(python: Path, folder: Path, events: int) -> Measures:
+@contextmanager
+def _peer(rows: Rows, folder: Path, events: int) -> Iterator[Callable[[int], None]]:
+    """Yields a function that lets the peer replay so many events, if it is installed. Adds its row at the end."""
+    python = peers.eventsourcing()
+    if python is None:
+        yield lambda _: None
+        return
     script = Path(__file__).parent / "servers/eventsourcing_replay.py"
-    told = subprocess.run(
-        [python, script, folder / "peer.sqlite", str(events)], capture_output=True, check=True
-    )
+    command = [str(part) for part in (python, script, folder / "peer.sqlite", events)]
+    turns: list[list[float]] = []
+    pipe = subprocess.PIPE
+    with subprocess.Popen(command, stdin=pipe, stdout=pipe, text=True) as peer:
+
+        def turn(wanted: int) -> None:
+            assert peer.stdout is not None
+            print(wanted, file=peer.stdin, flush=True)
+            turns.append([*map(float, peer.stdout.readline().split())])
+
+        yield turn
     (folder / "peer.sqlite").unlink()
-    measures: Measures = json.loads(told.stdout)
-    return measures
+    folded, spent = map(sum, zip(*turns, strict=True))
+    rows.add(PEER, {"events_per_s": folded / spent, "seconds": spent, "events": folded})

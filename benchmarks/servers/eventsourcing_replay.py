@@ -1,12 +1,13 @@
 """The peer of ``fold``: the same items as aggregates of the ``eventsourcing`` library, replayed from SQLite.
 
-Run it with the Python of ``make bench-peers``: python eventsourcing_replay.py DATABASE EVENTS. It prints its measures.
+Run it with the Python of ``make bench-peers``: python eventsourcing_replay.py DATABASE EVENTS. For each line on
+its input, which is a number, it replays at least so many events, and prints how many and the CPU seconds.
 """
 
-import json
 import os
 import sys
 import time
+from collections.abc import Iterator
 
 from eventsourcing.application import Application
 from eventsourcing.domain import Aggregate, event
@@ -40,15 +41,25 @@ def main(database: str, events: int) -> None:
         for nth in range(EVENTS_AN_AGGREGATE - 1):
             item.observe("open", f"{nth:064x}", f"{nth:064x}", nth)
         application.save(item)
-    start, folded, after = time.process_time(), 0, 1
-    items: dict[object, Item | None] = {}
-    while page := application.recorder.select_notifications(start=after, limit=PAGE):
-        for notification in page:
-            happened = application.mapper.to_domain_event(notification)
-            items[happened.originator_id] = happened.mutate(items.get(happened.originator_id))
-        folded, after = folded + len(page), page[-1].id + 1
-    spent = time.process_time() - start
-    print(json.dumps({"events_per_s": folded / spent, "seconds": spent, "events": folded}))
+    pages = _replayed(application)
+    for line in sys.stdin:
+        start, folded = time.process_time(), 0
+        while folded < int(line):
+            folded += next(pages)
+        print(folded, time.process_time() - start, flush=True)
+
+
+def _replayed(application: Application) -> Iterator[int]:
+    """Replay all events, again and again. Yields the size of each page."""
+    while True:
+        items: dict[object, Item | None] = {}
+        after = 1
+        while page := application.recorder.select_notifications(start=after, limit=PAGE):
+            for notification in page:
+                happened = application.mapper.to_domain_event(notification)
+                items[happened.originator_id] = happened.mutate(items.get(happened.originator_id))
+            after = page[-1].id + 1
+            yield len(page)
 
 
 if __name__ == "__main__":
