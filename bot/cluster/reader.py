@@ -31,6 +31,7 @@ _COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM en
 _PAGE = (
     _COMMITTED + "idx > ? ORDER BY idx"
 )  # SQLite compiles a statement with "LIMIT ?" anew each time
+_BETWEEN = _COMMITTED + "idx > ? AND idx <= ? ORDER BY idx"
 _HASHES = "SELECT hash FROM entries WHERE hash IS NOT NULL AND idx > ? ORDER BY idx LIMIT ?"
 _ENTRY = _COMMITTED + "idx = ?"
 _BY_KEY = _COMMITTED + "key = ? ORDER BY idx"
@@ -104,15 +105,11 @@ class LedgerReader:
 
     def _pages(self, after: Index, limit: int | None) -> Iterator[Iterator[Committed]]:
         """Faster than :meth:`page`, since it does not add up sizes. A page may therefore have up to 16 MB."""
-        left = sys.maxsize if limit is None else limit
-        while left > 0:
-            with self._reading, closing(self._reader.execute(_PAGE, (after,))) as cursor:
-                rows = [*islice(cursor, min(_RUN, left))]
-            if not rows:
-                return
+        end = sys.maxsize if limit is None else after + limit
+        while rows := self._all(_BETWEEN, (after, min(after + _RUN, end))):
             *columns, firsts = zip(*rows, strict=True)
             yield map(Committed, map(Entry, *columns), map(eq, firsts, repeat(1)))
-            after, left = rows[-1][0], left - len(rows)
+            after = rows[-1][0]
 
     def entry(self, index: Index) -> Committed | None:
         row = self._one(_ENTRY, (index,))

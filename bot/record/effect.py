@@ -7,9 +7,7 @@ from typing import Any, Generic, final
 import msgspec
 
 from bot.record import codec
-from bot.record.action import Action
 from bot.record.entry import Entry
-from bot.record.fact import Fact
 from bot.record.observed import AppSeen
 from bot.record.payload import Decided, Payload, Read
 from bot.record.written import One
@@ -26,17 +24,9 @@ class _Observed(msgspec.Struct, gc=False):
 
 
 @final
-class Effect(msgspec.Struct, gc=False):
+class Effect(msgspec.Struct, Generic[One], gc=False):
     """The fields of ``Decided`` that the fold reads."""
 
-    cause: str
-    based_on: tuple[Read, ...]
-    observed: _Observed
-    facts: tuple[Fact, ...]
-    actions: tuple[Action, ...]
-
-
-class _Written(msgspec.Struct, Generic[One], gc=False):
     cause: str
     based_on: tuple[Read, ...]
     observed: _Observed
@@ -44,7 +34,7 @@ class _Written(msgspec.Struct, Generic[One], gc=False):
     actions: tuple[One, ...]
 
 
-def effect_or_payload(entry: Entry) -> Effect | Payload:
+def effect_or_payload(entry: Entry) -> Effect[Any] | Payload:
     """The effect of a decision. One with details, or of another version, is decoded whole, which may raise.
 
     The fields that are skipped are not validated; the hash chain shows damage there.
@@ -55,12 +45,14 @@ def effect_or_payload(entry: Entry) -> Effect | Payload:
         found = _decoder()(entry.payload)
     except (msgspec.MsgspecError, ValueError):
         return codec.decode(entry)
-    facts = (*map(codec.bare, found.facts),) if found.facts else ()
-    actions = (*map(codec.bare, found.actions),) if found.actions else ()
-    return Effect(found.cause, found.based_on, found.observed, facts, actions)
+    if found.facts:
+        found.facts = (*map(codec.bare, found.facts),)
+    if found.actions:
+        found.actions = (*map(codec.bare, found.actions),)
+    return found
 
 
 @cache
-def _decoder() -> Callable[[bytes], _Written[Any]]:
-    shape: Any = _Written
+def _decoder() -> Callable[[bytes], Effect[Any]]:
+    shape: Any = Effect
     return codec.decoder(shape[codec.tagged_today()])

@@ -8,7 +8,7 @@ invariant.
 from collections.abc import Callable, Iterable
 from itertools import islice
 from sys import maxsize
-from typing import assert_never
+from typing import Any, assert_never
 
 from immutables import Map
 
@@ -50,7 +50,7 @@ FOLD_VERSION = 7
 """Raise it when the same log folds to another state than before; snapshots of another version are not used."""
 
 _RECEIVED = codec.kind_of(Received)
-_READERS: dict[str, Callable[[Entry], Payload | Effect | CommentPlace]] = {
+_READERS: dict[str, Callable[[Entry], Payload | Effect[Any] | CommentPlace]] = {
     codec.kind_of(Decided): effect_or_payload,
     _RECEIVED: place_or_payload,
 }
@@ -153,7 +153,7 @@ def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
 
 def _await(branch: State, cause: str, index: Index, repo: RepoId | None) -> None:
     """Add ``cause``, which came from ``repo``, to those that wait for a decision."""
-    branch.waiting = branch.waiting.set(cause, Waiting(index, repo=repo))
+    branch.waiting = branch.waiting.set(cause, Waiting(index, None, 0, repo))
 
 
 def holds(state: State, decided: Decided) -> bool:
@@ -191,7 +191,7 @@ def writes(state: State, payload: Decided | Done | Failed | Settled) -> frozense
     return frozenset(trial.versions)
 
 
-def _decide(branch: State, decided: Decided | Effect, index: Index) -> None:
+def _decide(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
     waiting = branch.waiting.get(decided.cause)
     if waiting is None:
         return
@@ -203,7 +203,7 @@ def _decide(branch: State, decided: Decided | Effect, index: Index) -> None:
     branch.waiting = branch.waiting.delete(decided.cause)
 
 
-def _carry_out(branch: State, decided: Decided | Effect, index: Index) -> None:
+def _carry_out(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
     """Apply the facts and the actions of a decision that takes effect. Reads no version.
 
     Uses the time of the decision: the log's time never falls, even after a clock that was ahead is corrected.

@@ -185,7 +185,8 @@ def _list_origin(branch: State, origin: Origin) -> None:
 
 
 def touch(branch: State, item: IssueId, index: Index) -> None:
-    bump(branch, keys.item_key(item), index)
+    """:func:`bump` for an item, without a second call: nearly every fact needs it."""
+    branch.versions = branch.versions.set(keys.item_key(item), index)
 
 
 def bump(branch: State, key: str, index: Index) -> None:

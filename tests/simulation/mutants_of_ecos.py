@@ -27,6 +27,7 @@ from bot.orchestrator.reconcile_worker import ReconcileWorker
 from bot.orchestrator.rules import command
 from bot.record.payload import Attempting, Payload
 from bot.state import evolve, graph
+from bot.state.keys import item_key
 from bot.text.section import with_section as written
 from bot.vocabulary import DraftId, Index, Instant, Permission, Term
 from tests.simulation.mutants import Patch, Table, planting
@@ -107,6 +108,7 @@ def _(patch: Patch) -> None:
     seen: list[str] = []
     before = graph.bump
     patch.setattr(graph, "bump", bump)
+    patch.setattr(graph, "touch", lambda branch, item, index: bump(branch, item_key(item), index))
 
 
 @mutant("what did not come is not asked for", range(1, 6), "progress")
