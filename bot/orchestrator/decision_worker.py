@@ -20,7 +20,7 @@ from bot.orchestrator.questions import FEWEST_TARGETS, TARGET_LIMIT
 from bot.orchestrator.read_set import keys_read
 from bot.orchestrator.response_cache import ResponseCache
 from bot.orchestrator.ruleset import RULES_VERSION, decide
-from bot.orchestrator.situation import Look, Looked, freeze
+from bot.orchestrator.situation import Look, Looked, freeze, situation_of
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Parked
@@ -245,7 +245,8 @@ def decision_on(
         return None  # it matters elsewhere, too, since a decision that was made meanwhile
     observed = gathered.observed(now)
     known = slice_of(state, gathered.wanted)
-    situation = freeze(cause, inbound, observed, known, gathered.looked)
+    make = situation_of if state is gathered.state else freeze
+    situation = make(cause, inbound, observed, known, gathered.looked)
     if situation is None:
         return None
     decision = decide(inbound, situation)

@@ -7,19 +7,15 @@ from bot.commands.command import Mistake
 from bot.commands.parser import Placed
 from bot.frozen import dataclass, field, replace
 from bot.orchestrator import edit_conflict
-from bot.orchestrator.incoming_text import IncomingText, incoming_texts, item_of, lane_of, source_of
+from bot.orchestrator.incoming_text import IncomingText, incoming_texts, item_of, source_of
 from bot.orchestrator.name_lookup import grammar_of
 from bot.record.action import Restore
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
 from bot.record.mistake import MistakeKind
 from bot.record.observed import AppSeen, Observed
-from bot.record.payload import Read
-from bot.state.evolve import stand
 from bot.state.facts import fold
-from bot.state.keys import item_key
 from bot.state.model import State
-from bot.state.slice import ALWAYS, reads
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.links import Claim
 from bot.text.relations import Grammar
@@ -48,15 +44,13 @@ class Look:
     """The texts that a decision needs.
 
     ``texts`` are fetched from the side table. ``parse``: those of them to parse, each with the known text that makes
-    this unnecessary if it is equal. ``spoken``: the texts with their authors. All of this is valid while ``grounds``
-    are unchanged.
+    this unnecessary if it is equal. ``spoken``: the texts with their authors.
     """
 
     texts: tuple[TextId, ...]
     parse: tuple[tuple[TextId, TextId | None], ...]
     grammar: Grammar
     spoken: "tuple[IncomingText, ...]" = ()
-    grounds: tuple[Read, ...] = ()
 
     def asks_as(self, other: "Look | None") -> bool:
         """Whether both ask for the same texts, and have them parsed alike."""
@@ -137,24 +131,26 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> Look:
             parse.append((incoming.text, _settled(incoming)))
         if incoming.replaced is not None and not incoming.mute:
             parse.append((incoming.replaced, None))
-    source, lane = source_of(inbound), lane_of(inbound)
+    source = source_of(inbound)
     words = grammar_of(known, app, source.repository if source else None)
-    grounds = () if lane is None else reads(known, (*ALWAYS, item_key(lane)))
-    return Look(tuple(sorted(filter(None, read))), tuple(parse), words, spoken, grounds)
+    return Look(tuple(sorted(filter(None, read))), tuple(parse), words, spoken)
 
 
 def freeze(
     cause: str, inbound: Inbound, observed: Observed, known: State, looked: Looked
 ) -> Situation | None:
     """The situation of ``inbound``; ``None`` if the state changed and ``looked`` does not fit: then gather again."""
-    before = looked.look
-    if before is not None and before.grounds and stand(before.grounds, known):
-        spoken = before.spoken
-    else:
-        look = look_at(inbound, known, observed.app)
-        if look.texts and not look.asks_as(before):
-            return None  # a text or a name came, went or was hidden while the texts were read
-        spoken = look.spoken
+    look = look_at(inbound, known, observed.app)
+    if look.texts and not look.asks_as(looked.look):
+        return None  # a text or a name came, went or was hidden while the texts were read
+    return situation_of(cause, inbound, observed, known, replace(looked, look=look))
+
+
+def situation_of(
+    cause: str, inbound: Inbound, observed: Observed, known: State, looked: Looked
+) -> Situation:
+    """:func:`freeze` for a state that has not changed since ``looked``."""
+    spoken = looked.look.spoken if looked.look else ()
     heard, same = [], _same(*_titles(inbound, known), looked.contents)
     for incoming in spoken:
         if incoming.before is not None:

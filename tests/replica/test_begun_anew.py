@@ -11,7 +11,6 @@ from bot.orchestrator import decision_worker, situation
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided, Parked, Received
-from bot.state import evolve
 from tests.replica.village import Village
 
 HOUR = 3_600_000
@@ -73,19 +72,17 @@ def test_whoever_hears_nothing_of_a_proposal_goes_on_once_the_log_tells_it(
 def test_what_is_trusted_of_gathering_is_what_would_be_found_anew(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """The texts to be read, and whose they are, are not looked up again while their grounds stand."""
+    """The texts to be read, and whose they are, are not looked up again if the state is the same."""
     trusted = 0
 
-    def freeze(cause: Any, inbound: Any, observed: Any, known: Any, looked: Any) -> Any:
+    def compared(*given: Any) -> Any:
         nonlocal trusted
-        before = looked.look
-        if before is not None and before.grounds and evolve.stand(before.grounds, known):
-            again = situation.look_at(inbound, known, observed.app)
-            assert (again, again.spoken) == (before, before.spoken)
-            trusted += 1
-        return situation.freeze(cause, inbound, observed, known, looked)
+        trusted += 1
+        found = situation.situation_of(*given)
+        assert found == situation.freeze(*given)
+        return found
 
-    monkeypatch.setattr(decision_worker, "freeze", freeze)
+    monkeypatch.setattr(decision_worker, "situation_of", compared)
     village = Village()
     village.flow()
     for nth, where in enumerate(("WAZAA#29", "WAZAA#30", "ECOYSTEM#236") * 4):
