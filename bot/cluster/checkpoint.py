@@ -15,7 +15,7 @@ from bot.cluster.schema import close, open_checkpointer
 _TRUNCATE = apsw.SQLITE_CHECKPOINT_TRUNCATE
 STEP = 1_000
 """Pages (4 KiB) of the write-ahead log after which a checkpoint is worth its syncs."""
-BOUND = 16_384
+BOUND = 4_096
 """Pages after which the writer itself runs a checkpoint, so that the write-ahead log starts again from the top."""
 
 
