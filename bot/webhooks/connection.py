@@ -11,13 +11,11 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from time import monotonic
 
-from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 from uvicorn.server import ServerState
 
-from bot.webhooks.share import Share, address_of
+from bot.webhooks.share import RETRY_AFTER, Share, address_of
+from bot.webhooks.shortcut import Shortcut
 
-RETRY_AFTER = 10
-"""Seconds after which a client that was refused may try again."""
 STREAMS = "ecos.streams"
 """In the scope of a request for events. These have their own limit, so that they take no room from webhooks."""
 
@@ -37,7 +35,7 @@ def usual_limits() -> Limits:
     return Limits(Share(in_all=min(512, files // 2), by_address=64))
 
 
-class Connection(HttpToolsProtocol):
+class Connection(Shortcut):
     """One connection, which knows since when it has waited for its client."""
 
     server_state: "Connections"
@@ -63,15 +61,6 @@ class Connection(HttpToolsProtocol):
         self.header += len(data)
         if self.header > self.server_state.limits.header and not self.transport.is_closing():
             self.refuse("header-too-large", 431, "the header is too large")
-
-    def on_body(self, body: bytes) -> None:
-        """Spare a body that comes in one piece its copies into and out of the buffer of uvicorn."""
-        cycle = self.cycle
-        if not cycle.body:
-            cycle.body = b""  # type: ignore[assignment] # adding to it copies nothing
-        elif type(cycle.body) is not bytearray:
-            cycle.body = bytearray(cycle.body)
-        super().on_body(body)
 
     def on_response_complete(self) -> None:
         """In place of a timer after each answer, as uvicorn has it, ``close_slow`` closes idle connections."""

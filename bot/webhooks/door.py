@@ -20,10 +20,9 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Received, cause_of
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
-from bot.webhooks.connection import RETRY_AFTER
 from bot.webhooks.deadline import Deadlines
 from bot.webhooks.request_body import Hung, Memory, Refused, read_body
-from bot.webhooks.share import Share
+from bot.webhooks.share import RETRY_AFTER, Share
 from bot.webhooks.signature import claimed, verified
 from bot.webhooks.translate import Ignored, Malformed, Texts, translate
 
@@ -103,10 +102,8 @@ class Door:
         except Hung:
             return
         refused = isinstance(body, Answer)
-        answer = body if isinstance(body, Answer) else await self._answer(headers, body)
-        event = headers.get(b"x-github-event", b"").decode("latin-1")
-        self.count(event, answer.outcome)
-        await _send(send, answer, closes=refused)
+        answer = body if isinstance(body, Answer) else await self.answer(headers, body)
+        await _send(send, self.counted(headers, answer), closes=refused)
         if refused:
             await self._discard(receive)
             await send({"type": "http.response.body"})
@@ -136,7 +133,13 @@ class Door:
                 while (await receive()).get("more_body"):
                     pass
 
-    async def _answer(self, headers: Mapping[bytes, bytes], body: bytes) -> Answer:
+    def counted(self, headers: Mapping[bytes, bytes], answer: Answer) -> Answer:
+        """Count ``answer`` in the metrics, and return it."""
+        self.count(headers.get(b"x-github-event", b"").decode("latin-1"), answer.outcome)
+        return answer
+
+    async def answer(self, headers: Mapping[bytes, bytes], body: bytes) -> Answer:
+        """The answer to a request that was read to its end."""
         if not verified(self.hook.secrets, body, headers.get(b"x-hub-signature-256", b"")):
             return UNSIGNED
         event, delivery = (
@@ -179,8 +182,8 @@ class Door:
         return COMMITTED
 
 
-async def _send(send: Send, answer: Answer, *, closes: bool) -> None:
-    """``closes``: the request was not read to its end, so the connection cannot be used again."""
+def headers_of(answer: Answer, *, closes: bool) -> list[tuple[bytes, bytes]]:
+    """``closes``: the connection is not used again."""
     body = answer.says.encode()
     headers = [(b"content-type", b"text/plain; charset=utf-8")] if body else []
     if answer.status != 204:
@@ -191,5 +194,11 @@ async def _send(send: Send, answer: Answer, *, closes: bool) -> None:
         headers.append((b"retry-after", b"%d" % RETRY_AFTER))
     if closes:
         headers.append((b"connection", b"close"))
+    return headers
+
+
+async def _send(send: Send, answer: Answer, *, closes: bool) -> None:
+    """``closes``: the request was not read to its end, so the connection cannot be used again."""
+    headers = headers_of(answer, closes=closes)
     await send({"type": "http.response.start", "status": answer.status, "headers": headers})
-    await send({"type": "http.response.body", "body": body, "more_body": closes})
+    await send({"type": "http.response.body", "body": answer.says.encode(), "more_body": closes})

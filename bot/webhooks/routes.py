@@ -9,6 +9,8 @@ from bot.webhooks.door import Door
 from bot.webhooks.health import Health
 from bot.webhooks.operator import Operator
 
+WEBHOOKS = "/webhooks"
+
 
 def routes(health: Health, operator: Operator) -> list[BaseRoute]:
     """The routes of the Starlette application: all but webhooks, see ``Front``."""
@@ -28,5 +30,5 @@ class Front:
     rest: ASGIApp
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        deliveries = scope["type"] == "http" and scope["path"] == "/webhooks"
+        deliveries = scope["type"] == "http" and scope["path"] == WEBHOOKS
         await (self.door if deliveries else self.rest)(scope, receive, send)

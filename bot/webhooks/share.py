@@ -8,6 +8,9 @@ from typing import Protocol, TypeVar
 Peer = tuple[str, int | None] | None
 """Address and port of one end of a connection, as ASGI has them."""
 
+RETRY_AFTER = 10
+"""Seconds after which a client that was refused may try again."""
+
 
 class Use(Protocol):
     """Something that a client uses, such as a connection."""

@@ -1,0 +1,101 @@
+"""Passes a webhook that arrives in one piece to the door without ASGI, which saves a tenth of its CPU time.
+
+Under load nearly all arrive so. Any other request, and a webhook of which a part is missing, is handled by uvicorn.
+"""
+
+import asyncio
+
+from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
+
+from bot.frozen import dataclass
+from bot.webhooks.door import Answer, Door, headers_of
+from bot.webhooks.routes import WEBHOOKS, Front
+
+_URL = WEBHOOKS.encode()
+_BROKEN = Answer(500, "broken", "Internal Server Error")
+_UNWATCHED = asyncio.Event()
+
+
+@dataclass(slots=True)
+class _Cycle:
+    """What a connection reads and sets of uvicorn's ``RequestResponseCycle``, for a request that is complete."""
+
+    scope: object
+    keep_alive: bool
+    body: bytes = b""
+    more_body: bool = False
+    response_started: bool = False
+    response_complete: bool = False
+    disconnected: bool = False
+    message_event: asyncio.Event = _UNWATCHED
+
+
+class Shortcut(HttpToolsProtocol):
+    """``_held``: the body so far of a webhook that uvicorn has not been told of; only while one piece is parsed."""
+
+    _held: list[bytes] | None = None
+
+    def data_received(self, data: bytes) -> None:
+        super().data_received(data)
+        if self._held is not None:
+            self._release(self._held)
+
+    def on_headers_complete(self) -> None:
+        parser = self.parser
+        webhook = self.url == _URL and parser.get_method() == b"POST"
+        free = (self.cycle is None or self.cycle.response_complete) and not self.flow.write_paused
+        if webhook and free and not parser.should_upgrade():
+            self._held = []
+        else:
+            super().on_headers_complete()
+
+    def on_body(self, body: bytes) -> None:
+        if self._held is None:
+            super().on_body(body)
+        else:
+            self._held.append(body)
+
+    def on_message_complete(self) -> None:
+        if self._held is not None:
+            body, app = b"".join(self._held), self.app
+            if isinstance(app, Front) and len(body) <= app.door.hook.body_limit:
+                self._start(app.door, body)
+                return
+            self._release(self._held)
+        super().on_message_complete()
+
+    def _release(self, held: list[bytes]) -> None:
+        self._held = None
+        super().on_headers_complete()
+        for body in held:
+            super().on_body(body)
+
+    def _start(self, door: Door, body: bytes) -> None:
+        keep_alive = self.parser.should_keep_alive() and self.parser.get_http_version() != "1.0"
+        cycle = _Cycle(self.scope, keep_alive)
+        self._held, self.cycle = None, cycle  # type: ignore[assignment]
+        task = self.loop.create_task(self._answer(door, dict(self.headers), body, cycle))
+        self.tasks.add(task)
+        task.add_done_callback(self.tasks.discard)
+
+    async def _answer(
+        self, door: Door, headers: dict[bytes, bytes], body: bytes, cycle: _Cycle
+    ) -> None:
+        try:
+            answer = door.counted(headers, await door.answer(headers, body))
+        except BaseException:  # as uvicorn does, also when it cancels the request at its end
+            self.logger.exception("Exception while receiving a webhook")
+            answer, cycle.keep_alive = _BROKEN, False
+        if cycle.disconnected:
+            return
+        lines = [STATUS_LINE[answer.status]]
+        for name, value in self.server_state.default_headers + headers_of(
+            answer, closes=not cycle.keep_alive
+        ):
+            lines += (name, b": ", value, b"\r\n")
+        lines += (b"\r\n", answer.says.encode())
+        self.transport.write(b"".join(lines))
+        cycle.response_started = cycle.response_complete = True
+        if not cycle.keep_alive:
+            self.transport.close()
+        self.on_response_complete()
