@@ -24,7 +24,7 @@ from bot.cluster.history import Change, Slot, Vote
 from bot.cluster.ledger import Ledger
 from bot.cluster.reader import LedgerReader
 from bot.record import codec
-from bot.record.entry import Committed, Entry, Proposal
+from bot.record.entry import Committed, Entry, EntryRow, Proposal
 from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS
 from bot.state import evolve, facts
@@ -123,7 +123,7 @@ def _bare(events: int) -> Measures:
 def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
     """The same as a start without a snapshot. ``turn`` is called with the size of each chunk before it is read."""
 
-    def chunks(entries: Iterator[Committed], end: Index) -> Iterator[Iterator[Committed]]:
+    def chunks(entries: Iterator[EntryRow], end: Index) -> Iterator[Iterator[EntryRow]]:
         for done in range(0, end, CHUNK):
             turn(min(CHUNK, end - done))
             yield islice(entries, CHUNK)
@@ -132,7 +132,7 @@ def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
         end = ledger.head().index
         start = time.process_time()
         with resting_collector():
-            state = evolve.fold_to(chain.from_iterable(chunks(ledger.read(), end)), end)
+            state = evolve.fold_to(chain.from_iterable(chunks(ledger.rows(), end)), end)
         spent = time.process_time() - start
     assert state.applied == end
     return {

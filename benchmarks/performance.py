@@ -40,7 +40,7 @@ def run(size: Size) -> dict[str, Any]:
                     rows.add(name, {"seconds": seconds, "claims": claims})
                     del samples
                     start = process_time()
-                    fold_to(ledger.read(), ledger.head().index)
+                    fold_to(ledger.rows(), ledger.head().index)
                     floor.add(f"folding {name}", {"seconds": process_time() - start})
     tables = {"ecos": rows.table(rows.samples), "floor": floor.table(floor.samples)}
     return {"name": "performance", "peers": {}, "ratios": {}, "notes": {}, **tables}

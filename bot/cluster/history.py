@@ -8,7 +8,7 @@ from typing import Protocol
 
 from bot.errors import BrokenInvariant
 from bot.frozen import dataclass
-from bot.record.entry import Committed, Entry
+from bot.record.entry import Committed, Entry, EntryRow
 from bot.record.text import Place, Text
 from bot.vocabulary import Index, Instant, ReplicaId, StateHash, Term, TextId
 
@@ -139,6 +139,9 @@ class Reading(Protocol):
 
     def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
         """All committed entries after ``after``, page by page."""
+
+    def rows(self, after: Index = START, limit: int | None = None) -> Iterator[EntryRow]:
+        """The same as :meth:`read`, as tuples."""
 
     def entry(self, index: Index) -> Committed | None: ...
 

@@ -24,7 +24,7 @@ from bot.cluster.history import (
     check,
     erases_nothing,
 )
-from bot.record.entry import Committed
+from bot.record.entry import Committed, EntryRow
 from bot.record.text import Place, Text, text_id
 from bot.vocabulary import Index, Instant, TextId
 
@@ -112,6 +112,9 @@ class Memory:
     def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
         end = len(self._settled) if limit is None else after + limit
         yield from (committed for committed, _ in self._settled[after:end])
+
+    def rows(self, after: Index = START, limit: int | None = None) -> Iterator[EntryRow]:
+        return map(Committed.row, self.read(after, limit))
 
     def entry(self, index: Index) -> Committed | None:
         return self._settled[index - 1][0] if 1 <= index <= len(self._settled) else None

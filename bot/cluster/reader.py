@@ -10,8 +10,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
-from itertools import chain, islice, repeat
-from operator import eq
+from itertools import chain, islice
 from pathlib import Path
 from typing import Any, Self
 
@@ -22,7 +21,7 @@ from bot.cluster.exchange import line
 from bot.cluster.history import PAGE, START, Head, LogCheck, Snapshot, Tip
 from bot.cluster.rows import Row
 from bot.cluster.schema import close, open_reader
-from bot.record.entry import BATCH_LIMIT, Committed, Entry
+from bot.record.entry import BATCH_LIMIT, Committed, Entry, EntryRow
 from bot.record.text import Place, text_id
 from bot.vocabulary import Index, Instant, StateHash, TextId
 
@@ -52,7 +51,7 @@ _TEXTS_FROM = (
 _SNAPSHOT = """SELECT idx, fold_version, state_hash, blob FROM snapshots
     WHERE fold_version = ? ORDER BY idx DESC LIMIT 1"""
 _RUN = 64
-"""Entries that :meth:`LedgerReader.read` fetches at once: so few that they stay in the CPU's cache."""
+"""Entries that :meth:`LedgerReader.rows` fetches at once: so few that they stay in the CPU's cache."""
 
 
 class LedgerReader:
@@ -101,14 +100,16 @@ class LedgerReader:
         return tuple(page)
 
     def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
-        return chain.from_iterable(self._pages(after, limit))
+        return map(_committed, self.rows(after, limit))
 
-    def _pages(self, after: Index, limit: int | None) -> Iterator[Iterator[Committed]]:
-        """Faster than :meth:`page`, since it does not add up sizes. A page may therefore have up to 16 MB."""
+    def rows(self, after: Index = START, limit: int | None = None) -> Iterator[EntryRow]:
+        return chain.from_iterable(self._runs(after, limit))
+
+    def _runs(self, after: Index, limit: int | None) -> Iterator[list[Row]]:
+        """Faster than :meth:`page`, since it does not add up sizes. A run may therefore have up to 16 MB."""
         end = sys.maxsize if limit is None else after + limit
         while rows := self._all(_BETWEEN, (after, min(after + _RUN, end))):
-            *columns, firsts = zip(*rows, strict=True)
-            yield map(Committed, map(Entry, *columns), map(eq, firsts, repeat(1)))
+            yield rows
             after = rows[-1][0]
 
     def entry(self, index: Index) -> Committed | None:
@@ -248,6 +249,6 @@ def _like(word: str) -> str:
     return f"%{literal}%"
 
 
-def _committed(row: Row) -> Committed:
-    """The first six columns of ``_COMMITTED`` are the fields of an entry."""
-    return Committed(Entry(*row[:6]), row[6] == 1)
+def _committed(row: EntryRow) -> Committed:
+    index, term, kind, key, payload, recorded_at, first = row
+    return Committed(Entry(index, term, kind, key, payload, recorded_at), first == 1)

@@ -37,7 +37,7 @@ def recover(history: Reading, upto: Index | None = None) -> State:
     """The state at the end of ``history``, or at entry ``upto``."""
     end = history.head().index if upto is None else upto
     start = from_snapshot(history, end) or State()
-    return evolve.fold_to(history.read(start.applied), end, start)
+    return evolve.fold_to(history.rows(start.applied), end, start)
 
 
 def from_snapshot(history: Reading, end: Index) -> State | None:

@@ -5,10 +5,7 @@ from typing import final
 import msgspec
 
 from bot.frozen import dataclass
-from bot.record import codec
-from bot.record.entry import Entry
 from bot.record.link import Origin
-from bot.record.payload import Payload
 from bot.vocabulary import CommentId, IssueId, RepoId
 
 _COMMENT = b'{"inbound":{"kind":"comment-written",'
@@ -59,17 +56,17 @@ class _Received(msgspec.Struct, gc=False):
 _decode = msgspec.json.Decoder(_Received).decode
 
 
-def place_or_payload(entry: Entry) -> CommentPlace | Payload:
+def place_in(payload: bytes) -> CommentPlace | None:
     """Where a received comment was written, in a third of the time that it takes to decode it whole.
 
-    Any other entry is decoded whole, as is a comment of another version. Raises as ``codec.decode``.
+    ``None`` if something else was received, or if it has another version or damage: then decode it whole.
     """
-    if not entry.payload.startswith(_COMMENT):
-        return codec.decode(entry)
+    if not payload.startswith(_COMMENT):
+        return None
     try:
-        said = _decode(entry.payload).inbound.data
+        said = _decode(payload).inbound.data
     except msgspec.MsgspecError:
-        return codec.decode(entry)
+        return None
     repository = said.source.repository
     repo = None if repository is None else repository.id
     return CommentPlace(repo, Origin(said.item.id, said.comment.id))

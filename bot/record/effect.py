@@ -7,9 +7,8 @@ from typing import Any, Generic, final
 import msgspec
 
 from bot.record import codec
-from bot.record.entry import Entry
 from bot.record.observed import AppSeen
-from bot.record.payload import Decided, Payload, Read
+from bot.record.payload import Decided, Read
 from bot.record.written import One
 from bot.vocabulary import Instant
 
@@ -34,17 +33,17 @@ class Effect(msgspec.Struct, Generic[One], gc=False):
     actions: tuple[One, ...]
 
 
-def effect_or_payload(entry: Entry) -> Effect[Any] | Payload:
-    """The effect of a decision. One with details, or of another version, is decoded whole, which may raise.
+def effect_in(payload: bytes) -> Effect[Any] | None:
+    """The effect of a decision; ``None`` if it has details, another version or damage: then decode it whole.
 
     The fields that are skipped are not validated; the hash chain shows damage there.
     """
-    if not entry.payload.startswith(_OPENING):
-        return codec.decode(entry)
+    if not payload.startswith(_OPENING):
+        return None
     try:
-        found = _decoder()(entry.payload)
+        found = _decoder()(payload)
     except (msgspec.MsgspecError, ValueError):
-        return codec.decode(entry)
+        return None
     if found.facts:
         found.facts = (*map(codec.bare, found.facts),)
     if found.actions:

@@ -43,3 +43,11 @@ class Committed:
 
     entry: Entry
     first: bool
+
+    def row(self) -> "EntryRow":
+        one = self.entry
+        return one.index, one.term, one.kind, one.key, one.payload, one.recorded_at, self.first
+
+
+EntryRow = tuple[Index, Term, str, str, bytes, Instant, int]
+"""The fields of an ``Entry``, then ``first``. A replay reads these, since two objects for each entry slow it down."""

@@ -5,7 +5,7 @@ for the same cause has no effect either. Only this fold may stop a replica: an e
 invariant.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from itertools import islice
 from sys import maxsize
 from typing import Any, assert_never
@@ -16,9 +16,9 @@ from bot.errors import BrokenInvariant
 from bot.frozen import replace
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
-from bot.record.comment_place import CommentPlace, place_or_payload
-from bot.record.effect import Effect, effect_or_payload
-from bot.record.entry import Committed, Entry
+from bot.record.comment_place import place_in
+from bot.record.effect import Effect, effect_in
+from bot.record.entry import Committed, Entry, EntryRow
 from bot.record.group import GroupChanged
 from bot.record.inbound import FeatureInbound, ImportEnded, Inbound, OperatorSpoke, SweepDue
 from bot.record.payload import (
@@ -44,17 +44,12 @@ from bot.record.payload import (
 from bot.state import away, deliveries, erasing, facts, graph, keys, outbox
 from bot.state.model import State
 from bot.state.owed import Waiting
-from bot.vocabulary import Index, RepoId
+from bot.vocabulary import Index, Instant, RepoId
 
 FOLD_VERSION = 7
 """Raise it when the same log folds to another state than before; snapshots of another version are not used."""
 
-_RECEIVED = codec.kind_of(Received)
-_READERS: dict[str, Callable[[Entry], Payload | Effect[Any] | CommentPlace]] = {
-    codec.kind_of(Decided): effect_or_payload,
-    _RECEIVED: place_or_payload,
-}
-"""Of the most frequent entries, :func:`fold_to` decodes only what it needs."""
+_RECEIVED, _DECIDED = codec.kind_of(Received), codec.kind_of(Decided)
 
 
 def evolve(state: State, committed: Committed) -> State:
@@ -65,42 +60,42 @@ def evolve(state: State, committed: Committed) -> State:
 def fold(state: State, committed: Committed, payload: Payload | None) -> State:
     """:func:`evolve` for a payload that is decoded already; ``None`` for a repeated entry, which changes nothing."""
     branch, entry = state.branch(), committed.entry
-    _pass(branch, entry)
+    _pass(branch, entry.index, entry.kind, entry.key, entry.recorded_at)
     if payload is not None:
         apply(branch, payload, entry.key, entry.index)
     return branch
 
 
-def fold_to(entries: Iterable[Committed], upto: Index, start: State | None = None) -> State:
-    """The state after entry ``upto``, from ``entries`` that follow ``start`` or begin the log.
+def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -> State:
+    """The state after entry ``upto``, from ``rows`` that follow ``start`` or begin the log.
 
     For a sound log, the result is that of :func:`evolve`. Nobody sees the states between, so one is changed in place.
+    Of the most frequent entries, only what the fold needs is decoded.
     """
     state = (State() if start is None else start).transient()
-    for committed in islice(entries, max(0, min(upto - state.applied, maxsize))):
-        entry = committed.entry
-        _pass(state, entry)
-        if not committed.first:
+    wanted = islice(rows, max(0, min(upto - state.applied, maxsize)))
+    for index, term, kind, key, payload, at, first in wanted:
+        _pass(state, index, kind, key, at)
+        if not first:
             continue
-        found = _READERS.get(entry.kind, codec.decode)(entry)
-        if type(found) is Effect:
-            _decide(state, found, entry.index)
-        elif type(found) is CommentPlace:
-            erasing.doom_words(state, found.origin, entry.key, entry.index)
-            _await(state, entry.key, entry.index, found.repo)
+        if kind == _DECIDED and (effect := effect_in(payload)) is not None:
+            _decide(state, effect, index)
+        elif kind == _RECEIVED and (place := place_in(payload)) is not None:
+            erasing.doom_words(state, place.origin, key, index)
+            _await(state, key, index, place.repo)
         else:
-            apply(state, found, entry.key, entry.index)
+            apply(state, codec.decode(Entry(index, term, kind, key, payload, at)), key, index)
     return state.persistent()
 
 
-def _pass(branch: State, entry: Entry) -> None:
+def _pass(branch: State, index: Index, kind: str, key: str, recorded_at: Instant) -> None:
     """What every entry changes, also a repeated one."""
-    if entry.index != branch.applied + 1:
-        raise BrokenInvariant(f"entry {entry.index} after {branch.applied}: the log has a gap")
-    branch.applied = entry.index
-    branch.recorded_at = entry.recorded_at
-    if branch.missed and entry.kind == _RECEIVED:
-        deliveries.come(branch, entry.key)
+    if index != branch.applied + 1:
+        raise BrokenInvariant(f"entry {index} after {branch.applied}: the log has a gap")
+    branch.applied = index
+    branch.recorded_at = recorded_at
+    if branch.missed and kind == _RECEIVED:
+        deliveries.come(branch, key)
 
 
 def apply(branch: State, payload: Payload, key: str, index: Index) -> None:

@@ -154,7 +154,7 @@ async def until(done: Callable[[], bool], *at_work: asyncio.subprocess.Process) 
 
 def folded(life: Life) -> State:
     with LedgerReader(life.settings().ledger) as history:
-        return evolve.fold_to(history.read(), history.head().index)
+        return evolve.fold_to(history.rows(), history.head().index)
 
 
 @dataclass(slots=True)

@@ -10,6 +10,7 @@ from immutables import Map
 from bot.features.native.facts import MirrorEnded
 from bot.record.action import Action, Aspect, Desired, Refresh, action_id
 from bot.record.detail import Details
+from bot.record.entry import Committed
 from bot.record.fact import EvidenceStated, Fact, ItemRemoved
 from bot.record.link import Evidence, Link, LinkDeclined, LinkVouched, MirrorEnd, Origin, Provenance
 from bot.record.payload import Attempting, Done, Settled
@@ -70,10 +71,10 @@ def test_an_old_state_stays_as_it_was(log: Writer) -> None:
 @given(logs(), st.data())
 def test_a_snapshot_on_the_way_changes_nothing(log: Writer, data: st.DataObject) -> None:
     upto = Index(data.draw(st.integers(0, len(log.entries))))
-    half = snapshot.load(snapshot.save(evolve.fold_to(log.entries, upto)))
+    half = snapshot.load(snapshot.save(evolve.fold_to(map(Committed.row, log.entries), upto)))
 
     assert half == log.states[upto]
-    whole = evolve.fold_to(log.entries[upto:], Index(len(log.entries)), half)
+    whole = evolve.fold_to(map(Committed.row, log.entries[upto:]), Index(len(log.entries)), half)
     assert whole == log.state
     assert snapshot.state_hash(whole) == snapshot.state_hash(log.state)
 
@@ -84,7 +85,7 @@ def test_a_run_of_entries_folds_like_one_after_the_other(log: Writer, data: st.D
     upto, last = data.draw(st.integers(0, len(log.entries))), Index(len(log.entries))
     start = log.states[upto]
     spelled = snapshot.save(start)
-    state = evolve.fold_to(log.entries[upto:], last, start)
+    state = evolve.fold_to(map(Committed.row, log.entries[upto:]), last, start)
 
     assert state == log.state
     assert snapshot.save(start) == spelled

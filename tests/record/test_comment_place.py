@@ -6,20 +6,15 @@ import pytest
 
 from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
-from bot.record.comment_place import CommentPlace, place_or_payload
-from bot.record.entry import Entry
+from bot.record.comment_place import CommentPlace, place_in
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
 from bot.record.payload import Parked, Payload, Received
+from bot.state.evolve import fold_to
 from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import filled
 
 WRITTEN: CommentWritten = filled(CommentWritten)
-
-
-def entry(payload: Payload) -> Entry:
-    proposal = codec.encode(payload, "key")
-    return Entry(Index(7), Term(1), proposal.kind, "key", proposal.payload, Instant(0))
 
 
 def test_the_place_of_a_comment_is_read() -> None:
@@ -27,9 +22,9 @@ def test_the_place_of_a_comment_is_read() -> None:
     nowhere = replace(WRITTEN, source=replace(WRITTEN.source, repository=None))
     assert WRITTEN.source.repository is not None
 
-    place = place_or_payload(entry(Received(WRITTEN)))
+    place = place_in(codec.to_bytes(Received(WRITTEN)))
     assert place == CommentPlace(WRITTEN.source.repository.id, origin)
-    assert place_or_payload(entry(Received(nowhere))) == CommentPlace(None, origin)
+    assert place_in(codec.to_bytes(Received(nowhere))) == CommentPlace(None, origin)
 
 
 @pytest.mark.parametrize(
@@ -37,13 +32,14 @@ def test_the_place_of_a_comment_is_read() -> None:
     [Received(filled(CommentDeleted)), Received(filled(ItemWritten)), Parked("cause", "reason")],
 )
 def test_all_else_is_left_to_the_codec(payload: Payload) -> None:
-    assert place_or_payload(entry(payload)) == payload
+    assert place_in(codec.to_bytes(payload)) is None
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}}}", b'},"version":2}}'), (b'"item":', b'"at":')])
 def test_a_newer_or_damaged_comment_is_refused(old: bytes, new: bytes) -> None:
-    written = entry(Received(WRITTEN))
-    assert old in written.payload
+    written = codec.to_bytes(Received(WRITTEN))
+    row = (Index(1), Term(1), "received", "key", written.replace(old, new, 1), Instant(0), True)
+    assert old in written
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
-        place_or_payload(replace(written, payload=written.payload.replace(old, new, 1)))
+        fold_to([row], Index(1))

@@ -64,7 +64,7 @@ def test_the_words_of_a_deleted_comment_are_erased_and_those_around_it_stay() ->
 
 def test_the_log_holds_and_tells_the_same_state_after_an_erasure() -> None:
     village = with_gossip(Village())
-    refolded = fold_to(village.history.read(), village.history.head().index)
+    refolded = fold_to(village.history.rows(), village.history.head().index)
 
     assert village.history.verify().holds
     assert state_hash(refolded) == state_hash(village.state)

@@ -8,6 +8,7 @@ from bot.errors import BrokenInvariant
 from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
 from bot.record.action import Refresh, Reply, Withdraw, action_id
+from bot.record.entry import Committed
 from bot.record.fact import (
     CommandsHandled,
     InstallationObserved,
@@ -55,12 +56,12 @@ def log() -> Writer:
 
 def test_a_gap_in_the_log_stops_the_replica() -> None:
     with pytest.raises(BrokenInvariant, match="entry 2 after 0"):
-        evolve.fold_to(golden_log()[1:], Index(9))
+        evolve.fold_to(map(Committed.row, golden_log()[1:]), Index(9))
 
 
 def test_time_travel_stops_at_the_entry_asked_for() -> None:
-    assert evolve.fold_to(golden_log(), Index(0)).applied == 0
-    assert evolve.fold_to(golden_log(), Index(7)).applied == 7
+    assert evolve.fold_to(map(Committed.row, golden_log()), Index(0)).applied == 0
+    assert evolve.fold_to(map(Committed.row, golden_log()), Index(7)).applied == 7
 
 
 def test_a_term_is_known_by_its_number(log: Writer) -> None:

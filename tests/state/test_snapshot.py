@@ -13,6 +13,7 @@ from immutables import Map
 from bot.errors import BrokenInvariant
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
+from bot.record.entry import Committed
 from bot.record.group import GroupChanged
 from bot.record.payload import Payload
 from bot.state import evolve, facts, graph, snapshot
@@ -24,13 +25,14 @@ from tests.state.logs import Writer, logs
 LAST = Index(len(golden_log()))
 SAY_HASH = """
 from bot.state import evolve, snapshot
+from bot.record.entry import Committed
 from tests.state.golden_log import golden_log
-print(snapshot.state_hash(evolve.fold_to(golden_log(), len(golden_log()))))
+print(snapshot.state_hash(evolve.fold_to(map(Committed.row, golden_log()), len(golden_log()))))
 """
 
 
 def golden_state() -> State:
-    return evolve.fold_to(golden_log(), LAST)
+    return evolve.fold_to(map(Committed.row, golden_log()), LAST)
 
 
 def test_a_fold_that_changes_raises_its_version() -> None:

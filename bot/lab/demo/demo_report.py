@@ -152,7 +152,7 @@ def _aftermath(stage: Theatre, different: tuple[str, ...]) -> Aftermath | None:
 
 def _folded(folder: Path) -> StateHash:
     with LedgerReader(ledger_of(folder)) as history:
-        return state_hash(evolve.fold_to(history.read(), history.head().index))
+        return state_hash(evolve.fold_to(history.rows(), history.head().index))
 
 
 def projection_of(stage: Theatre, folder: Path) -> Projection:
