@@ -30,7 +30,8 @@ _COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM en
 _PAGE = (
     _COMMITTED + "idx > ? ORDER BY idx"
 )  # SQLite compiles a statement with "LIMIT ?" anew each time
-_BETWEEN = _COMMITTED + "idx > ? AND idx <= ? ORDER BY idx"
+_RUN = _COMMITTED + "idx > ? AND idx <= ? ORDER BY idx LIMIT 64"
+"""So few entries stay in the CPU's cache while they are folded."""
 _HASHES = "SELECT hash FROM entries WHERE hash IS NOT NULL AND idx > ? ORDER BY idx LIMIT ?"
 _ENTRY = _COMMITTED + "idx = ?"
 _BY_KEY = _COMMITTED + "key = ? ORDER BY idx"
@@ -50,8 +51,6 @@ _TEXTS_FROM = (
 )
 _SNAPSHOT = """SELECT idx, fold_version, state_hash, blob FROM snapshots
     WHERE fold_version = ? ORDER BY idx DESC LIMIT 1"""
-_RUN = 64
-"""Entries that :meth:`LedgerReader.rows` fetches at once: so few that they stay in the CPU's cache."""
 
 
 class LedgerReader:
@@ -107,8 +106,8 @@ class LedgerReader:
 
     def _runs(self, after: Index, limit: int | None) -> Iterator[list[Row]]:
         """Faster than :meth:`page`, since it does not add up sizes. A run may therefore have up to 16 MB."""
-        end = sys.maxsize if limit is None else after + limit
-        while rows := self._all(_BETWEEN, (after, min(after + _RUN, end))):
+        end = sys.maxsize if limit is None else min(after + limit, sys.maxsize)
+        while rows := self._all(_RUN, (after, end)):
             yield rows
             after = rows[-1][0]
 

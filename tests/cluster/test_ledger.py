@@ -304,3 +304,15 @@ def test_a_closed_ledger_takes_nothing(tmp_path: Path) -> None:
     ledger.close()
     with pytest.raises(Stopped, match="closed"):
         fill(ledger, 1, 1)
+
+
+def test_reading_goes_on_after_a_long_gap_so_that_a_replay_notices_it(tmp_path: Path) -> None:
+    path = tmp_path / "ledger"
+    ledger = Ledger(path)
+    fill(ledger, 1, 300, SECRET)
+    ledger.close()
+    db = apsw.Connection(str(path))
+    db.execute("DELETE FROM entries WHERE idx BETWEEN 2 AND 298")
+    db.close()
+    with LedgerReader(path) as reader:
+        assert [row[0] for row in reader.rows()] == [1, 299, 300]
