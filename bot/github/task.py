@@ -142,11 +142,15 @@ class Performed:
 
 @dataclass(frozen=True, slots=True)
 class Postponed:
-    """To be tried again, not before ``retry_at``. ``uncertain``: this or an earlier attempt may be on GitHub."""
+    """To be tried again, not before ``retry_at``. ``uncertain``: this or an earlier attempt may be on GitHub.
+
+    ``usual``: nothing went wrong, so it needs no warning.
+    """
 
     reason: str
     retry_at: Instant
     uncertain: bool
+    usual: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -190,7 +190,7 @@ class ActionWorker:
             again = Instant(context.now + context.limits.renamed)
             end = Postponed("404: its repository may have moved", again, end.uncertain)
             refused = None
-        if isinstance(end, Postponed | GivenUp):
+        if isinstance(end, GivenUp) or (isinstance(end, Postponed) and not end.usual):
             self._warn(action, pending, end.reason)
         elif isinstance(end, Performed) and end.refusal is not None:
             self._warn(action, pending, end.refusal)

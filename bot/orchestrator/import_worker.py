@@ -1,7 +1,7 @@
 """When a repository is imported, and how fast: one at a time in each installation, with lower priority than webhooks.
 
 It stores nothing: after a crash it lists again, and skips what is in the log. It proposes the next pieces when the last
-ones are decided, so that somebody who writes to ecos waits for one batch at most.
+ones are decided, so that somebody who writes to ecos waits for one batch of each installation at most.
 """
 
 from collections.abc import Callable, Iterator

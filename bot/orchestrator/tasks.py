@@ -90,6 +90,8 @@ def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
     if last is not None and (pending.attempting or is_ahead(last, context.now)):
         last = context.since if is_ahead(last, context.now) else max(last, context.since)
     since = pending.since or first
+    if since is not None and is_ahead(since, context.now):
+        since = context.since
     return Tries(
         pending.attempts,
         None if first is None or is_ahead(first, context.now) else first,

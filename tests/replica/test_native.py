@@ -533,3 +533,17 @@ def test_a_late_removal_does_not_outlast_words_that_came_back(relation: str) -> 
     village.flow().wait(60_000)
 
     assert native(village) == {(CHORE, relation, FLUENCE)}
+
+
+@pytest.mark.parametrize("ahead", [0, 3_600_000], ids=["right clock", "clock set back meanwhile"])
+def test_a_dependency_that_was_there_is_read_twice_without_a_warning(ahead: int) -> None:
+    village = Village()
+    village.ahead = ahead
+    relate(village, WAITS, CHORE, PLAN, by="renobot")
+    village.say("anna", CHORE, f"Depends on {PLAN}")
+    village.wait(3_000)
+    village.ahead = 0
+    village.flow()
+
+    assert sum(isinstance(one, Failed) for one in village.payloads()) <= 2
+    assert (ends(village), village.warnings) == ([MirrorEnd.THEIRS], [])

@@ -64,7 +64,7 @@ def _lagging(task: Task, seen: Seen) -> Postponed | None:
     believed = Instant((task.tries.since or seen.at) + task.patience.settle)
     if seen.at >= believed:
         return None
-    return Postponed("GitHub's list may be out of date", believed, uncertain=False)
+    return Postponed("GitHub's list may be out of date", believed, uncertain=False, usual=True)
 
 
 def _already(task: Task, seen: Seen) -> MirrorEnd | None:
