@@ -80,7 +80,10 @@ class Lag(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Door:
-    """``propose`` returns once committed, or raises Outage; ``admits`` says whether the policy lists the owner."""
+    """``propose`` returns once committed, or raises Outage; ``admits`` says whether the policy lists the owner.
+
+    ``encode``: a replica passes one that remembers the payload, so that it need not decode its own entries.
+    """
 
     hook: Hook
     propose: Callable[[Proposal], Awaitable[object]]
@@ -132,6 +135,11 @@ class Door:
             async with asyncio.timeout(self.hook.rest_patience / 1000):
                 while (await receive()).get("more_body"):
                     pass
+
+    def reads(self, headers: Mapping[bytes, bytes], size: int) -> bool:
+        """Whether the body of such a POST would be read to its end."""
+        signature = claimed(headers.get(b"x-hub-signature-256", b""))
+        return signature is not None and size <= self.hook.body_limit
 
     def counted(self, headers: Mapping[bytes, bytes], answer: Answer) -> Answer:
         """Count ``answer`` in the metrics, and return it."""

@@ -1,33 +1,29 @@
 """Passes a webhook that arrives in one piece to the door without ASGI, which saves a tenth of its CPU time.
 
-Under load nearly all arrive so. Any other request, and a webhook of which a part is missing, is handled by uvicorn.
+Any other request, and a webhook of which a part is missing, is handled by uvicorn.
 """
 
 import asyncio
 
 from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
 
-from bot.frozen import dataclass
 from bot.webhooks.door import Answer, Door, headers_of
 from bot.webhooks.routes import WEBHOOKS, Front
 
 _URL = WEBHOOKS.encode()
 _BROKEN = Answer(500, "broken", "Internal Server Error")
-_UNWATCHED = asyncio.Event()
 
 
-@dataclass(slots=True)
 class _Cycle:
     """What a connection reads and sets of uvicorn's ``RequestResponseCycle``, for a request that is complete."""
 
-    scope: object
-    keep_alive: bool
-    body: bytes = b""
-    more_body: bool = False
-    response_started: bool = False
-    response_complete: bool = False
-    disconnected: bool = False
-    message_event: asyncio.Event = _UNWATCHED
+    body = b""
+    more_body = response_started = response_complete = disconnected = False
+    message_event = asyncio.Event()  # nothing waits for it
+
+    def __init__(self, scope: object, keep_alive: bool) -> None:
+        self.scope = scope
+        self.keep_alive = keep_alive
 
 
 class Shortcut(HttpToolsProtocol):
@@ -57,9 +53,9 @@ class Shortcut(HttpToolsProtocol):
 
     def on_message_complete(self) -> None:
         if self._held is not None:
-            body, app = b"".join(self._held), self.app
-            if isinstance(app, Front) and len(body) <= app.door.hook.body_limit:
-                self._start(app.door, body)
+            app, headers, body = self.app, dict(self.headers), b"".join(self._held)
+            if isinstance(app, Front) and app.door.reads(headers, len(body)):
+                self._start(app.door, headers, body)
                 return
             self._release(self._held)
         super().on_message_complete()
@@ -70,11 +66,11 @@ class Shortcut(HttpToolsProtocol):
         for body in held:
             super().on_body(body)
 
-    def _start(self, door: Door, body: bytes) -> None:
+    def _start(self, door: Door, headers: dict[bytes, bytes], body: bytes) -> None:
         keep_alive = self.parser.should_keep_alive() and self.parser.get_http_version() != "1.0"
         cycle = _Cycle(self.scope, keep_alive)
         self._held, self.cycle = None, cycle  # type: ignore[assignment]
-        task = self.loop.create_task(self._answer(door, dict(self.headers), body, cycle))
+        task = self.loop.create_task(self._answer(door, headers, body, cycle))
         self.tasks.add(task)
         task.add_done_callback(self.tasks.discard)
 
@@ -86,7 +82,7 @@ class Shortcut(HttpToolsProtocol):
         except BaseException:  # as uvicorn does, also when it cancels the request at its end
             self.logger.exception("Exception while receiving a webhook")
             answer, cycle.keep_alive = _BROKEN, False
-        if cycle.disconnected:
+        if self.transport.is_closing():
             return
         lines = [STATUS_LINE[answer.status]]
         for name, value in self.server_state.default_headers + headers_of(

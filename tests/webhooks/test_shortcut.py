@@ -28,9 +28,9 @@ def shortcuts(monkeypatch: pytest.MonkeyPatch) -> list[bytes]:
     taken: list[bytes] = []
     start = Shortcut._start
 
-    def noted(self: Shortcut, door: Door, body: bytes) -> None:
+    def noted(self: Shortcut, door: Door, headers: dict[bytes, bytes], body: bytes) -> None:
         taken.append(body)
-        start(self, door, body)
+        start(self, door, headers, body)
 
     monkeypatch.setattr(Shortcut, "_start", noted)
     return taken
@@ -58,8 +58,7 @@ def statuses(answered: bytes) -> list[int]:
         (HEADER + BODY, {"listed": False}, 204),
         (HEADER.replace(b"x-github-event", b"x") + BODY, {}, 400),
         (HEADER + BODY[::-1], {}, 401),
-        (HEADER.replace(b"sha256=", b"") + BODY, {}, 401),
-        (HEADER + BODY, {"fail": ValueError("a bug")}, 500),
+        (KEPT_OPEN + BODY, {"fail": ValueError("a bug")}, 500),
         (HEADER + BODY, {"fail": Outage("no disk")}, 503),
     ],
     ids=lambda one: str(one) if isinstance(one, int) else "",
@@ -91,11 +90,17 @@ def test_a_webhook_of_which_a_part_is_missing_goes_through_uvicorn(shortcuts: li
     assert (len(house.committed), shortcuts) == (1, [])
 
 
-def test_the_limit_for_a_body_holds(shortcuts: list[bytes]) -> None:
-    with serving(House(body_limit=len(BODY) - 1).front()) as url:
-        assert statuses(answer(connect(url), HEADER + BODY)) == [413]
+@pytest.mark.parametrize(
+    ("prefix", "limit", "status"), [(b"sha256=", 1_999, 413), (b"", 2_000, 401)]
+)
+def test_what_the_door_would_not_read_is_refused_and_closes_the_connection(
+    prefix: bytes, limit: int, status: int, shortcuts: list[bytes]
+) -> None:
+    with serving(House(body_limit=limit).front()) as url:
+        answered = answer(connect(url), KEPT_OPEN.replace(b"sha256=", prefix) + BODY)
 
-    assert shortcuts == []
+    assert (statuses(answered), shortcuts) == ([status], [])
+    assert b"connection: close" in answered
 
 
 def test_requests_sent_without_waiting_are_answered_in_order(shortcuts: list[bytes]) -> None:
