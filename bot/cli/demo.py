@@ -5,6 +5,7 @@ This module only connects the parts and prints; the audit decides what is correc
 
 import asyncio
 import logging
+import shlex
 import signal
 import time
 from collections.abc import Coroutine, Iterator
@@ -238,8 +239,15 @@ def _folder(keep: str | None) -> Iterator[Path]:
     for file in (ledger_of(folder), journal_of(folder)):
         if file.exists():
             raise Misconfigured(f"--keep: {file} is there already, name another folder")
-    folder.mkdir(parents=True, exist_ok=True)
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        why = error.strerror
+        raise Misconfigured(
+            f"--keep: cannot make the folder {folder} ({why}), name another"
+        ) from None
     yield folder
+    _tell(f"Kept. Read it with: ECOS_DATA_DIR={shlex.quote(keep)} ecos status")
 
 
 def _tell(line: str) -> None:

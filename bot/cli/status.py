@@ -73,7 +73,7 @@ def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> I
         yield f"  circle      {path} ({circle.relation.value})"
     outbox = ", ".join(f"{number} {kind}" for kind, number in now.outbox)
     yield f"  to be done  {outbox or 'nothing'}"
-    yield f"  batched     {now.saved} roll-up edits"
+    yield f"  batched     {now.saved} roll-up edits so far were merged into later ones"
     if now.missed:
         yield f"  missing     {_count(len(now.missed), 'webhook')}; requested again"
     for cause in now.missed:

@@ -269,6 +269,14 @@ def test_kept_files_are_never_written_over(tmp_path: Path) -> None:
     assert (tmp_path / "kept" / "ledger.sqlite").exists()
     assert second.returncode == 2
     assert "is there already" in second.stderr
+    assert f"ECOS_DATA_DIR={tmp_path / 'kept'} ecos status" in first.stderr
+
+
+def test_a_file_is_no_folder_to_keep_things_in() -> None:
+    ended = demo("--once", "--story", SMALL, "--keep", SMALL)
+
+    assert ended.returncode == 2
+    assert "--keep: cannot make the folder" in ended.stderr
 
 
 @pytest.mark.long
