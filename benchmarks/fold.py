@@ -121,7 +121,7 @@ def _bare(events: int) -> Measures:
 
 
 def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
-    """The same as a start without a snapshot. ``turn`` is called with the size of each chunk before it is read."""
+    """As a start without a snapshot, from a cached file. ``turn`` gets the size of each chunk before it is read."""
 
     def chunks(entries: Iterator[EntryRow], end: Index) -> Iterator[Iterator[EntryRow]]:
         for done in range(0, end, CHUNK):

@@ -13,7 +13,8 @@ from eventsourcing.application import Application
 from eventsourcing.domain import Aggregate, event
 
 EVENTS_AN_AGGREGATE = 100
-PAGE = 1_000
+PAGE = 100
+"""As with ecos, small pages are slightly faster than large ones."""
 
 
 class Item(Aggregate):
