@@ -81,3 +81,8 @@ def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> N
             return
 
     raise AssertionError(f"{name} is not found by {mutant.seeds}; they showed {found}")
+
+
+def test_a_member_takes_no_snapshot_while_it_installs_one() -> None:
+    """With this seed, one arrives just when the member's own is due."""
+    assert verdict(242, as_drawn).holds

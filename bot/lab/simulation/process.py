@@ -205,7 +205,8 @@ class Process(Program):
 
     def _compact(self) -> None:
         how = self._world.options.compaction
-        if not self.ended and self._journal.is_due(self.driver.applied, how):
+        installing = self.driver.node.member.log.pending_snapshot is not None  # it replaces the log
+        if not (self.ended or installing) and self._journal.is_due(self.driver.applied, how):
             self._journal.compact(self.driver.node.snapshot(b""), how)
             self._world.counts["snapshots taken"] += 1
 
