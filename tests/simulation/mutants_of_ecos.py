@@ -142,7 +142,7 @@ def _(patch: Patch) -> None:
     patch.setattr(DraftRunner, "_found", found)
 
 
-@mutant("a section takes the place of the body, and nobody puts that back", range(1, 16), "P7")
+@mutant("a section takes the place of the body, and nobody puts that back", range(1, 32), "P7")
 def _(patch: Patch) -> None:
     def with_section(body: str | None, name: str, content: str | None) -> str:
         return written("", name, content)
