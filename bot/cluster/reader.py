@@ -31,7 +31,7 @@ _PAGE = (
     _COMMITTED + "idx > ? ORDER BY idx"
 )  # SQLite compiles a statement with "LIMIT ?" anew each time
 _RUN = _COMMITTED + "idx > ? AND idx <= ? ORDER BY idx LIMIT 64"
-"""So few entries stay in the CPU's cache while they are folded."""
+"""The limit is small, so that the rows stay in the CPU cache while they are folded."""
 _HASHES = "SELECT hash FROM entries WHERE hash IS NOT NULL AND idx > ? ORDER BY idx LIMIT ?"
 _ENTRY = _COMMITTED + "idx = ?"
 _BY_KEY = _COMMITTED + "key = ? ORDER BY idx"

@@ -1,4 +1,4 @@
-"""Passes a webhook that arrives in one piece to the door without ASGI, which saves a tenth of its CPU time.
+"""Passes a webhook that arrives in one piece to the door without ASGI, which saves CPU time.
 
 Any other request, and a webhook of which a part is missing, is handled by uvicorn.
 """
