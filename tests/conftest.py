@@ -27,6 +27,7 @@ from bot.record.payload import Payload
 from tests.choice import left_out
 from tests.cluster import etcd_servers
 from tests.messaging import redis_servers
+from tests.pauses import shorten_pauses_of_uvicorn
 from tests.simulation.tally import PROPERTY, told
 
 CONFORMANCE = "ECOS_CONFORMANCE_DATA"
@@ -52,6 +53,8 @@ for phase in ("connect", "read", "write", "pool"):
 
 # Loading the certificate authorities for each client would take longer than most tests.
 vars(transports).update(create_ssl_context=cache(create_ssl_context))
+
+shorten_pauses_of_uvicorn()
 
 
 def pytest_configure() -> None:

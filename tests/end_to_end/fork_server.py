@@ -14,6 +14,7 @@ from bot.cli.main import LATE, main
 from bot.cluster.collector import calm_collector
 from bot.text.templates import Texts
 from bot.vocabulary import Language
+from tests.pauses import shorten_pauses_of_uvicorn
 
 
 def serve(address: str) -> int:
@@ -23,6 +24,7 @@ def serve(address: str) -> int:
     import_module("httpcore")
     for file in Path(bot.__file__).parent.rglob("texts.en.md"):
         Texts(str(file))[Language("en")]
+    shorten_pauses_of_uvicorn()
     calm_collector()
     with socket.socket(socket.AF_UNIX) as listening:
         listening.bind(address)

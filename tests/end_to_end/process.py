@@ -103,9 +103,11 @@ async def ecos(environment: Mapping[str, str], *arguments: str) -> tuple[int, st
 
 
 @asynccontextmanager
-async def serving(environment: Mapping[str, str]) -> AsyncIterator[Served]:
+async def serving(
+    environment: Mapping[str, str], command: tuple[str, ...] | None = None
+) -> AsyncIterator[Served]:
     """``ecos serve``, from the line that says where it listens; told to stop at the end, if it still runs."""
-    process = await begin(environment, "serve", command=FRESH)
+    process = await begin(environment, "serve", command=command)
     assert process.stdout is not None
     try:
         line = (await process.stdout.readline()).decode()

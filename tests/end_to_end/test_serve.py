@@ -17,7 +17,7 @@ from bot.record import codec
 from bot.record.payload import Done
 from bot.state.evolve import FOLD_VERSION
 from tests.cli.living import Life, environment, sandbox
-from tests.end_to_end.process import begin, ecos, gate, serving, until
+from tests.end_to_end.process import FRESH, begin, ecos, gate, serving, until
 from tests.webhooks.deliveries import comment_created, headers
 
 pytestmark = pytest.mark.anyio
@@ -87,7 +87,7 @@ async def test_a_second_bot_in_the_same_folder_is_refused(tmp_path: Path) -> Non
 @pytest.mark.parametrize("sign", [SIGTERM, SIGINT])
 async def test_it_serves_without_github_and_stops_when_told(tmp_path: Path, sign: int) -> None:
     given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    async with serving(given) as served:
+    async with serving(given, FRESH) as served:
         async with httpx.AsyncClient(trust_env=False) as client:
             assert (await client.get(f"{served.url}/livez")).status_code == 200
         assert (tmp_path / "data" / "address").read_text().strip() == served.url
@@ -108,7 +108,7 @@ async def test_webhooks_get_in_while_somebody_holds_more_connections_than_it_may
     resource.setrlimit(resource.RLIMIT_NOFILE, (256, hard))  # what it starts from now on inherits
     async with AsyncExitStack() as stack:
         try:
-            served = await stack.enter_async_context(serving(given))
+            served = await stack.enter_async_context(serving(given, FRESH))
         finally:
             resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
         url = httpx.URL(served.url)
