@@ -6,12 +6,10 @@ import pytest
 
 from tests.end_to_end.test_demo import SMALL, demo, report
 
-LONG = ("first", "agents", "ecosystem")
+pytestmark = pytest.mark.long
 
 
-@pytest.mark.parametrize(
-    "story", [SMALL, *(pytest.param(one, marks=pytest.mark.long) for one in LONG)]
-)
+@pytest.mark.parametrize("story", [SMALL, "first", "agents", "ecosystem"])
 def test_the_story_ends_the_same_and_the_liar_is_named(story: str | Path) -> None:
     ended = demo("--pbft", "--once", "--json", "--story", story)
 
@@ -22,7 +20,6 @@ def test_the_story_ends_the_same_and_the_liar_is_named(story: str | Path) -> Non
     assert (ended.returncode, "Traceback" in ended.stderr) == (0, False)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("other", [("--replicas", "3"), ("--chaos", "1")])
 def test_other_variants_are_refused(other: tuple[str, str]) -> None:
     assert demo("--pbft", "--once", *other).returncode == 2

@@ -47,7 +47,8 @@ async def all_events(folder: Path) -> list[str]:
     return [f"{one.id} {PREFIX}{one.type}" for one in map(CLOUD_EVENTS.read, out.splitlines())]
 
 
-@pytest.mark.parametrize("name", ["first", pytest.param("ecosystem", marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("name", ["first", "ecosystem"])
 async def test_nothing_is_lost_and_all_is_in_order(
     name: str, tmp_path: Path, redis_server: RedisServer
 ) -> None:

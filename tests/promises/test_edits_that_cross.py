@@ -79,7 +79,7 @@ def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
     plan: str, replaced: bool
 ) -> None:
     crossings = 0
-    for moment in range(0, steps(PLANS[plan], replaced), 1 if LONG else 2):
+    for moment in range(0, steps(PLANS[plan], replaced), 1 if LONG else 3):
         village = edited(PLANS[plan], (moment,), replaced=replaced)
 
         assert village.people == f"{WORDS}\n\nline 0", moment

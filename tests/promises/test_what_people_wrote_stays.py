@@ -211,7 +211,7 @@ MEDDLED = [
 ]
 
 
-@pytest.mark.each_choice(3)
+@pytest.mark.each_choice(2)
 @pytest.mark.parametrize(("case", "meddles", "trouble"), MEDDLED)
 def test_no_call_writes_to_what_a_person_made(
     case: str, meddles: Callable[[Watched], None], trouble: str

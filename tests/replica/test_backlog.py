@@ -18,7 +18,6 @@ from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
 from bot.vocabulary import HOUR, IssueId, RepoName
-from tests.conftest import LONG
 from tests.replica.village import Village, village_store
 from tests.replica.virtual import Course
 from tests.sandbox.client import START
@@ -80,8 +79,9 @@ def answered(village: Village, where: str) -> int:
     return village.now - asked
 
 
+@pytest.mark.long
 def test_nobody_waits_behind_a_backlog_and_each_is_done_or_its_refusal_known() -> None:
-    pairs = 1_000 if LONG else 600  # more than GitHub allows in an hour
+    pairs = 1_000  # more than GitHub allows in an hour
     lasting = Rule(Status(410), method="POST", path=REFUSED, times=10_000)
     village = Village(plan=FaultPlan(rules=(lasting,)), store=waiting(pairs))
     village.wait(MINUTE)

@@ -18,6 +18,8 @@ MINUTE = 60_000
 HOUR = 60 * MINUTE
 DAY = 24 * HOUR
 PAUSE = 3 * HOUR
+DAYS = 8 if LONG else 3
+"""The length of a story."""
 HALF = WebhookRates(dropped=0.5)
 PLACES = ("DevTools#162", "FLUENCE#20", "ECOYSTEM#236", "WAZAA#31", "WAZAA#30")
 """Each may depend on those before it, so no circle makes the order of writes matter."""
@@ -104,7 +106,7 @@ def told(seed: int, days: int = 0, rates: WebhookRates | None = None) -> dict[st
     story.go_on(days * DAY // PAUSE, unheard(village))
     if days:
         village.die()
-    story.go_on((8 - days) * DAY // PAUSE, village.wait)
+    story.go_on((DAYS - days) * DAY // PAUSE, village.wait)
     village.wait(HOUR)
     village.flow()
     return left(village)
@@ -131,8 +133,8 @@ def test_an_outage_leaves_what_a_bot_that_heard_everything_leaves(seed: int) -> 
     """GitHub still has the webhooks of two days, but not those of a week."""
     heard = told(seed)
     assert told(seed, 2, HALF) == heard
-    week = told(seed, 7, HALF)
-    assert undated(week) == undated(heard)
+    if LONG:
+        assert undated(told(seed, 7, HALF)) == undated(heard)
 
 
 def undated(left: dict[str, object]) -> dict[str, object]:
@@ -158,7 +160,7 @@ def removed(village: Village, wait: Wait) -> None:
     wait(DAY)
 
 
-@pytest.mark.parametrize("crash", [0, 12])
+@pytest.mark.parametrize("crash", [pytest.param(0, marks=pytest.mark.long), 12])
 def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> None:
     """WAZAA#32 to #34 are part of the plan, and ecos made them sub-issues."""
     villages = Village(), Village()

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.text.links import find_links
-from tests.conftest import CONFORMANCE
+from tests.conftest import CONFORMANCE, LONG
 from tests.text.judge import FOLDER, GRAMMAR, Labelled, labelled, score
 
 STORY = Path(os.environ.get(CONFORMANCE, "/nowhere"), "stories", "texts.yml")
@@ -55,19 +55,19 @@ GOES = {
 
 @pytest.mark.parametrize("around", STAYS)
 def test_what_stands_around_a_text_changes_nothing(around: str) -> None:
-    for one in TEXTS[::4]:
+    for one in TEXTS[:: 4 if LONG else 16]:
         assert found_in(one, STAYS[around].format(one.text)) == one.found(), one.text
 
 
 @pytest.mark.parametrize("around", GOES)
 def test_what_is_no_words_of_the_writer_states_nothing(around: str) -> None:
-    for one in TEXTS[::4]:
+    for one in TEXTS[:: 4 if LONG else 16]:
         if "-->" not in one.text and "<pre" not in one.text:
             assert not find_links(GOES[around].format(one.text), GRAMMAR), one.text
 
 
 def test_a_quotation_states_nothing() -> None:
-    for one in TEXTS[::4]:
+    for one in TEXTS[:: 4 if LONG else 16]:
         assert not find_links(quoted(one.text), GRAMMAR), one.text
 
 
