@@ -4,14 +4,15 @@ VENV := .venv
 BIN := $(VENV)/bin
 CREW := .venv-crew
 PYTHON ?=
-JOBS ?= 2
+# Many tests wait for processes and sockets, so three test processes suit two cores.
+JOBS ?= 3
 CHECKED := bot tests $(wildcard benchmarks)
 CONFORMANCE := .conformance/github
 PEERS := .peers
 CLIENTS := .clients
 REDIS := .redis
 CONDA := $(shell command -v micromamba || command -v mamba || command -v conda)
-# Each process begins with its own half of the files, in order, so that what a folder's tests share is made once.
+# Each process begins with its own part of the files, in order, so that what a folder's tests share is made once.
 PYTEST := $(BIN)/pytest -q -n $(JOBS) --dist worksteal
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
@@ -46,31 +47,37 @@ $(BIN)/python:
 	  "name one with PYTHON=/path/to/python3.12 make setup" >&2; \
 	exit 1
 
-# The lock is complete, so pip resolves nothing (old ones stumble over hashes with extras) and checks afterwards.
+# The locks are complete, so nothing is resolved (old pips stumble over hashes with extras), and pip checks afterwards.
 # Python compiles what it imports; compiling all of githubkit beforehand would take longer than the download.
-$(VENV)/.locked: requirements/dev.txt | $(BIN)/python
-	@echo "Installing $$(grep -c == $<) locked packages (the first time takes a minute)"
-	@$(BIN)/python -m pip install --quiet --no-compile --no-deps --require-hashes --only-binary :all: -r $<
-	@$(BIN)/python -m pip check --quiet
-	@touch $@
+LOCKED := --quiet --no-deps --require-hashes --only-binary :all:
+UV := $(VENV)/uv/bin/uv
+
+# pip would take minutes for what uv does in seconds. CrewAI depends on uv, so its lock has the version and the hashes.
+$(UV): | $(BIN)/python
+	@awk '/^[a-z]/ { wanted = /^uv==/ } wanted' requirements/crew.txt > $(VENV)/uv.txt
+	@$(BIN)/python -m pip install --upgrade --target $(VENV)/uv $(LOCKED) -r $(VENV)/uv.txt
+
+# If uv fails, for example because only pip is told of a mirror, pip installs.
+define INSTALL
+@$(UV) pip install --python $(@D)/bin/python --system-certs $(LOCKED) -r $< || \
+  $(BIN)/python -m pip --python $(@D)/bin/python install --no-compile $(LOCKED) -r $<
+@$(BIN)/python -m pip --python $(@D)/bin/python check --quiet
+@touch $@
+endef
+
+$(VENV)/.locked: requirements/dev.txt | $(UV)
+	@echo "Installing $$(grep -c == $<) locked packages"
+	$(INSTALL)
 
 $(VENV)/.installed: pyproject.toml $(VENV)/.locked
 	@$(BIN)/python -m pip install --quiet --no-deps --no-build-isolation --no-index --editable .
 	@touch $@
 
-# What crews run in: CrewAI asks for older libraries than ecos needs to, and four times as many. pip would take minutes
-# for what uv, itself one of the locked packages, does in seconds; where only pip is told of a mirror, pip does it.
-CREW_INSTALL := --quiet --no-deps --require-hashes --only-binary :all:
-CREW_PIP := $(BIN)/python -m pip --python $(CREW)/bin/python install --no-compile $(CREW_INSTALL)
-
-$(CREW)/.locked: requirements/crew.txt | $(BIN)/python
-	@echo "Installing $$(grep -c == $<) locked packages for crews (the first time takes half a minute)"
+# What crews run in: CrewAI asks for older libraries than ecos needs to, and four times as many.
+$(CREW)/.locked: requirements/crew.txt | $(UV)
+	@echo "Installing $$(grep -c == $<) locked packages for crews"
 	@$(BIN)/python -m venv --clear --without-pip $(CREW)
-	@awk '/^[a-z]/ { wanted = /^uv==/ } wanted' $< > $(CREW)/uv.txt
-	@$(CREW_PIP) -r $(CREW)/uv.txt
-	@$(CREW)/bin/uv pip install --python $(CREW)/bin/python --system-certs $(CREW_INSTALL) -r $< || $(CREW_PIP) -r $<
-	@$(BIN)/python -m pip --python $(CREW)/bin/python check --quiet
-	@touch $@
+	$(INSTALL)
 
 demo: setup ## play a story on a simulated GitHub, and show where to look
 	@$(BIN)/ecos demo
