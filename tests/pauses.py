@@ -1,4 +1,4 @@
-"""uvicorn pauses 0.1 s before it notices that it should stop, and again after. Tests stop hundreds of servers."""
+"""uvicorn pauses 0.1 s between its ticks, and again at its end. Tests stop hundreds of servers, and shorten both."""
 
 import asyncio
 from types import SimpleNamespace

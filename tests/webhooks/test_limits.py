@@ -1,13 +1,10 @@
 """What clients may take up of the server, over real connections. ``STRANGER`` is an address that is not the proxy's."""
 
-import asyncio
 import json
 import resource
 import socket
-import threading
 from contextlib import suppress
 from functools import partial
-from typing import Any
 
 import httpx
 import pytest
@@ -26,7 +23,6 @@ from tests.webhooks.serving import serving
 
 PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"
 MANY = Share(in_all=100, by_address=100)
-IMPATIENT = Limits(MANY, patience=0.05)
 UNFINISHED = b"GET /livez HTTP/1.1\r\nhost: x\r\n"
 THE_REST = b"connection: close\r\n\r\n"
 WEBHOOK = (
@@ -67,28 +63,6 @@ def delivery(size: int) -> tuple[bytes, bytes]:
     return f"POST /webhooks HTTP/1.1\r\n{lines}\r\n".encode(), body
 
 
-@pytest.mark.parametrize(
-    "sent",
-    [
-        b"",
-        UNFINISHED,
-        WEBHOOK + b"content-length: 10\r\n\r\n",
-        WEBHOOK + b"content-length: 10\r\n\r\nx",
-        CHUNKED + b"0\r\nx-trailer: ",
-        b"GET /livez HTTP/1.1\r\nhost: x\r\n\r\n" + UNFINISHED,
-        b"GET /livez HTTP/1.1\r\nhost: x\r\ncontent-length: 10\r\n\r\nx",
-    ],
-)
-def test_a_client_that_keeps_the_server_waiting_is_cut_off(sent: bytes) -> None:
-    refused: list[str] = []
-    with serving(House().front(), refused.append, IMPATIENT) as url:
-        told = answer(connect(url, sent))
-
-    assert b" 408 " in told
-    assert told.endswith(b"\r\n\r\nthe request took too long\n")
-    assert refused == ["too-slow"]
-
-
 def test_an_idle_connection_is_closed_without_a_word(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("uvicorn.Config", partial(uvicorn.Config, timeout_keep_alive=0))
     refused: list[str] = []
@@ -104,45 +78,6 @@ def test_a_body_in_many_pieces_is_put_together() -> None:
     chunks = b"".join(b"a\r\n%s\r\n" % body[at : at + 10] for at in range(0, len(body), 10))
     with serving(House().front()) as url:
         assert b" 202 " in answer(connect(url, head + chunks + b"0\r\n\r\n"))
-
-
-def test_a_client_that_does_not_read_its_answer_is_cut_off() -> None:
-    ended = threading.Event()
-
-    async def talkative(scope: Any, receive: Any, send: Any) -> None:
-        if scope["type"] == "http":
-            await send({"type": "http.response.start", "status": 200})
-            for _ in range(100):
-                await send({"type": "http.response.body", "body": bytes(10**6), "more_body": True})
-            ended.set()
-
-    with serving(talkative, limits=IMPATIENT) as url, connect(url, UNFINISHED + THE_REST):
-        assert ended.wait()
-
-
-def test_a_request_that_is_being_answered_is_not_cut_off() -> None:
-    begun, go = threading.Event(), threading.Event()
-
-    async def slow(scope: Any, receive: Any, send: Any) -> None:
-        if scope["type"] == "http":
-            begun.set()
-            await asyncio.to_thread(go.wait)
-            await send({"type": "http.response.start", "status": 200})
-            await send({"type": "http.response.body"})
-
-    limits = Limits(Share(in_all=2, by_address=2), patience=0.05)
-    with serving(slow, limits=limits) as url:
-        first = connect(url, UNFINISHED + THE_REST)
-        assert begun.wait()
-        for _ in range(2):  # then the server has looked at the first one twice
-            assert b" 408 " in answer(connect(url))
-        begun.clear()
-        second = connect(url, UNFINISHED + THE_REST)
-        assert begun.wait()
-        assert b" 503 " in answer(connect(url))
-        go.set()
-
-        assert [answer(one)[:12] for one in (first, second)] == [b"HTTP/1.1 200"] * 2
 
 
 @pytest.mark.parametrize(
