@@ -11,15 +11,12 @@ from bot.lab.sandbox.dice import within
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates
 from bot.lab.sandbox.refusal import Refusal
 from bot.vocabulary import CommentId, Instant, ItemState
-from tests.conftest import LONG
 from tests.replica.village import Village, place, policy
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
 DAY = 24 * HOUR
 PAUSE = 3 * HOUR
-DAYS = 8 if LONG else 3
-"""The length of a story."""
 HALF = WebhookRates(dropped=0.5)
 PLACES = ("DevTools#162", "FLUENCE#20", "ECOYSTEM#236", "WAZAA#31", "WAZAA#30")
 """Each may depend on those before it, so no circle makes the order of writes matter."""
@@ -96,8 +93,10 @@ def unheard(village: Village) -> Wait:
     return wait
 
 
-def told(seed: int, days: int = 0, rates: WebhookRates | None = None) -> dict[str, object]:
-    """What is left of the story if ecos is down for so many days of it and webhooks get lost."""
+def told(
+    seed: int, length: int, days: int = 0, rates: WebhookRates | None = None
+) -> dict[str, object]:
+    """What is left of a story of ``length`` days if ecos is down for so many days of it and webhooks get lost."""
     village = Village(policy=policy(checks="gate"))
     village.flow()
     village.world.faults = FaultPlan(seed=seed, webhooks=rates) if rates else NO_FAULTS
@@ -106,7 +105,7 @@ def told(seed: int, days: int = 0, rates: WebhookRates | None = None) -> dict[st
     story.go_on(days * DAY // PAUSE, unheard(village))
     if days:
         village.die()
-    story.go_on((DAYS - days) * DAY // PAUSE, village.wait)
+    story.go_on((length - days) * DAY // PAUSE, village.wait)
     village.wait(HOUR)
     village.flow()
     return left(village)
@@ -128,13 +127,17 @@ def left(village: Village) -> dict[str, object]:
     }
 
 
-@pytest.mark.parametrize("seed", range(40 if LONG else 1))
-def test_an_outage_leaves_what_a_bot_that_heard_everything_leaves(seed: int) -> None:
+def test_an_outage_leaves_what_a_bot_that_heard_everything_leaves() -> None:
+    assert told(0, 3, 2, HALF) == told(0, 3)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(40))
+def test_so_does_an_outage_that_is_longer_than_github_keeps_webhooks(seed: int) -> None:
     """GitHub still has the webhooks of two days, but not those of a week."""
-    heard = told(seed)
-    assert told(seed, 2, HALF) == heard
-    if LONG:
-        assert undated(told(seed, 7, HALF)) == undated(heard)
+    heard = told(seed, 8)
+    assert told(seed, 8, 2, HALF) == heard
+    assert undated(told(seed, 8, 7, HALF)) == undated(heard)
 
 
 def undated(left: dict[str, object]) -> dict[str, object]:
