@@ -53,9 +53,10 @@ LOCKED := --quiet --no-deps --require-hashes --only-binary :all:
 UV := $(VENV)/uv/bin/uv
 
 # pip would take minutes for what uv does in seconds. CrewAI depends on uv, so its lock has the version and the hashes.
-$(UV): | $(BIN)/python
-	@awk '/^[a-z]/ { wanted = /^uv==/ } wanted' requirements/crew.txt > $(VENV)/uv.txt
+$(UV): requirements/crew.txt | $(BIN)/python
+	@awk '/^[a-z]/ { wanted = /^uv==/ } wanted' $< > $(VENV)/uv.txt
 	@$(BIN)/python -m pip install --upgrade --target $(VENV)/uv $(LOCKED) -r $(VENV)/uv.txt
+	@touch $@
 
 # If uv fails, for example because only pip is told of a mirror, pip installs.
 define INSTALL
