@@ -61,13 +61,13 @@ def test_what_stands_around_a_text_changes_nothing(around: str) -> None:
 
 @pytest.mark.parametrize("around", GOES)
 def test_what_is_no_words_of_the_writer_states_nothing(around: str) -> None:
-    for one in TEXTS[:: 4 if LONG else 16]:
+    for one in TEXTS[::4]:
         if "-->" not in one.text and "<pre" not in one.text:
             assert not find_links(GOES[around].format(one.text), GRAMMAR), one.text
 
 
 def test_a_quotation_states_nothing() -> None:
-    for one in TEXTS[:: 4 if LONG else 16]:
+    for one in TEXTS[::4]:
         assert not find_links(quoted(one.text), GRAMMAR), one.text
 
 
