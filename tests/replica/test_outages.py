@@ -128,16 +128,16 @@ def left(village: Village) -> dict[str, object]:
 
 
 def test_an_outage_leaves_what_a_bot_that_heard_everything_leaves() -> None:
-    assert told(0, 3, 2, HALF) == told(0, 3)
+    assert told(0, length=3, days=2, rates=HALF) == told(0, length=3)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(40))
-def test_so_does_an_outage_that_is_longer_than_github_keeps_webhooks(seed: int) -> None:
+def test_nothing_is_missing_after_an_outage_of_two_days_or_a_week(seed: int) -> None:
     """GitHub still has the webhooks of two days, but not those of a week."""
-    heard = told(seed, 8)
-    assert told(seed, 8, 2, HALF) == heard
-    assert undated(told(seed, 8, 7, HALF)) == undated(heard)
+    heard = told(seed, length=8)
+    assert told(seed, length=8, days=2, rates=HALF) == heard
+    assert undated(told(seed, length=8, days=7, rates=HALF)) == undated(heard)
 
 
 def undated(left: dict[str, object]) -> dict[str, object]:
