@@ -32,6 +32,7 @@ from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
 from bot.config.folder import replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
+from bot.config.salts import salt
 from bot.config.settings import Settings
 from bot.crews.planner import Planner
 from bot.crews.port import Crews
@@ -63,7 +64,6 @@ from bot.orchestrator.ports import Ports
 from bot.orchestrator.recovery import refuse_newer, snapshot_of
 from bot.record import codec
 from bot.record.payload import Payload
-from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
 from bot.replica import ONCE_KINDS, App, Duty, Replica
 from bot.research.port import Library
 from bot.research.shell import Services
@@ -111,10 +111,6 @@ class Ground:
     github: Callable[[GitHub], GitHub] = lambda real: real
     dashboard: socket | None = None
     """Listens already, for all members on this machine."""
-
-
-def salt() -> bytes:
-    return fresh_salt(wall_clock(), os.urandom(SALT_BYTES - LEAD_BYTES))
 
 
 def _bounded(limits: LoopLimits, settings: Settings) -> LoopLimits:

@@ -12,8 +12,9 @@ import uvloop
 
 from benchmarks.servers.river import UNPACED
 from benchmarks.servers.run import until_told
-from bot.app import Bot, salt
+from bot.app import Bot
 from bot.config.clock import wall_clock
+from bot.config.salts import salt
 from bot.config.settings import read_settings
 from bot.record import codec
 from bot.record.entry import Proposal

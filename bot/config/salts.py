@@ -1,0 +1,22 @@
+"""Salts for the ids of texts, from this machine's clock and random numbers."""
+
+import os
+from struct import Struct
+
+from bot.config.clock import wall_clock
+from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
+
+_BLOCK = Struct(f"{SALT_BYTES - LEAD_BYTES}s" * 256)
+"""Random bytes are fetched for many salts at once, since a webhook needs up to four and each fetch is a system call."""
+
+_unused: list[bytes] = []
+os.register_at_fork(after_in_child=_unused.clear)
+
+
+def salt() -> bytes:
+    """Each call gets its own random bytes, in any thread or forked process."""
+    while True:
+        try:
+            return fresh_salt(wall_clock(), _unused.pop())
+        except IndexError:
+            _unused.extend(_BLOCK.unpack(os.urandom(_BLOCK.size)))
