@@ -12,6 +12,8 @@ from bot.record.entry import Committed, Entry
 from bot.vocabulary import Index, Instant
 
 _FIXED = Struct(">QQqBIII")
+_SHA256 = sha256()
+"""Copied for each entry, which takes half the time of making a new one."""
 
 
 def link(previous: bytes, committed: Committed) -> bytes:
@@ -31,7 +33,9 @@ def link(previous: bytes, committed: Committed) -> bytes:
         len(key),
         len(entry.payload),
     )
-    return sha256(b"".join((previous, fixed, kind, key, entry.payload))).digest()
+    digest = _SHA256.copy()
+    digest.update(b"".join((previous, fixed, kind, key, entry.payload)))
+    return digest.digest()
 
 
 def settle(

@@ -16,6 +16,8 @@ together in an index, which halves what a commit has to write.
 SALT_BYTES = 16
 """Of these, the ten after the lead are random and secret."""
 _DIGITS = 64 - 2 * LEAD_BYTES
+_SHA256 = sha256()
+"""Copied for each text, which takes half the time of making a new one."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -59,7 +61,9 @@ def salted(content: str, salt: bytes, place: Place | None = None) -> Text:
 
 def text_id(salt: bytes, content: bytes) -> TextId:
     """The id of a text: the salt's lead, then 52 hexadecimal digits of ``sha256(salt ‖ content)``."""
-    return TextId(salt[:LEAD_BYTES].hex() + sha256(salt + content).hexdigest()[:_DIGITS])
+    digest = _SHA256.copy()
+    digest.update(salt + content)
+    return TextId(salt[:LEAD_BYTES].hex() + digest.hexdigest()[:_DIGITS])
 
 
 def fresh_salt(now: Instant, dice: bytes) -> bytes:

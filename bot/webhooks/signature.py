@@ -3,9 +3,13 @@
 Pure: no clock, no random numbers, no IO. It never raises, whatever a stranger puts into the header.
 """
 
-import hmac
 from binascii import Error, unhexlify
 from collections.abc import Iterable
+from functools import lru_cache
+from hmac import compare_digest
+
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.hmac import HMAC
 
 _PREFIX = b"sha256="
 _SIZE = 32
@@ -35,5 +39,13 @@ def verified(secrets: Iterable[bytes], body: bytes, header: bytes) -> bool:
         return False
     fits = False
     for secret in secrets:
-        fits |= hmac.compare_digest(hmac.digest(secret, body, "sha256"), digest)
+        signing = _keyed(secret).copy()
+        signing.update(body)
+        fits |= compare_digest(signing.finalize(), digest)
     return fits
+
+
+@lru_cache(maxsize=8)
+def _keyed(secret: bytes) -> HMAC:
+    """OpenSSL copies an HMAC faster than it sets one up."""
+    return HMAC(secret, SHA256())
