@@ -8,7 +8,7 @@ import re
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 import structlog
 from starlette.types import Receive, Scope, Send
@@ -52,8 +52,7 @@ class Hook:
     rest_patience: Duration = _REST_PATIENCE
 
 
-@dataclass(frozen=True, slots=True)
-class Answer:
+class Answer(NamedTuple):
     """``outcome`` is its name in the metrics, ``says`` its text."""
 
     status: int

@@ -4,6 +4,7 @@ Any other request, and a webhook of which a part is missing, is handled by uvico
 """
 
 import asyncio
+from functools import lru_cache
 
 from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
 
@@ -30,6 +31,7 @@ class Shortcut(HttpToolsProtocol):
     """``_held``: the body so far of a webhook that uvicorn has not been told of; only while one piece is parsed."""
 
     _held: list[bytes] | None = None
+    _task: asyncio.Task[None]
 
     def data_received(self, data: bytes) -> None:
         super().data_received(data)
@@ -70,9 +72,8 @@ class Shortcut(HttpToolsProtocol):
         keep_alive = self.parser.should_keep_alive() and self.parser.get_http_version() != "1.0"
         cycle = _Cycle(self.scope, keep_alive)
         self._held, self.cycle = None, cycle  # type: ignore[assignment]
-        task = self.loop.create_task(self._answer(door, headers, body, cycle))
-        self.tasks.add(task)
-        task.add_done_callback(self.tasks.discard)
+        self._task = self.loop.create_task(self._answer(door, headers, body, cycle))
+        self.tasks.add(self._task)
 
     async def _answer(
         self, door: Door, headers: dict[bytes, bytes], body: bytes, cycle: _Cycle
@@ -82,16 +83,21 @@ class Shortcut(HttpToolsProtocol):
         except BaseException:  # as uvicorn does, also when it cancels the request at its end
             self.logger.exception("Exception while receiving a webhook")
             answer, cycle.keep_alive = _BROKEN, False
+        self.tasks.discard(self._task)  # a done callback would cost another turn of the loop
         if self.transport.is_closing():
             return
-        lines = [STATUS_LINE[answer.status]]
-        for name, value in self.server_state.default_headers + headers_of(
-            answer, closes=not cycle.keep_alive
-        ):
-            lines += (name, b": ", value, b"\r\n")
-        lines += (b"\r\n", answer.says.encode())
-        self.transport.write(b"".join(lines))
+        self.transport.write(
+            _response(answer, cycle.keep_alive, *self.server_state.default_headers)
+        )
         cycle.response_started = cycle.response_complete = True
         if not cycle.keep_alive:
             self.transport.close()
         self.on_response_complete()
+
+
+@lru_cache(maxsize=16)
+def _response(answer: Answer, keep_alive: bool, *defaults: tuple[bytes, bytes]) -> bytes:
+    """``defaults``: uvicorn's headers, of which the date changes once a second."""
+    headers = (*defaults, *headers_of(answer, closes=not keep_alive))
+    lines = [b"%s: %s\r\n" % header for header in headers]
+    return b"".join((STATUS_LINE[answer.status], *lines, b"\r\n", answer.says.encode()))

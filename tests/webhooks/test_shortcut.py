@@ -5,6 +5,7 @@ import re
 import threading
 from collections.abc import Iterator
 from typing import Any
+from weakref import WeakSet
 
 import pytest
 
@@ -118,6 +119,23 @@ def test_a_connection_is_used_again(shortcuts: list[bytes]) -> None:
         assert statuses(answer(connection, HEADER + BODY)) == [202]
 
     assert shortcuts == [BODY, BODY]
+
+
+def test_the_server_forgets_the_task_of_an_answered_webhook(shortcuts: list[bytes]) -> None:
+    house, tasks = House(), WeakSet[Any]()
+
+    async def propose(proposal: Proposal) -> None:
+        tasks.add(asyncio.current_task())
+
+    with serving(Front(house.door(propose), House().front())) as url:
+        connection = connect(url)
+        for _ in range(5):
+            connection.sendall(KEPT_OPEN + BODY)
+            assert b"\r\ndate: " in connection.recv(1_000)
+        kept = len(tasks)
+        connection.close()
+
+    assert (kept, len(shortcuts)) == (1, 5), "a connection keeps only its last task"
 
 
 def test_a_webhook_that_waits_for_the_disk_when_the_server_ends_is_not_answered_202(
