@@ -20,8 +20,9 @@ def text_row(text: Text, index: Index) -> Row:
     """The columns to insert: id, salt, content, entry, and place."""
     content = text.content.encode("utf-8", "surrogatepass")
     place = text.place
-    where = (None,) * 3 if place is None else (place.repo, place.number, place.comment)
-    return (text.id, text.salt, content, index, *where)
+    if place is None:
+        return (text.id, text.salt, content, index, None, None, None)
+    return (text.id, text.salt, content, index, place.repo, place.number, place.comment)
 
 
 def text_of(row: Row) -> Text:

@@ -27,7 +27,9 @@ _INSERT_TEXTS = "INSERT OR IGNORE INTO texts VALUES {}"
 _ERASE = "DELETE FROM texts WHERE id IN ({})"
 _SETTLE = """UPDATE entries SET recorded_at = column2, first = column3, hash = column4
     FROM (VALUES {}) WHERE idx = column1"""
-_KNOWN = "SELECT kind, key, recorded_at FROM entries WHERE first = 1 AND key IN ({})"
+# With IN, SQLite would first build a temporary table of the keys.
+_KNOWN = """SELECT kind, key, recorded_at FROM (VALUES {}) CROSS JOIN entries ON key = column1
+    WHERE first = 1"""
 _SLOTS = """SELECT e.idx, term, kind, key, payload, stamped_at, mark,
     (SELECT sum(length(content)) FROM texts WHERE idx = e.idx)
     FROM entries e WHERE e.idx > ? ORDER BY e.idx LIMIT ?"""
@@ -77,12 +79,10 @@ def store(db: apsw.Connection, slots: Sequence[Slot], settled: Settled) -> None:
     """Insert ``slots``, and commit ``settled``, whether they are among these or older."""
     fates = {one.entry.index: (one.entry.recorded_at, one.first, digest) for one, digest in settled}
     entries: list[Row] = []
-    texts: list[Row] = []
     for slot in slots:
         head = (slot.index, slot.term, slot.kind, slot.key, slot.stamped_at)
         entries.append(head + fates.pop(slot.index, (None, None, None)) + (slot.mark, slot.payload))
-        if slot.texts:
-            texts += (text_row(text, slot.index) for text in slot.texts)
+    texts = [text_row(text, slot.index) for slot in slots for text in slot.texts]
     _run(db, _SETTLE, [(index, *fate) for index, fate in fates.items()])
     _run(db, _INSERT, entries)
     _run(db, _INSERT_TEXTS, texts)

@@ -5,7 +5,7 @@ must never be shown as more public than it is.
 """
 
 from collections.abc import Callable
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 from bot.frozen import dataclass
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
@@ -156,11 +156,11 @@ def state(item: Item) -> ItemState:
 
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-_MILLISECOND = timedelta(milliseconds=1)
 
 
 def instant(at: datetime) -> Instant:
-    return Instant((at - _EPOCH) // _MILLISECOND)
+    since = at - _EPOCH  # dividing it by a millisecond is slower
+    return Instant(since.days * 86_400_000 + since.seconds * 1000 + since.microseconds // 1000)
 
 
 def former_name(event: RepositoryEvent) -> RepoName | None:
