@@ -2,6 +2,7 @@
 
 import asyncio
 import threading
+from contextlib import ExitStack
 from dataclasses import dataclass
 from typing import Any
 
@@ -86,12 +87,15 @@ def test_a_request_that_is_being_answered_is_not_cut_off(clock: Clock) -> None:
             await send({"type": "http.response.body"})
 
     limits = Limits(Share(in_all=2, by_address=2), patience=0.05)
-    with serving(slow, limits=limits) as url:
+    refused: list[str] = []
+    with serving(slow, refused.append, limits) as url, ExitStack() as afterwards:
+        afterwards.callback(go.set)  # else the server could not end after a failed assertion
         first = connect(url, UNFINISHED + THE_REST)
         assert begun.wait()
         clock.runs = True
         for _ in range(2):  # then the server has looked at the first one twice
             assert b" 408 " in answer(connect(url))
+        assert refused == ["too-slow"] * 2
         clock.runs = False
         begun.clear()
         second = connect(url, UNFINISHED + THE_REST)
