@@ -27,7 +27,7 @@ _INSERT_TEXTS = "INSERT OR IGNORE INTO texts VALUES {}"
 _ERASE = "DELETE FROM texts WHERE id IN ({})"
 _SETTLE = """UPDATE entries SET recorded_at = column2, first = column3, hash = column4
     FROM (VALUES {}) WHERE idx = column1"""
-# With IN, SQLite would first build a temporary table of the keys.
+# With IN, SQLite would first build a temporary table of the keys. CROSS makes them the outer loop.
 _KNOWN = """SELECT kind, key, recorded_at FROM (VALUES {}) CROSS JOIN entries ON key = column1
     WHERE first = 1"""
 _SLOTS = """SELECT e.idx, term, kind, key, payload, stamped_at, mark,

@@ -17,6 +17,8 @@ def salt() -> bytes:
     """Each call gets its own random bytes, in any thread or forked process."""
     while True:
         try:
-            return fresh_salt(wall_clock(), _unused.pop())
+            random = _unused.pop()  # atomic, unlike a look at the length before it
         except IndexError:
             _unused.extend(_BLOCK.unpack(os.urandom(_BLOCK.size)))
+        else:
+            return fresh_salt(wall_clock(), random)

@@ -53,7 +53,7 @@ class Hook:
 
 
 class Answer(NamedTuple):
-    """``outcome`` is its name in the metrics, ``says`` its text."""
+    """``outcome`` is its name in the metrics, ``says`` its text. A tuple, since that is a cheap key for a cache."""
 
     status: int
     outcome: str

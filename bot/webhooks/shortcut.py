@@ -31,7 +31,6 @@ class Shortcut(HttpToolsProtocol):
     """``_held``: the body so far of a webhook that uvicorn has not been told of; only while one piece is parsed."""
 
     _held: list[bytes] | None = None
-    _task: asyncio.Task[None]
 
     def data_received(self, data: bytes) -> None:
         super().data_received(data)
@@ -72,8 +71,7 @@ class Shortcut(HttpToolsProtocol):
         keep_alive = self.parser.should_keep_alive() and self.parser.get_http_version() != "1.0"
         cycle = _Cycle(self.scope, keep_alive)
         self._held, self.cycle = None, cycle  # type: ignore[assignment]
-        self._task = self.loop.create_task(self._answer(door, headers, body, cycle))
-        self.tasks.add(self._task)
+        self.tasks.add(self.loop.create_task(self._answer(door, headers, body, cycle)))
 
     async def _answer(
         self, door: Door, headers: dict[bytes, bytes], body: bytes, cycle: _Cycle
@@ -83,7 +81,7 @@ class Shortcut(HttpToolsProtocol):
         except BaseException:  # as uvicorn does, also when it cancels the request at its end
             self.logger.exception("Exception while receiving a webhook")
             answer, cycle.keep_alive = _BROKEN, False
-        self.tasks.discard(self._task)  # a done callback would cost another turn of the loop
+        self.tasks.discard(asyncio.current_task(self.loop))  # cheaper than a done callback
         if self.transport.is_closing():
             return
         self.transport.write(

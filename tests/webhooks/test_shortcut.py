@@ -4,8 +4,8 @@ import asyncio
 import re
 import threading
 from collections.abc import Iterator
+from queue import SimpleQueue
 from typing import Any
-from weakref import WeakSet
 
 import pytest
 
@@ -43,7 +43,7 @@ def chunks(body: bytes) -> Iterator[bytes]:
 
 
 def undated(answered: bytes) -> bytes:
-    return re.sub(rb"date: .*\r\n", b"", answered)
+    return re.sub(rb"date: .*\r\n", b"date\r\n", answered)
 
 
 def statuses(answered: bytes) -> list[int]:
@@ -121,21 +121,32 @@ def test_a_connection_is_used_again(shortcuts: list[bytes]) -> None:
     assert shortcuts == [BODY, BODY]
 
 
-def test_the_server_forgets_the_task_of_an_answered_webhook(shortcuts: list[bytes]) -> None:
-    house, tasks = House(), WeakSet[Any]()
+@pytest.mark.parametrize("hangs_up", [False, True])
+def test_the_server_holds_the_task_of_a_webhook_only_while_it_runs(
+    hangs_up: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    connections: list[Shortcut] = []
+    held: SimpleQueue[int] = SimpleQueue()
+    start = Shortcut._start
+
+    def noted(self: Shortcut, *request: Any) -> None:
+        connections.append(self)
+        start(self, *request)
+
+    monkeypatch.setattr(Shortcut, "_start", noted)
 
     async def propose(proposal: Proposal) -> None:
-        tasks.add(asyncio.current_task())
+        (connection,) = connections
+        held.put(len(connection.tasks))
+        while hangs_up and not connection.transport.is_closing():  # noqa: ASYNC110 it has no event
+            await asyncio.sleep(0)
+        connection.loop.call_soon(lambda: held.put(len(connection.tasks)))
 
-    with serving(Front(house.door(propose), House().front())) as url:
-        connection = connect(url)
-        for _ in range(5):
-            connection.sendall(KEPT_OPEN + BODY)
-            assert b"\r\ndate: " in connection.recv(1_000)
-        kept = len(tasks)
-        connection.close()
-
-    assert (kept, len(shortcuts)) == (1, 5), "a connection keeps only its last task"
+    front = Front(House().door(propose), House().front())
+    with serving(front) as url, connect(url, KEPT_OPEN + BODY) as client:
+        if hangs_up:
+            client.close()
+        assert [held.get(), held.get()] == [1, 0]
 
 
 def test_a_webhook_that_waits_for_the_disk_when_the_server_ends_is_not_answered_202(
