@@ -7,12 +7,12 @@ from dataclasses import replace
 from pathlib import Path
 
 import structlog
-import uvloop
 
 from benchmarks.servers.run import until_told
 from bot.app import Tempo
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings
+from bot.event_loop import new_event_loop
 from bot.github.limits import Limits
 from bot.running import running
 from bot.vocabulary import Duration
@@ -42,5 +42,5 @@ if __name__ == "__main__":
         wrapper_class=structlog.make_filtering_bound_logger("warning"),
         logger_factory=structlog.PrintLoggerFactory(sys.stderr),
     )
-    with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
         runner.run(river())

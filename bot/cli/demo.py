@@ -18,10 +18,10 @@ from typing import Any, TypeVar
 import apsw
 import click
 import structlog
-import uvloop
 
 from bot.cli.stories import SHOWN, TEAM, read_story, story_path, wrong_story
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
+from bot.event_loop import new_event_loop
 from bot.lab.audit.projection import Projection
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.chaos import Chaos
@@ -99,7 +99,7 @@ def demo_command(**chosen: Any) -> int:
             "--chaos and --sabotage work with one replica; `ecos simulate` injects faults into a group."
         )
     try:
-        with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
+        with asyncio.Runner(loop_factory=new_event_loop) as runner:
             return runner.run(_give(programme))
     except UserMistake as mistake:
         raise wrong_story(programme.story, mistake) from mistake

@@ -13,7 +13,6 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import click
-import uvloop
 from immutables import Map
 
 from bot.cli import sandbox_folder as files
@@ -23,6 +22,7 @@ from bot.config.clock import wall_clock
 from bot.config.folder import key_in, ledger_in, local_group_in
 from bot.config.values import http_address, key_file
 from bot.errors import Misconfigured, UserMistake
+from bot.event_loop import new_event_loop
 from bot.lab.demo.dashboard import port_beside
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.records import Repository, User
@@ -73,7 +73,7 @@ def sandbox_command(
     path = story_path(story)
     try:
         told, options = read_story(path), Options(port, Path(data), webhook, secret_file)
-        with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
+        with asyncio.Runner(loop_factory=new_event_loop) as runner:
             runner.run(_serve(told, options))
     except UserMistake as mistake:
         raise wrong_story(path, mistake) from mistake

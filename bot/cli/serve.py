@@ -8,7 +8,6 @@ from pathlib import Path
 
 import click
 import structlog
-import uvloop
 
 from bot.app import Ground
 from bot.cli.supervised import end_with_parent, supervised
@@ -20,6 +19,7 @@ from bot.config.pbft import PbftFile, read_member_file
 from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
 from bot.errors import BrokenInvariant, Misconfigured, Outage
+from bot.event_loop import new_event_loop
 from bot.github.app_auth import load_key
 from bot.group.local import Shared
 from bot.running import Running, running
@@ -65,7 +65,7 @@ def serve(
         log.warning(name, doubt=advice)
     for doubt in doubts(settings.policy) if settings.policy else ():
         log.warning("ECOS_ECOSYSTEM", doubt=doubt)
-    with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
         runner.run(_serve(settings, supervised(shared) if shared else None))
 
 

@@ -9,12 +9,12 @@ import sys
 from pathlib import Path
 
 import structlog
-import uvloop
 
 from bot.app import Ground
 from bot.cluster.collector import calm_collector
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import Settings
+from bot.event_loop import new_event_loop
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.liar import Liar
 from bot.lab.demo.tempo import APP_ID, SECRET, TEMPO
@@ -43,4 +43,5 @@ async def main(path: str, folder: str, api: str, clock: str, character: str) -> 
 
 if __name__ == "__main__":
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
-    uvloop.run(main(*sys.argv[1:]))
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        runner.run(main(*sys.argv[1:]))

@@ -1,0 +1,44 @@
+"""A peer may reset a connection in any turn of the event loop; a call to GitHub still has an outcome."""
+
+import asyncio
+import socket
+import struct
+from select import select
+
+from bot.event_loop import new_event_loop
+from bot.github.app_auth import Token
+from bot.github.client import GithubkitClient
+from bot.github.port import Call, NoAnswer, Outcome
+from bot.lab.demo.chaos import CLIENT_TIMEOUT
+from bot.vocabulary import Instant
+
+TURNS = 40
+
+
+async def reset_after(turns: int, client: GithubkitClient, server: socket.socket) -> Outcome:
+    """Reset the connection of a call so many turns after it was accepted."""
+    calling = asyncio.create_task(client.send(Call(None, "GET", "/app")))
+    while not select([server], [], [], 0)[0]:
+        if calling.done():
+            return calling.result()
+        await asyncio.sleep(0)
+    with server.accept()[0] as peer:
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        peer.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    return await calling
+
+
+def test_a_reset_in_any_turn_is_no_answer() -> None:
+    async def calls(server: socket.socket) -> list[Outcome]:
+        url, token = f"http://127.0.0.1:{server.getsockname()[1]}", Token("t", Instant(2**60))
+        async with GithubkitClient(url, token, timeout=CLIENT_TIMEOUT) as client:
+            return [await reset_after(n, client, server) for n in range(TURNS)]
+
+    with (
+        socket.create_server(("127.0.0.1", 0)) as server,
+        asyncio.Runner(loop_factory=new_event_loop) as runner,
+    ):
+        outcomes = runner.run(calls(server))
+
+    assert {type(one) for one in outcomes} == {NoAnswer}
