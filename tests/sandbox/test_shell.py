@@ -89,9 +89,10 @@ async def test_what_a_person_does_by_control_reaches_the_hook(world: World) -> N
     assert "Dance" in wrong.json()["message"]
 
 
-async def test_a_hook_that_is_away_is_a_failed_delivery(world: World) -> None:
+@pytest.mark.parametrize("url", [None, "http://127.0.0.1:no-port/"])
+async def test_a_hook_that_is_away_is_a_failed_delivery(world: World, url: str | None) -> None:
     async with (
-        shell.running(world, None, None, Clock()) as sandbox,
+        shell.running(world, url, None, Clock()) as sandbox,
         httpx.AsyncClient(base_url=sandbox.url) as client,
     ):
         world.act(acts.Comment("tom", WAZAA, 29, "hi"), START)

@@ -149,11 +149,12 @@ class Sandbox:
                     headers = dict(hook.headers)
                     answer = await client.post(self.webhook_url, content=hook.body, headers=headers)
                     status = answer.status_code
-        except httpx.TransportError:
+        except (httpx.TransportError, httpx.InvalidURL):
             status = 0  # recorded as a failed delivery, as on GitHub
-        self.world.delivered(hook, status, self.clock())
-        self.delivered(hook, status)
-        self.touched()
+        finally:  # after any other error too, or the delivery would never be listed
+            self.world.delivered(hook, status, self.clock())
+            self.delivered(hook, status)
+            self.touched()
 
 
 def create_sandbox(
