@@ -13,7 +13,7 @@ from bot.vocabulary import Index, Instant
 
 _FIXED = Struct(">QQqBIII")
 _SHA256 = sha256()
-"""Copied for each entry, which takes half the time of making a new one."""
+"""Copied for each entry, since OpenSSL sets up a new one more slowly."""
 
 
 def link(previous: bytes, committed: Committed) -> bytes:

@@ -17,7 +17,7 @@ def salt() -> bytes:
     """Each call gets its own random bytes, in any thread or forked process."""
     while True:
         try:
-            random = _unused.pop()  # atomic, unlike a look at the length before it
+            random = _unused.pop()  # no check before it: another thread could take the last
         except IndexError:
             _unused.extend(_BLOCK.unpack(os.urandom(_BLOCK.size)))
         else:

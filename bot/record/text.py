@@ -17,7 +17,7 @@ SALT_BYTES = 16
 """Of these, the ten after the lead are random and secret."""
 _DIGITS = 64 - 2 * LEAD_BYTES
 _SHA256 = sha256()
-"""Copied for each text, which takes half the time of making a new one."""
+"""Copied for each text, since OpenSSL sets up a new one more slowly."""
 
 
 @dataclass(frozen=True, slots=True, order=True)

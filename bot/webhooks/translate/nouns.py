@@ -159,7 +159,7 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 def instant(at: datetime) -> Instant:
-    since = at - _EPOCH  # dividing it by a millisecond is slower
+    since = at - _EPOCH  # adding its fields is faster than dividing by a timedelta
     return Instant(since.days * 86_400_000 + since.seconds * 1000 + since.microseconds // 1000)
 
 
