@@ -2,9 +2,13 @@
 
 import asyncio
 import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from ipaddress import ip_address
+from itertools import product
 from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -15,8 +19,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from bot.cluster.etcd import founding
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
+from bot.cluster.etcd.gateway import Gateway, cancel
 from bot.cluster.mesh import certificates
-from bot.cluster.outcome import OutcomeUnknown, Stopped
+from bot.cluster.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.errors import Misconfigured, Outage
 from bot.record.text import salted
 from tests.cluster.etcd_group import PATIENT, founded, keys_in, memory, said, until
@@ -44,6 +49,13 @@ def pem_files(folder: Path) -> tuple[Path, Path, Path]:
     server.write_text(certificates._pem(key, signed))
     client.write_text(authority.issue("ecos"))
     return ca, server, client
+
+
+@contextmanager
+def with_tls(ca: Path, server: Path, client: Path) -> Iterator[tuple[EtcdCluster, EtcdAddress]]:
+    tls = (f"--cert-file={server}", f"--key-file={server}", f"--trusted-ca-file={ca}")
+    with EtcdCluster(1, *tls, "--client-cert-auth", scheme="https") as etcd:
+        yield etcd, replace(etcd.address(), ca=ca, certificate=client, key=client)
 
 
 def test_tls_works_and_each_mistake_is_explained(
@@ -77,9 +89,49 @@ def test_tls_works_and_each_mistake_is_explained(
             await check(good)
 
     ca, server, client = pem_files(tmp_path)
-    tls = (f"--cert-file={server}", f"--key-file={server}", f"--trusted-ca-file={ca}")
-    with EtcdCluster(1, *tls, "--client-cert-auth", scheme="https") as etcd:
-        asyncio.run(story(replace(etcd.address(), ca=ca, certificate=client, key=client)))
+    with with_tls(ca, server, client) as (etcd, good):
+        asyncio.run(story(good))
+
+
+class RecordingLoop(asyncio.SelectorEventLoop):
+    def __init__(self) -> None:
+        super().__init__()
+        self.opened: list[asyncio.Transport] = []
+
+    async def create_connection(self, *args: Any, **options: Any) -> Any:
+        transport, protocol = await super().create_connection(*args, **options)
+        self.opened.append(transport)
+        return transport, protocol
+
+
+def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def interrupt(turns: int, *, cancelled: bool) -> None:
+        gateway = Gateway(address)
+        calling = asyncio.create_task(gateway.call("cluster/member/list", {}))
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        if cancelled:
+            await cancel(calling)
+        await gateway.close()
+        with suppress(asyncio.CancelledError, NoLeader):
+            await calling
+
+    monkeypatch.setattr("bot.cluster.etcd.gateway.PAUSE", 0.005)
+    loop, left_open = RecordingLoop(), []
+    with (
+        with_tls(*pem_files(tmp_path)) as (_, address),
+        asyncio.Runner(loop_factory=lambda: loop) as runner,
+    ):
+        for cancelled, turns in product((True, False), range(20)):
+            runner.run(interrupt(turns, cancelled=cancelled))
+            for transport in (one for one in loop.opened if not one.is_closing()):
+                left_open.append((cancelled, turns))
+                transport.abort()
+
+    assert loop.opened
+    assert left_open == []
 
 
 @pytest.mark.long

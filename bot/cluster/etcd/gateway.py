@@ -7,7 +7,7 @@ import ssl
 from collections.abc import Callable
 from contextlib import suppress
 from time import monotonic
-from typing import cast
+from typing import Any, cast
 
 import httpx
 import structlog
@@ -79,6 +79,7 @@ class Gateway:
             trust_env=False,
             # A node that is cut off from its cluster then refuses at once.
             headers={"Grpc-Metadata-hasleader": "true"},
+            event_hooks={"request": [self._close_if_abandoned]},
         )
 
     @property
@@ -161,6 +162,22 @@ class Gateway:
         if monotonic() > self._warned_at + WARN_EVERY:
             self._warned_at = monotonic()
             _logger.warning(str(error))
+
+    async def _close_if_abandoned(self, request: httpx.Request) -> None:
+        """A request hook. httpx leaks a new socket if its TLS handshake is cancelled or the client is closed first."""
+        new_socket = None
+
+        async def trace(step: str, details: dict[str, Any]) -> None:
+            nonlocal new_socket
+            if step == "connection.connect_tcp.complete":
+                new_socket = details["return_value"]
+            elif new_socket is not None and (
+                step == "connection.start_tls.failed"
+                or (step == "http11.send_request_headers.started" and self._http.is_closed)
+            ):
+                await new_socket.aclose()
+
+        request.extensions["trace"] = trace
 
     async def _watch(self, name: str, changed: Callable[[Stored | None], None]) -> None:
         url, body = _url(self._endpoint, "watch"), {"create_request": self.keys.span(name)}
