@@ -20,6 +20,7 @@ from bot.errors import Misconfigured
 from bot.github.fields import instant
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.tasks import cancel
 from bot.vocabulary import Duration, InstallationId, Instant
 
 BACK_DATED = Duration(60_000)
@@ -132,6 +133,10 @@ class AppAuth:
             flight.add_done_callback(lambda _: self._flights.pop(installation, None))
         # A caller that stops waiting must not cancel the request for the others.
         return await asyncio.shield(flight)
+
+    async def cancel_requests(self) -> None:
+        """End the requests for tokens, which go on when their callers are cancelled."""
+        await cancel(*self._flights.values())
 
     def forget(self, installation: InstallationId, token: Token) -> None:
         """Drop ``token``, which GitHub refused; a newer one that was fetched meanwhile stays."""

@@ -136,6 +136,8 @@ class GithubkitClient:
         error: BaseException | None,
         traceback: TracebackType | None,
     ) -> None:
+        if isinstance(self._auth, AppAuth):
+            await self._auth.cancel_requests()
         if self._pool is not None:
             await self._pool.aclose()
 

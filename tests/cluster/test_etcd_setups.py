@@ -8,7 +8,7 @@ from dataclasses import replace
 from ipaddress import ip_address
 from itertools import product
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 import httpx
 import pytest
@@ -19,11 +19,12 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from bot.cluster.etcd import founding
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
-from bot.cluster.etcd.gateway import Gateway, cancel
+from bot.cluster.etcd.gateway import Gateway
 from bot.cluster.mesh import certificates
 from bot.cluster.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.errors import Misconfigured, Outage
 from bot.record.text import salted
+from bot.tasks import cancel
 from tests.cluster.etcd_group import PATIENT, founded, keys_in, memory, said, until
 from tests.cluster.etcd_servers import EtcdCluster
 
@@ -94,6 +95,8 @@ def test_tls_works_and_each_mistake_is_explained(
 
 
 class RecordingLoop(asyncio.SelectorEventLoop):
+    """Keeps its connections, so that a test sees a leak without the garbage collector."""
+
     def __init__(self) -> None:
         super().__init__()
         self.opened: list[asyncio.Transport] = []
@@ -118,12 +121,14 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
         with suppress(asyncio.CancelledError, NoLeader):
             await calling
 
-    monkeypatch.setattr("bot.cluster.etcd.gateway.PAUSE", 0.005)
-    loop, left_open = RecordingLoop(), []
+    for pause in ("bot.cluster.etcd.gateway.PAUSE", "bot.tasks.AGAIN"):
+        monkeypatch.setattr(pause, 0.005)  # only to save time
+    left_open = []
     with (
         with_tls(*pem_files(tmp_path)) as (_, address),
-        asyncio.Runner(loop_factory=lambda: loop) as runner,
+        asyncio.Runner(loop_factory=RecordingLoop) as runner,
     ):
+        loop = cast("RecordingLoop", runner.get_loop())
         for cancelled, turns in product((True, False), range(20)):
             runner.run(interrupt(turns, cancelled=cancelled))
             for transport in (one for one in loop.opened if not one.is_closing()):

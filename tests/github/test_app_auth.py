@@ -1,4 +1,5 @@
 import asyncio
+import socket
 from collections.abc import Awaitable, Callable
 
 import pytest
@@ -15,6 +16,7 @@ from bot.errors import Misconfigured
 from bot.github.app_auth import AppAuth, Token, load_key
 from bot.github.client import GithubkitClient
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.tasks import cancel
 from tests.github.app import (
     HERE,
     IN_AN_HOUR,
@@ -133,6 +135,20 @@ def test_whoever_gives_up_waiting_leaves_the_token_to_the_others() -> None:
     [outcome], server = scene(minting("one"), play)
     assert isinstance(outcome, Answer)
     assert (server.paths("GET"), mints(server)) == (["/b"], 1)
+
+
+@pytest.mark.parametrize("turns", range(1, 16))
+def test_no_request_for_a_token_outlives_the_client(turns: int) -> None:
+    async def story(url: str) -> None:
+        async with client(url) as github:
+            calling = asyncio.create_task(github.send(get()))
+            for _ in range(turns):
+                await asyncio.sleep(0)
+            await cancel(calling)
+        assert asyncio.all_tasks() == {asyncio.current_task()}
+
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        asyncio.run(story(f"http://127.0.0.1:{silent.getsockname()[1]}"))
 
 
 def test_a_token_is_fetched_again_a_minute_before_it_ends() -> None:

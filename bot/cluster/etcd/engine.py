@@ -8,7 +8,7 @@ from bot.cluster.admission import admit, term_of
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.election import Election, Pace
-from bot.cluster.etcd.gateway import Gateway, cancel
+from bot.cluster.etcd.gateway import Gateway
 from bot.cluster.etcd.layout import NOW
 from bot.cluster.etcd.mirror import Mirror
 from bot.cluster.etcd.sender import Sender
@@ -17,6 +17,7 @@ from bot.cluster.history import History
 from bot.cluster.outcome import NoLeader, Stopped
 from bot.cluster.port import Electorate, Fence, Guarantees, Receipt, Role, Status
 from bot.record.entry import Committed, Proposal
+from bot.tasks import cancel
 from bot.vocabulary import Index, Instant, ReplicaId
 
 _Result = TypeVar("_Result")

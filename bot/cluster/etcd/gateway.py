@@ -16,6 +16,7 @@ from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.keys import Json, Keys, Stored
 from bot.cluster.outcome import NoLeader
 from bot.errors import Misconfigured, Outage
+from bot.tasks import cancel
 
 _logger = structlog.get_logger()
 
@@ -164,18 +165,22 @@ class Gateway:
             _logger.warning(str(error))
 
     async def _close_if_abandoned(self, request: httpx.Request) -> None:
-        """A request hook. httpx leaks a new socket if its TLS handshake is cancelled or the client is closed first."""
-        new_socket = None
+        """A request hook that closes a new connection where httpcore 1.0 leaks it.
+
+        Remove it when ``tests/cluster/test_etcd_setups.py`` passes without it.
+        """
+        connection = None
 
         async def trace(step: str, details: dict[str, Any]) -> None:
-            nonlocal new_socket
+            nonlocal connection
             if step == "connection.connect_tcp.complete":
-                new_socket = details["return_value"]
-            elif new_socket is not None and (
-                step == "connection.start_tls.failed"
-                or (step == "http11.send_request_headers.started" and self._http.is_closed)
-            ):
-                await new_socket.aclose()
+                connection = details["return_value"]
+            # httpcore closes it after an error in the handshake, but not after a cancellation.
+            no_tls = step == "connection.start_tls.failed"
+            # The first step after connecting. Closing the client skipped this connection, since it was not open yet.
+            too_late = step == "http11.send_request_headers.started" and self._http.is_closed
+            if connection is not None and (no_tls or too_late):
+                await connection.aclose()
 
         request.extensions["trace"] = trace
 
@@ -192,15 +197,6 @@ class Gateway:
                             changed(None)
                         case _:
                             self._moved.set()
-
-
-async def cancel(*tasks: "asyncio.Task[object]") -> None:
-    """Return when all have ended. httpx can miss a cancellation that comes together with one of its own."""
-    ended = asyncio.gather(*tasks, return_exceptions=True)
-    while not ended.done():
-        for task in tasks:
-            task.cancel()
-        await asyncio.wait([ended], timeout=PAUSE)
 
 
 def _url(endpoint: str, path: str) -> str:
