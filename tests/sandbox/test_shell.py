@@ -1,5 +1,6 @@
 """The sandbox over real HTTP: the API, the webhooks, the controls and the faults on the wire."""
 
+import asyncio
 import json
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -7,6 +8,7 @@ from pathlib import Path
 
 import httpx
 import pytest
+from structlog.testing import capture_logs
 
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter
@@ -101,6 +103,31 @@ async def test_a_hook_that_is_away_is_a_failed_delivery(world: World, url: str |
             continue
         (one,) = (await client.get("/_sandbox/deliveries")).json()
     assert [tried["status"] for tried in one["attempts"]] == [0]
+
+
+async def test_an_unexpected_error_is_a_failed_delivery_and_a_shutdown_is_none(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    posts, statuses, both = [], [], asyncio.Event()
+
+    async def post(*_: object, **options: object) -> None:
+        posts.append(options)
+        if len(posts) == 1:
+            raise AttributeError
+        both.set()
+        await asyncio.Event().wait()
+
+    monkeypatch.setattr(httpx.AsyncClient, "post", post)
+    with capture_logs() as logs:
+        async with shell.running(world, "http://127.0.0.1/", None, Clock()) as sandbox:
+            sandbox.delivered = lambda _, status: statuses.append(status)
+            for text in ("fails", "is cut off"):
+                world.act(acts.Comment("tom", WAZAA, 29, text), START)
+            sandbox.touched()
+            await both.wait()
+
+    assert statuses == [0]
+    assert [one["event"] for one in logs] == ["the sandbox could not send a webhook"]
 
 
 async def test_a_write_may_be_done_without_an_answer(world: World) -> None:

@@ -15,6 +15,7 @@ from typing import Any
 from urllib.parse import unquote
 
 import httpx
+import structlog
 from starlette.applications import Starlette
 from starlette.middleware import Middleware
 from starlette.requests import Request as HttpRequest
@@ -33,7 +34,10 @@ from bot.lab.sandbox.server import Server, break_off
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
 from bot.research.port import STAND_INS
+from bot.tasks import cancel
 from bot.vocabulary import Instant
+
+log = structlog.get_logger()
 
 Clock = Callable[[], Instant]
 LINES = 20
@@ -131,9 +135,7 @@ class Sandbox:
                     self.write()
                     await self._until_due()
             finally:
-                for task in self.flying:
-                    task.cancel()
-                await asyncio.gather(*self.flying, return_exceptions=True)
+                await cancel(*self.flying)
 
     async def _until_due(self) -> None:
         due = self.world.next_due()
@@ -150,11 +152,12 @@ class Sandbox:
                     answer = await client.post(self.webhook_url, content=hook.body, headers=headers)
                     status = answer.status_code
         except (httpx.TransportError, httpx.InvalidURL):
-            status = 0  # recorded as a failed delivery, as on GitHub
-        finally:  # after any other error too, or the delivery would never be listed
-            self.world.delivered(hook, status, self.clock())
-            self.delivered(hook, status)
-            self.touched()
+            pass  # recorded as a failed delivery, as on GitHub
+        except Exception:  # recorded too, or the delivery would never be listed
+            log.exception("the sandbox could not send a webhook")
+        self.world.delivered(hook, status, self.clock())
+        self.delivered(hook, status)
+        self.touched()
 
 
 def create_sandbox(
