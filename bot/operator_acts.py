@@ -16,6 +16,7 @@ from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Erased, ParkedChoice, Received, Unparked
 from bot.replica import Replica
+from bot.tasks import wait_for
 
 ANSWER_PATIENCE = 30.0
 """Seconds that the terminal waits for its answer."""
@@ -62,7 +63,7 @@ class OperatorActs:
         proposal = codec.encode(Received(OperatorSpoke(operator, words)), cause)
         try:
             await self.ports.log.append([proposal])
-            messages = await asyncio.wait_for(answer, ANSWER_PATIENCE)
+            messages = await wait_for(answer, ANSWER_PATIENCE)
         except TimeoutError:
             raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
         finally:

@@ -1,13 +1,23 @@
-"""Cancels tasks that use httpx."""
+"""Waits and cancels without losing a cancellation. A lost one leaves a loop running, and a shutdown never ends."""
 
 import asyncio
+from collections.abc import Awaitable
+from typing import TypeVar
+
+Result = TypeVar("Result")
 
 AGAIN = 0.2
 """Seconds after which a task that still runs is cancelled again."""
 
 
+async def wait_for(work: Awaitable[Result], seconds: float | None) -> Result:
+    """As ``asyncio.wait_for`` of Python 3.12. That of 3.11 loses a cancellation that comes together with the result."""
+    async with asyncio.timeout(seconds):
+        return await work
+
+
 async def cancel(*tasks: "asyncio.Task[object]") -> None:
-    """Return when all have ended. httpx can miss a cancellation that comes together with one of its own."""
+    """Return when all have ended. With an older anyio, httpx can miss a cancellation that comes with one of its own."""
     ended = asyncio.gather(*tasks, return_exceptions=True)
     while not ended.done():
         for task in tasks:

@@ -217,6 +217,13 @@ def test_no_test_fails_because_the_machine_is_slow() -> None:
     assert limited == LIMITS_IN_SECONDS.keys()
 
 
+def test_waits_use_the_function_that_loses_no_cancellation() -> None:
+    """That is ``bot.tasks.wait_for``."""
+    assert [
+        path_of(file) for file in CODE if re.search(r"asyncio\.wait_for\(", file.read_text("utf-8"))
+    ] == []
+
+
 def test_the_locks_agree_with_one_another_and_cover_what_is_asked_for() -> None:
     locks = {
         name: set(re.findall(r"^[a-z0-9.-]+==[^ ]+", lock.read_text("utf-8"), re.MULTILINE))

@@ -24,6 +24,7 @@ from bot.record.payload import Decided, Done, Erased, Failed, ParkedChoice, Rece
 from bot.record.text import Place, Text, salted
 from bot.replica import Replica
 from bot.state.claims import CLAIMS, Holder
+from bot.tasks import wait_for
 from bot.vocabulary import Index, IssueId, TextId
 
 LOOK = 0.02
@@ -56,7 +57,7 @@ class Calls:
         self._noting.add(cause)
         try:
             with suppress(Outage, TimeoutError):
-                await asyncio.wait_for(self._send(cause, ClaimRefused(said.item, by), ()), BRIEFLY)
+                await wait_for(self._send(cause, ClaimRefused(said.item, by), ()), BRIEFLY)
         finally:
             self._noting.discard(cause)
 

@@ -32,6 +32,7 @@ from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.sessions.service import Sessions
 from bot.state.claims import TERMINAL, Claim, deciding_pull, taken
+from bot.tasks import wait_for
 from bot.vocabulary import Duration, Index, IssueId, RepoId
 
 MOST_CLAIMS = 20
@@ -78,7 +79,7 @@ class Desk:
             raise
         if isinstance(arguments, LOCAL):
             with suppress(Outage, TimeoutError):  # these work without the log
-                await asyncio.wait_for(self._renew(caller.claims()), BRIEFLY)
+                await wait_for(self._renew(caller.claims()), BRIEFLY)
         else:
             await self._renew(caller.claims())
         return await self._tools[type(arguments)](caller, arguments)

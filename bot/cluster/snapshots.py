@@ -13,6 +13,7 @@ from bot.cluster.history import Snapshot
 from bot.cluster.ledger import Ledger
 from bot.errors import Outage
 from bot.state.model import State
+from bot.tasks import wait_for
 
 log = structlog.get_logger()
 
@@ -32,7 +33,7 @@ async def keep_snapshots(
     saved = state().applied
     while not ending.is_set():
         with suppress(TimeoutError):
-            await asyncio.wait_for(ending.wait(), PAUSE)
+            await wait_for(ending.wait(), PAUSE)
         now = state()
         grown = now.applied - saved
         if grown >= EVERY or (ending.is_set() and grown > 0):

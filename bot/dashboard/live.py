@@ -11,6 +11,7 @@ from starlette.types import Receive, Scope, Send
 
 from bot.dashboard.page import Parts
 from bot.errors import Outage, UserMistake
+from bot.tasks import wait_for
 from bot.webhooks.connection import STREAMS
 from bot.webhooks.share import Share, address_of
 
@@ -68,7 +69,7 @@ class Live:
 
     async def _closes(self) -> bool:
         try:
-            return await asyncio.wait_for(self.closed.wait(), TICK)
+            return await wait_for(self.closed.wait(), TICK)
         except TimeoutError:
             return False
 

@@ -18,6 +18,7 @@ from bot.errors import Outage, UserMistake
 from bot.insight.view import seen_by
 from bot.state import snapshot
 from bot.state.model import State
+from bot.tasks import wait_for
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 SHORT = 2_000
@@ -63,7 +64,7 @@ class Past:
             cwd=Path(__file__).parents[2],
         )
         try:
-            saved, _ = await asyncio.wait_for(process.communicate(), SECONDS)
+            saved, _ = await wait_for(process.communicate(), SECONDS)
         finally:
             if process.returncode is None:
                 process.kill()

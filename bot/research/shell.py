@@ -8,6 +8,7 @@ from threading import Thread
 
 from bot.research.papers import Paper
 from bot.research.port import INTERVALS, Away, Query, ResearchSettings, Service
+from bot.tasks import wait_for
 
 CACHED, DAY = 500, 86_400
 """How many answers are kept, and for how many seconds."""
@@ -70,6 +71,6 @@ class Services:
 
         Thread(target=work, name="research", daemon=True).start()
         try:  # the clients' timeouts do not end an answer that comes byte by byte
-            return await asyncio.wait_for(asyncio.wrap_future(answer), 2 * self._settings.timeout)
+            return await wait_for(asyncio.wrap_future(answer), 2 * self._settings.timeout)
         except TimeoutError:
             raise Away("no answer in time") from None

@@ -15,6 +15,7 @@ from bot.errors import Outage
 from bot.github.port import Call, GitHub
 from bot.github.reader import next_page
 from bot.github.reconcile import Attempt, attempts_call, delivery_call, read_attempts, read_delivery
+from bot.tasks import wait_for
 from bot.vocabulary import AttemptId, DeliveryId
 
 PAGES = 10
@@ -72,7 +73,7 @@ class Deliveries:
             await self._list()
             await asyncio.sleep(pause)
             with suppress(TimeoutError):
-                await asyncio.wait_for(self._asked.wait(), period)
+                await wait_for(self._asked.wait(), period)
 
     async def _list(self) -> None:
         now = asyncio.get_running_loop().time

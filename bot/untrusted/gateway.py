@@ -3,7 +3,6 @@
 ``Gateway`` is the executor's side, ``Relay`` the replica's.
 """
 
-import asyncio
 import json
 import re
 from collections.abc import Awaitable, Callable
@@ -18,6 +17,7 @@ from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.orchestrator.incoming_text import source_of
 from bot.record.inbound import InstallationChanged
 from bot.replica import Replica
+from bot.tasks import wait_for
 from bot.untrusted.progress import Progress
 from bot.vocabulary import DeliveryId, InstallationId
 
@@ -60,7 +60,7 @@ class Gateway:
         if found is None or method != ("POST" if found[2] else "GET"):
             return None
         try:
-            await asyncio.wait_for(self._progress.reach(applied), _BEHIND)
+            await wait_for(self._progress.reach(applied), _BEHIND)
         except TimeoutError:
             raise Outage("the executor is behind the replicas") from None
         installation = InstallationId(int(found[1]))

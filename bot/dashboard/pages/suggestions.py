@@ -1,6 +1,5 @@
 """Items that look related, with the record that says whether to believe it."""
 
-import asyncio
 from collections.abc import Iterator
 from dataclasses import asdict
 from itertools import islice
@@ -13,6 +12,7 @@ from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.insight import suggestions
 from bot.insight.suggestions import Match, Trial, may_link, record_of, still_open, words_of
 from bot.record.link import Link
+from bot.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, Relation
 
 SHOWN = 20
@@ -94,7 +94,7 @@ async def _answer(viewer: Viewer, request: Request) -> None:
     link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
     said = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
     try:
-        _, refusals = await asyncio.wait_for(request.parts.calls.answered(said, ()), PATIENCE)
+        _, refusals = await wait_for(request.parts.calls.answered(said, ()), PATIENCE)
     except TimeoutError:
         raise Outage("Your answer is not decided yet. Load the suggestions again later.") from None
     if refusals:

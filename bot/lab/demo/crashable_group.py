@@ -22,6 +22,7 @@ from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
 from bot.running import Running
 from bot.state.snapshot import state_hash
+from bot.tasks import wait_for
 from bot.webhooks.server import listen, url_of
 
 NAMES = "abcde"
@@ -163,7 +164,7 @@ class CrashableGroup:
 
     async def _down(self) -> None:
         with suppress(TimeoutError):
-            await asyncio.wait_for(self._hurried.wait(), DOWN_S)
+            await wait_for(self._hurried.wait(), DOWN_S)
 
     async def _until(self, holds: Callable[[], bool]) -> None:
         while not holds():

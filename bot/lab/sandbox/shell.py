@@ -34,7 +34,7 @@ from bot.lab.sandbox.server import Server, break_off
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
 from bot.research.port import STAND_INS
-from bot.tasks import cancel
+from bot.tasks import cancel, wait_for
 from bot.vocabulary import Instant
 
 log = structlog.get_logger()
@@ -141,7 +141,7 @@ class Sandbox:
         due = self.world.next_due()
         wait = None if due is None else max(0.0, (due - self.clock()) / 1000)
         with suppress(TimeoutError):
-            await asyncio.wait_for(self.changed.wait(), wait)
+            await wait_for(self.changed.wait(), wait)
 
     async def _deliver_one(self, client: httpx.AsyncClient, hook: Webhook) -> None:
         status = 0
@@ -295,5 +295,5 @@ class _Api:
             case NoAnswer(kind):
                 if kind != "broken-late":
                     with suppress(TimeoutError):
-                        await asyncio.wait_for(receive(), self.sandbox.silence)
+                        await wait_for(receive(), self.sandbox.silence)
                 await break_off(scope, receive)

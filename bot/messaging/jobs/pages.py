@@ -4,7 +4,6 @@ A worker on another machine gets a token that reads the issues and pull requests
 brings no page, the bot asks GitHub itself: only the bot knows what a refusal means.
 """
 
-import asyncio
 import json
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager
@@ -21,6 +20,7 @@ from bot.messaging.jobs.worker import Perform
 from bot.messaging.rpc.wire import BODY_LIMIT
 from bot.record import codec
 from bot.record.plain import from_plain
+from bot.tasks import wait_for
 from bot.vocabulary import HOUR, InstallationId, Instant, RepoName
 
 PATIENCE = 45.0
@@ -76,9 +76,7 @@ class QueuedPages:
         page = _Page(self, call, call.imports)
         name = sha256(codec.dump((call.installation, call.path, call.query))).hexdigest()[:12]
         try:
-            await asyncio.wait_for(
-                self._dispatcher.do(Job(name, str(call.imports)), page), PATIENCE
-            )
+            await wait_for(self._dispatcher.do(Job(name, str(call.imports)), page), PATIENCE)
         except TimeoutError:
             structlog.get_logger().warning(
                 f"no worker brought a page of {call.imports}, so ecos reads it"
