@@ -17,7 +17,7 @@ async def wait_for(work: Awaitable[Result], seconds: float | None) -> Result:
 
 
 async def cancel(*tasks: "asyncio.Task[object]") -> None:
-    """Return when all have ended. With an older anyio, httpx can miss a cancellation that comes with one of its own."""
+    """Return when all have ended. Cancels repeatedly, since a library may swallow a cancellation."""
     ended = asyncio.gather(*tasks, return_exceptions=True)
     while not ended.done():
         for task in tasks:

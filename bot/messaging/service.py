@@ -35,6 +35,7 @@ from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant, TokenChanged
 from bot.record.payload import Payload
 from bot.state.model import State
+from bot.tasks import cancel
 
 PAUSE = 1.0
 """Seconds before a part that failed is started again."""
@@ -183,11 +184,7 @@ class Messaging(Collector):
         self._parts[name] = part, asyncio.create_task(_keep_running(name, part))
 
     async def _stop(self, *names: str) -> None:
-        tasks = {self._parts.pop(name)[1] for name in names if name in self._parts}
-        while tasks:  # a library may swallow a cancellation
-            for task in tasks:
-                task.cancel()
-            _, tasks = await asyncio.wait(tasks, timeout=PAUSE)
+        await cancel(*(self._parts.pop(name)[1] for name in names if name in self._parts))
 
 
 async def _keep_running(name: str, part: Part) -> None:
