@@ -11,7 +11,10 @@ AGAIN = 0.2
 
 
 async def wait_for(work: Awaitable[Result], seconds: float | None) -> Result:
-    """As ``asyncio.wait_for`` of Python 3.12. That of 3.11 loses a cancellation that comes together with the result."""
+    """Replaces ``asyncio.wait_for``, which in Python 3.11 loses a cancellation that comes together with the result.
+
+    Raises TimeoutError. A coroutine runs in the caller's task, so this may return without yielding.
+    """
     async with asyncio.timeout(seconds):
         return await work
 

@@ -1,27 +1,35 @@
 """A cancellation ends the task, in whichever turn of the event loop it comes."""
 
 import asyncio
+from contextlib import suppress
 
 import pytest
 
 from bot.github.port import Answer, Call
+from bot.github.reconcile import Attempt, attempts_call
+from bot.tasks import cancel
 from bot.untrusted.deliveries import Deliveries
-from bot.vocabulary import DeliveryId
+from bot.vocabulary import AttemptId, DeliveryId, Instant
 
 DAY = 86_400
 
 
 class NoDeliveries:
+    """Lists none, and never answers a request for a payload."""
+
     async def send(self, call: Call) -> Answer:
+        if call.path != attempts_call().path:
+            await asyncio.Event().wait()
         return Answer(200, {}, [])
+
+
+async def pass_turns(count: int) -> None:
+    for _ in range(count):
+        await asyncio.sleep(0)
 
 
 @pytest.mark.parametrize("turns", range(5))
 def test_a_loop_ends_when_it_is_cancelled_just_after_it_was_woken(turns: int) -> None:
-    async def pass_turns(count: int) -> None:
-        for _ in range(count):
-            await asyncio.sleep(0)
-
     async def story() -> None:
         deliveries = Deliveries(NoDeliveries(), print, DAY)
         running = asyncio.create_task(deliveries.run(0, DAY))
@@ -31,5 +39,33 @@ def test_a_loop_ends_when_it_is_cancelled_just_after_it_was_woken(turns: int) ->
         running.cancel()
         await pass_turns(10)
         assert running.cancelled()
+
+    asyncio.run(story())
+
+
+def test_no_request_for_a_payload_outlives_the_reader_of_deliveries() -> None:
+    async def story() -> None:
+        deliveries = Deliveries(NoDeliveries(), print, DAY)
+        attempt = Attempt(AttemptId(1), DeliveryId("one"), Instant(0), "issues", None, 202)
+        running = asyncio.create_task(deliveries.run(0, DAY))
+        asking = asyncio.create_task(deliveries.payload(attempt))
+        await pass_turns(10)
+        await cancel(running, asking)
+        assert asyncio.all_tasks() == {asyncio.current_task()}
+
+    asyncio.run(story())
+
+
+def test_a_task_that_swallows_a_cancellation_gets_another() -> None:
+    async def swallows() -> None:
+        with suppress(asyncio.CancelledError):
+            await asyncio.Event().wait()
+        await asyncio.Event().wait()
+
+    async def story() -> None:
+        task = asyncio.create_task(swallows())
+        await pass_turns(1)
+        await cancel(task)
+        assert task.cancelled()
 
     asyncio.run(story())

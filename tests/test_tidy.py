@@ -35,7 +35,9 @@ NEVER_WRITTEN = {
     "an address of a package registry": r"py(?:pi|thonhosted)\.org|npm(?:js)\.(?:org|com)",
     "a path of somebody's machine": r"(?<![\w.-])/(?:work|root|home/\w+)/",
 }
-LIMIT_IN_SECONDS = r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|\btimeout=[\d.]"
+LIMIT_IN_SECONDS = (
+    r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|bot\.tasks import .*wait_for|\btimeout=[\d.]"
+)
 LIMITS_IN_SECONDS = {
     "tests/research/test_services.py": "its server never answers, so the limit always ends the request",
     "tests/github/test_client.py": "a time-out of the client, against servers that never answer",

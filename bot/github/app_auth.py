@@ -135,7 +135,7 @@ class AppAuth:
         return await asyncio.shield(flight)
 
     async def cancel_requests(self) -> None:
-        """End the requests for tokens, which go on when their callers are cancelled."""
+        """End the requests for tokens, which outlive cancelled callers. Callers that still wait are cancelled."""
         await cancel(*self._flights.values())
 
     def forget(self, installation: InstallationId, token: Token) -> None:

@@ -15,7 +15,7 @@ from bot.errors import Outage
 from bot.github.port import Call, GitHub
 from bot.github.reader import next_page
 from bot.github.reconcile import Attempt, attempts_call, delivery_call, read_attempts, read_delivery
-from bot.tasks import wait_for
+from bot.tasks import cancel, wait_for
 from bot.vocabulary import AttemptId, DeliveryId
 
 PAGES = 10
@@ -68,12 +68,15 @@ class Deliveries:
 
     async def run(self, pause: float, period: float) -> None:
         """Read the list every ``period`` seconds, and after ``pause`` if something was not found."""
-        while True:
-            self._asked.clear()
-            await self._list()
-            await asyncio.sleep(pause)
-            with suppress(TimeoutError):
-                await wait_for(self._asked.wait(), period)
+        try:
+            while True:
+                self._asked.clear()
+                await self._list()
+                await asyncio.sleep(pause)
+                with suppress(TimeoutError):
+                    await wait_for(self._asked.wait(), period)
+        finally:
+            await cancel(*self._payloads.values())  # they go on when their callers are cancelled
 
     async def _list(self) -> None:
         now = asyncio.get_running_loop().time
