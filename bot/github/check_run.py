@@ -165,7 +165,11 @@ async def _newest(task: Task) -> Success | Denied | Later:
 
     path = f"{repository_path(task)}/commits/{run.commit}/check-runs"
     query = (("check_name", run.name), ("filter", "latest"))
-    return await ask(task, Call(task.installation, "GET", path, query), read)
+    seen = await ask(task, Call(task.installation, "GET", path, query), read)
+    if isinstance(seen, Denied) and seen.status == 422:
+        # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
+        return Success(seen.status, None, seen.at, seen.request_id)
+    return seen
 
 
 async def _write(task: Task) -> Success | Denied | Later:

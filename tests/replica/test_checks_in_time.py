@@ -10,12 +10,13 @@ from random import Random
 import pytest
 
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.seed import Identity, seed
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.story import parse_story
 from bot.lab.sandbox.world import World
-from bot.vocabulary import IssueRef, RepoName
+from bot.vocabulary import HOUR, IssueRef, RepoName
 from tests.replica.village import Village, policy, village_store
 from tests.sandbox.client import APP_ID, SECRET, START, public_key
 
@@ -186,6 +187,26 @@ def test_a_commit_that_is_heard_of_after_the_end_counts_nowhere() -> None:
         village.receive(hook)
     village.flow()
     assert village.id("WAZAA#30") not in village.state.heads
+
+
+def test_a_check_is_written_again_while_lists_do_not_show_its_commit() -> None:
+    village = Village(policy=policy(checks="gate"))
+    village.flow()
+    village.act(
+        acts.OpenPull(
+            "anna", RepoName("gerivdb", "WAZAA"), "Pushed later", "Depends-On: FLUENCE#20"
+        )
+    )
+    village.wait(PAUSE)
+    (pull,) = (one for one in named(village.world).values() if one.title == "Pushed later")
+    failing = (Rule(Status(502), path="check-runs$"), Rule(Status(422), "GET", "check-runs$"))
+    village.world.faults = FaultPlan(failing)
+
+    village.act(acts.Push("anna", RepoName("gerivdb", "WAZAA"), pull.at.number))
+    village.wait(HOUR)
+
+    assert not village.world.faults.rules
+    assert wrong(village.world, {}) == {}
 
 
 def test_so_is_each_check_of_the_release_in_the_demo() -> None:
