@@ -6,9 +6,6 @@ from typing import TypeVar
 
 Result = TypeVar("Result")
 
-AGAIN = 0.2
-"""Seconds after which a task that still runs is cancelled again."""
-
 
 async def wait_for(work: Awaitable[Result], seconds: float | None) -> Result:
     """Replaces ``asyncio.wait_for``, which in Python 3.11 loses a cancellation that comes together with the result.
@@ -19,10 +16,13 @@ async def wait_for(work: Awaitable[Result], seconds: float | None) -> Result:
         return await work
 
 
-async def cancel(*tasks: "asyncio.Task[object]") -> None:
-    """Return when all have ended. Cancels repeatedly, since a library may swallow a cancellation."""
+async def cancel(*tasks: "asyncio.Task[object]", again: float = 0.2) -> None:
+    """Return when all have ended; their errors are not raised.
+
+    A library may swallow a cancellation, so it is repeated after ``again`` seconds. That also cuts a clean-up short.
+    """
     ended = asyncio.gather(*tasks, return_exceptions=True)
     while not ended.done():
         for task in tasks:
             task.cancel()
-        await asyncio.wait([ended], timeout=AGAIN)
+        await asyncio.wait([ended], timeout=again)

@@ -184,7 +184,8 @@ class Messaging(Collector):
         self._parts[name] = part, asyncio.create_task(_keep_running(name, part))
 
     async def _stop(self, *names: str) -> None:
-        await cancel(*(self._parts.pop(name)[1] for name in names if name in self._parts))
+        tasks = [self._parts.pop(name)[1] for name in names if name in self._parts]
+        await cancel(*tasks, again=PAUSE)  # a worker needs time to report that its job has stopped
 
 
 async def _keep_running(name: str, part: Part) -> None:

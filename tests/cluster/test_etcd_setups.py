@@ -121,8 +121,7 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
         with suppress(asyncio.CancelledError, NoLeader):
             await calling
 
-    for pause in ("bot.cluster.etcd.gateway.PAUSE", "bot.tasks.AGAIN"):
-        monkeypatch.setattr(pause, 0.005)  # only to save time
+    monkeypatch.setattr("bot.cluster.etcd.gateway.PAUSE", 0.005)  # only to save time
     left_open = []
     with (
         with_tls(*pem_files(tmp_path)) as (_, address),
