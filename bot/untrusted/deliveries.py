@@ -76,7 +76,7 @@ class Deliveries:
                 with suppress(TimeoutError):
                     await wait_for(self._asked.wait(), period)
         finally:
-            await cancel(*self._payloads.values())  # they go on when their callers are cancelled
+            await cancel(*self._payloads.values())  # shielded, so they outlive their callers
 
     async def _list(self) -> None:
         now = asyncio.get_running_loop().time

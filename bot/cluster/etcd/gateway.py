@@ -176,10 +176,10 @@ class Gateway:
             if step == "connection.connect_tcp.complete":
                 connection = details["return_value"]
             # httpcore closes it after an error in the handshake, but not after a cancellation.
-            no_tls = step == "connection.start_tls.failed"
+            handshake_failed = step == "connection.start_tls.failed"
             # The first step after connecting. Closing the client skipped this connection, since it was not open yet.
-            too_late = step == "http11.send_request_headers.started" and self._http.is_closed
-            if connection is not None and (no_tls or too_late):
+            client_closed = step == "http11.send_request_headers.started" and self._http.is_closed
+            if connection is not None and (handshake_failed or client_closed):
                 await connection.aclose()
 
         request.extensions["trace"] = trace
