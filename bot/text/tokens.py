@@ -5,7 +5,8 @@ import unicodedata
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass
 
-ITEM = "§"
+# Markers are white space, so no text can spell one: ``_TOKEN`` skips white space, and folding adds only blanks.
+ITEM = "\t"
 """The word that stands for a group of items."""
 NEW_LINE = "\n"
 

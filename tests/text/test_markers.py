@@ -1,0 +1,52 @@
+"""No character of a text is taken for one of the markers that the readers use."""
+
+import sys
+import unicodedata
+
+import pytest
+
+from bot.text.document import SIGNS
+from bot.text.links import find_links
+from bot.text.reader import read
+from bot.text.relations import grammar
+from bot.text.tokens import ITEM, NEW_LINE, tokens
+from bot.vocabulary import Relation
+
+GRAMMAR = grammar(aliases=("wazaa",))
+
+
+def links(text: str) -> list[tuple[Relation, int]]:
+    return [(claim.relation, claim.mention.number) for claim in find_links(text, GRAMMAR)]
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("See §4 of #2", [(Relation.RELATES, 2)]),
+        ("Depends on #1 (§3). Part of #2", [(Relation.DEPENDS_ON, 1), (Relation.PART_OF, 2)]),
+        ("§3 is late, blocked by #4", [(Relation.DEPENDS_ON, 4)]),
+        ("| rule | where |\n|---|---|\n| order | §4 |", []),
+        ("| a | b |\n|---|---|\n| Blocked by | #3 §4 |", [(Relation.DEPENDS_ON, 3)]),
+    ],
+)
+def test_a_section_sign_is_no_item(text: str, expected: list[tuple[Relation, int]]) -> None:
+    assert links(text) == expected
+
+
+def test_no_character_is_or_is_folded_into_a_marker_among_the_words() -> None:
+    markers = {ITEM, NEW_LINE}
+    changed = "".join(filter(unicodedata.decomposition, map(chr, range(sys.maxunicode + 1))))
+
+    words = [token.word for token in tokens(" ".join([*changed, *markers]))]
+
+    assert len(words) > 4_000
+    assert markers.isdisjoint("".join(words))
+
+
+@pytest.mark.parametrize("sign", ["\x00", "\x01", "\x02"])
+@pytest.mark.parametrize("form", ["a{}b", "# a{}b", "| a{}b |\n|---|", "<div>a{}b", "*a*{}b"])
+def test_a_control_character_is_no_marker_in_a_line(sign: str, form: str) -> None:
+    (line,) = read(form.format(sign)).lines
+
+    assert sign in SIGNS.values()
+    assert line.text.endswith("a\ufffdb")
