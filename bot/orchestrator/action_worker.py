@@ -1,8 +1,8 @@
 """Runs the actions of the outbox, one at a time for each target, and writes their receipts to the log.
 
 The start of an action is committed before its first call that writes. If the replica stops after that, the next one to
-run the action looks at GitHub before it writes. An exception before a write ends the action as failed, as one in a rule
-parks its cause: the next leader would raise it too, and the other actions would never run.
+run the action looks at GitHub before it writes. An exception before a write ends the action as failed, and is
+parked: the next leader would raise it too, and the other actions would never run.
 """
 
 from collections.abc import Callable, Mapping
@@ -16,6 +16,7 @@ from bot.orchestrator.action_queue import ActionQueue
 from bot.orchestrator.action_run import ActionRun, NotYet, Superseded
 from bot.orchestrator.context import Context
 from bot.orchestrator.correction import outdated
+from bot.orchestrator.failures import park
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_worker import ImportWorker
 from bot.orchestrator.performer import earliest, perform, settle
@@ -104,6 +105,7 @@ class ActionWorker:
         try:
             found = self._prepared(action, pending, me, await self._sessions(pending.action))
         except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
+            park(self._context, error, "rendering a write", pending.action.item)
             found = GivenUp(_broke(error), pending.uncertain)
         match found:
             case Task():
@@ -166,6 +168,7 @@ class ActionWorker:
             self._agenda.drop(task.id)
             return
         except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
+            park(context, error, "writing", task.action.item)
             end, refused = GivenUp(_broke(error), run.began), None
         else:
             refused = None if settling else _refused(task, known, end)

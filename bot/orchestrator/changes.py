@@ -9,6 +9,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.readers import Readers, ends, readers
 from bot.orchestrator.situation import Situation
 from bot.record.action import Action
+from bot.record.failure import WorkFailed
 from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue
 from bot.record.link import Link
 from bot.state import silence, window
@@ -70,6 +71,8 @@ def changes(inbound: Inbound, before: State, after: State) -> Changes:
     items = window.changed(before.items, after.items)
     faces = frozenset([item for item in items if _face(before, item) != _face(after, item)])
     swept = inbound.items if isinstance(inbound, SweepDue) else ()
+    if isinstance(inbound, WorkFailed) and inbound.item is not None:
+        swept = (inbound.item,)
     return Changes(
         before,
         after,

@@ -1,7 +1,8 @@
 """Takes each received cause to its decision in the log: gather, decide, agree.
 
-Causes that concern one item are decided in the order of the log; others do not wait for them. An exception in a rule,
-or when the decision is folded on trial, parks its cause: only an entry that is in the log may stop the replica.
+Causes that concern one item are decided in the order of the log; others do not wait for them. An exception while
+gathering, in a rule, or when the decision is folded on trial parks its cause: only an entry that is in the log may stop
+the replica.
 """
 
 from collections import deque
@@ -14,6 +15,7 @@ from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
 from bot.orchestrator.cause_queue import CauseQueue
 from bot.orchestrator.context import Context
+from bot.orchestrator.failures import broken, raised_at
 from bot.orchestrator.gather import GatherDependencies, Gathered, gather
 from bot.orchestrator.incoming_text import is_imported, lane_of, source_of
 from bot.orchestrator.questions import FEWEST_TARGETS, TARGET_LIMIT
@@ -32,6 +34,7 @@ from bot.vocabulary import Duration, InstallationId, Instant
 
 AT_ONCE = Duration(0)
 TOO_LARGE = "its decision is too large for one entry"
+GATHERING, DECIDING = "gathering", "deciding"
 QUICK_DISPUTES, DISPUTE_PAUSE = 6, Duration(4)
 """So often, a disputed cause is decided again after a pause that doubles from this one, and without a warning."""
 OUTAGE = "outage: "
@@ -152,6 +155,8 @@ class DecisionWorker:
             gathered = await gather(work.inbound, self._around, work, work.targets)
         except Outage as outage:
             return await self._postponed(work, str(outage))
+        except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on
+            return await self._park(cause, broken(error, GATHERING), error)
         await context.locks.free(gathered.wanted)
         waiting = context.state.waiting.get(cause)
         if waiting is None:  # with PBFT, a decision of the previous primary can still be committed
@@ -162,12 +167,12 @@ class DecisionWorker:
             decided = decision_on(cause, work.inbound, gathered, context.state, context.now)
             # folded on trial first: what cannot be folded must not reach the log
             writes = evolve.writes(context.state, decided) if decided else frozenset()
-        except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on
-            return await self._park(cause, broken(error))
-        if decided is None:
+            proposal = decided and context.own.encode(decided, cause, gathered.texts)
+        except Exception as error:  # noqa: BLE001 as above
+            return await self._park(cause, broken(error, DECIDING), error)
+        if proposal is None:
             work.answers = ResponseCache()  # what they say may be out of date
             return AT_ONCE
-        proposal = context.own.encode(decided, cause, gathered.texts)
         if len(proposal.payload) > ENTRY_LIMIT:
             return await self._take_less(work, gathered, len(proposal.payload))
         with context.locks.held(writes):
@@ -210,8 +215,9 @@ class DecisionWorker:
             return await self._park(work.cause, TOO_LARGE)
         return AT_ONCE
 
-    async def _park(self, cause: str, reason: str) -> Duration | None:
-        self._context.warn(f"parked {cause}: {reason}; see `ecos parked`")
+    async def _park(self, cause: str, reason: str, bug: Exception | None = None) -> Duration | None:
+        where = f" ({raised_at(bug)})" if bug else ""
+        self._context.warn(f"parked {cause}: {reason}{where}; see `ecos parked`")
         await self._context.propose(Parked(cause, reason), cause)
         return None
 
@@ -225,11 +231,6 @@ def lane_for(inbound: Inbound, cause: str) -> Hashable:
     if source is None:
         return cause
     return source.repository.id if source.repository else ("installation", source.installation)
-
-
-def broken(error: Exception) -> str:
-    """The reason for a cause that is parked because of a bug."""
-    return f"{type(error).__name__} while deciding"
 
 
 def fewer_targets(targets: int, gathered: Gathered, size: int) -> int:

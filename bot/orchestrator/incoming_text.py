@@ -8,6 +8,7 @@ from typing import assert_never
 
 from bot.frozen import dataclass, replace
 from bot.record.fact import GONE
+from bot.record.failure import WorkFailed
 from bot.record.inbound import (
     Actor,
     CheckAsked,
@@ -125,7 +126,7 @@ def lane_of(inbound: Inbound) -> IssueId | None:
             return inbound.pull
         case RepositoryChanged() | InstallationChanged() | CheckAsked() | Pushed() | WorkflowRan():
             return None
-        case FeatureInbound():
+        case FeatureInbound() | WorkFailed():
             return inbound.item
         case OperatorSpoke() | SweepDue() | ImportEnded():
             return None

@@ -10,6 +10,7 @@ from bot.orchestrator.action_worker import ActionWorker
 from bot.orchestrator.context import Context
 from bot.orchestrator.decision_worker import DecisionWorker
 from bot.orchestrator.erase_worker import EraseWorker
+from bot.orchestrator.failures import restarted
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_worker import ImportWorker
@@ -100,8 +101,10 @@ class Leader:
             self._reconciling,
             EraseWorker(context),
         )
-        for run in (*(work.run for work in works), *(work.run for work in self._features)):
-            context.scheduler.start(run())
+        for work in works:
+            context.scheduler.start(work.run())
+        for feature in self._features:
+            context.scheduler.start(restarted(context, type(feature).__name__, feature.run))
         self._sweep()
 
     def dismiss(self) -> None:

@@ -12,13 +12,15 @@ from bot.frozen import dataclass, replace
 from bot.github.port import Call, Outcome
 from bot.orchestrator.context import Context
 from bot.orchestrator.decision_worker import (
+    DECIDING,
+    GATHERING,
     OUTAGE,
     TOO_LARGE,
-    broken,
     decision_on,
     fewer_targets,
     lane_for,
 )
+from bot.orchestrator.failures import broken
 from bot.orchestrator.gather import GatherDependencies, gather
 from bot.orchestrator.incoming_text import source_of
 from bot.orchestrator.questions import FEWEST_TARGETS, TARGET_LIMIT
@@ -110,15 +112,20 @@ class Recheck:
         inbound, targets = self.context.inbounds[cause], TARGET_LIMIT
         while targets >= FEWEST_TARGETS:
             around = changed(self.around, salt=salts_of(proposal))
-            gathered = await gather(inbound, around, self, targets)
+            try:
+                gathered = await gather(inbound, around, self, targets)
+            except Outage:
+                raise
+            except Exception as error:  # noqa: BLE001 as in DecisionWorker
+                return codec.encode(Parked(cause, broken(error, GATHERING)), cause)
             self.around.app, state = around.app, self.context.state
             try:
                 if (decided := decision_on(cause, inbound, gathered, state, at)) is None:
                     return None
                 evolve.writes(state, decided)
+                own = codec.encode(decided, cause, gathered.texts)
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
-                return codec.encode(Parked(cause, broken(error)), cause)
-            own = codec.encode(decided, cause, gathered.texts)
+                return codec.encode(Parked(cause, broken(error, DECIDING)), cause)
             if len(own.payload) <= ENTRY_LIMIT:
                 return own
             targets = fewer_targets(targets, gathered, len(own.payload))

@@ -8,6 +8,7 @@ what is known.
 from enum import StrEnum
 
 from bot.frozen import dataclass
+from bot.record.failure import WorkFailed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
@@ -288,4 +289,4 @@ class CrewInbound(FeatureInbound):
         return None
 
 
-Inbound = Webhook | OperatorSpoke | SweepDue | ImportEnded | TextDue | FeatureInbound
+Inbound = Webhook | OperatorSpoke | SweepDue | ImportEnded | TextDue | WorkFailed | FeatureInbound

@@ -19,6 +19,7 @@ from bot.record.clients import InboxRead, TokenChanged
 from bot.record.comment_place import place_in
 from bot.record.effect import Effect, effect_in
 from bot.record.entry import Committed, Entry, EntryRow
+from bot.record.failure import WorkFailed
 from bot.record.group import GroupChanged
 from bot.record.inbound import FeatureInbound, ImportEnded, Inbound, OperatorSpoke, SweepDue
 from bot.record.payload import (
@@ -103,6 +104,8 @@ def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
     match payload:
         case Decided():
             _decide(branch, payload, index)
+        case Received(WorkFailed(reason, _, repo)):
+            branch.waiting = branch.waiting.set(key, Waiting(index, reason, 0, repo))
         case Received():
             erasing.doom_late(branch, payload.inbound, key, index)
             _await(branch, key, index, _repo(payload.inbound))
@@ -214,7 +217,7 @@ def _carry_out(branch: State, decided: Decided | Effect[Any], index: Index) -> N
 
 def _repo(inbound: Inbound) -> RepoId | None:
     match inbound:
-        case OperatorSpoke() | SweepDue():
+        case OperatorSpoke() | SweepDue() | WorkFailed():
             return None
         case ImportEnded(repo):
             return repo

@@ -76,7 +76,7 @@ async def test_without_a_bot_it_looks_at_what_is_there(
     assert "wrong  ECOS_PRIVATE_KEY: is no private key in PEM" in out
     assert "wrong  ledger: ECOS_DATA_DIR: no ledger in " in fresh
     assert "ok     log: 3 entries, all intact" in out
-    assert "warn   parked: 1 webhooks could not be handled" in out
+    assert "warn   parked: 1 event could not be handled" in out
     assert "ok     deliveries: none missing" in out
     assert "so GitHub was not asked" in out
     assert "no key" not in out

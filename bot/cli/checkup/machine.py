@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
+from bot.cli.formatting import counted
 from bot.cli.loopback import ready
 from bot.cluster.reader import LedgerReader
 from bot.config.settings import KEY, KEY_PATH, VARIABLES, misspelt, read_settings
@@ -85,7 +86,8 @@ def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
     stuck = parked(state)
     if stuck:
         yield warn(
-            "parked", f"{len(stuck)} webhooks could not be handled: `ecos parked` lists them"
+            "parked",
+            f"{counted(len(stuck), 'event')} could not be handled: `ecos parked` lists them",
         )
     else:
         yield ok("parked", "nothing")

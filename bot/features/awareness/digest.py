@@ -11,6 +11,7 @@ from bot.insight.signal import Line
 from bot.orchestrator.adoption import adopted
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.failures import park
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.situation import Situation
@@ -82,6 +83,10 @@ class DigestWriter(FeatureWorker):
         words = {body: context.words(body) for body in bodies if body}
         where = state.repositories[item.repo].snapshot
         readers = Audience(state, words.get, context.pages, where, context.now)
-        lines = await context.in_thread(partial(_lines, readers))
+        try:
+            lines = await context.in_thread(partial(_lines, readers))
+        except Exception as error:  # noqa: BLE001 whatever it is, the other digests go on
+            park(context, error, "making a digest", item)
+            lines = ()
         cause = f"digest:{item.repo}/{item.number}@{state.applied}"
         await context.propose(Received(DigestDue(item, due, lines)), cause)

@@ -14,6 +14,7 @@ from bot.features.drafts.table import OPEN, SEEN, Draft, open_at, seen_at
 from bot.orchestrator import repo_settings
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
+from bot.orchestrator.failures import park
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.scheduler import Signal
@@ -106,6 +107,13 @@ class MasterWatcher(FeatureWorker):
         return sorted({*SEEN.of(self._context.state), *(named if len(named) > 1 else ())})
 
     def _compare(self, item: IssueId) -> Report | None:
+        try:
+            return self._difference(item)
+        except Exception as error:  # noqa: BLE001 whatever it is, the other master issues go on
+            park(self._context, error, "comparing master issues", item)
+            return None
+
+    def _difference(self, item: IssueId) -> Report | None:
         context, state = self._context, self._context.state
         undecided = (one for one in context.inbounds.values() if isinstance(one, Report))
         if item not in state.items or any(one.item == item for one in undecided):

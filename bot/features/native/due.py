@@ -13,6 +13,7 @@ from bot.orchestrator.changes import Changes
 from bot.orchestrator.readers import Readers, ends
 from bot.orchestrator.situation import Situation
 from bot.record.action import Action
+from bot.record.failure import WorkFailed
 from bot.record.inbound import (
     Inbound,
     InstallationChanged,
@@ -113,7 +114,7 @@ def _lets(inbound: Inbound, moved: bool) -> bool:
             return not present
         case RepositoryChanged() | InstallationChanged():
             return moved
-        case SweepDue():
+        case SweepDue() | WorkFailed():
             return True
         case _:
             return False
@@ -124,7 +125,7 @@ def _let_in(link: Link, inbound: Inbound, told: Readers) -> bool:
     match inbound:
         case RelationChanged(link=gone):
             return all(told.know(ends(gone), end) for end in ends(link))
-        case SweepDue():
+        case SweepDue() | WorkFailed():
             return True
         case _:
             return all(told.hear(end) for end in ends(link))

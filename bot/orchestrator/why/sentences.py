@@ -12,6 +12,7 @@ from bot.record.action import (
 )
 from bot.record.detail import Ended
 from bot.record.fact import Fact
+from bot.record.failure import WorkFailed
 from bot.record.inbound import (
     CheckAsked,
     CommentDeleted,
@@ -96,6 +97,8 @@ class Sentences(LogText):
                 return f"all that {self.repository(repo)} held was listed"
             case SweepDue(items):
                 return f"{len(items)} items are to be checked again"
+            case WorkFailed(reason, item):
+                return f"{reason} at {self.item(item)}" if item else reason
             case FeatureInbound():
                 return sentence(inbound, self)
             case _:
