@@ -1,7 +1,7 @@
 """The smallest client of the world: signs JWTs, keeps a token, speaks JSON."""
 
 import json
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
 from typing import Any
 
@@ -101,6 +101,15 @@ class Client:
 
     def status(self, method: str, path: str, body: Any = None, **query: str) -> int:
         return self.call(method, path, body, **query).status
+
+
+def person(world: World, login: str) -> Client:
+    """A client with the token of a person."""
+    user = world.store.user_named(login)
+    assert user is not None
+    tokens = world.store.user_tokens.set(f"ghp_{login}", user.id)
+    world.store = replace(world.store, user_tokens=tokens)
+    return Client(world, START, f"ghp_{login}")
 
 
 def events(world: World, now: Instant) -> list[tuple[str, str | None]]:

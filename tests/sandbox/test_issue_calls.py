@@ -3,30 +3,19 @@
 import json
 import re
 from base64 import b64encode
-from dataclasses import replace
 
 import pytest
-from immutables import Map
 
 from bot.lab.sandbox import acts, site
 from bot.lab.sandbox.routes import ROUTES
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName
-from tests.sandbox.client import START, Client, events, payloads
+from tests.sandbox.client import START, Client, events, payloads, person
 
 REPO = "/repos/gerivdb/WAZAA"
 ISSUE = f"{REPO}/issues/29"
 WAZAA = RepoName("gerivdb", "WAZAA")
-
-
-def person(world: World, login: str) -> Client:
-    """A client with the token of a person."""
-    user = world.store.user_named(login)
-    assert user is not None
-    tokens = world.store.user_tokens.set(f"ghp_{login}", user.id)
-    world.store = replace(world.store, user_tokens=Map(tokens))
-    return Client(world, START, f"ghp_{login}")
 
 
 def numbers(client: Client, **query: str) -> list[int]:

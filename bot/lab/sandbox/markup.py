@@ -34,6 +34,13 @@ def render(text: str | None, resolve: Resolve) -> Markup:
     return Markup(_reader().render(text or "", {"resolve": resolve}))  # noqa: S704 - see above
 
 
+def addresses(text: str, resolve: Resolve) -> list[str]:
+    """Where the links of a text lead, references included."""
+    blocks = _reader().parse(text, {"resolve": resolve})
+    inline = (child for block in blocks for child in block.children or ())
+    return [str(one.attrs["href"]) for one in inline if one.type == "link_open"]
+
+
 @cache
 def _reader() -> MarkdownIt:
     made = MarkdownIt("commonmark", {"html": True, "breaks": True}).enable(

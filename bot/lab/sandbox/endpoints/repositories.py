@@ -1,14 +1,15 @@
 """Repositories, users, and what a user may do in a repository."""
 
-from bot.lab.sandbox.call import Call, Outcome
+from bot.lab.sandbox.call import Call, Outcome, can_see
 from bot.lab.sandbox.caller import AsUser
 from bot.lab.sandbox.changes.assignees import assignable
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.refusal import Refusal, not_found
+from bot.lab.sandbox.records import Repository, User
+from bot.lab.sandbox.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.rights import association, role_of
 from bot.lab.sandbox.shapes.repository import full_repository, repository
 from bot.lab.sandbox.shapes.user import collaborator, full_organization, public_user, simple_user
-from bot.vocabulary import Permission
+from bot.vocabulary import Permission, Visibility
 
 
 def show_repository(call: Call) -> Outcome:
@@ -30,20 +31,64 @@ def show_caller(call: Call) -> Outcome:
 
 
 def show_organization(call: Call) -> Outcome:
+    return Outcome(200, full_organization(call.store, _organization(call)))
+
+
+def _organization(call: Call) -> User:
     found = call.store.user_named(call.args["org"])
     if found is None or found.kind != "Organization":
         raise not_found()
-    return Outcome(200, full_organization(call.store, found))
+    return found
 
 
 def list_own(call: Call) -> Outcome:
-    """``GET /user/repos``: those in which the person has a role, by name."""
+    """``GET /user/repos``: those in which the person has a role. Organizations have no members here."""
     if not isinstance(call.caller, AsUser):
         raise Refusal(403, "Resource not accessible by integration")
     user, store = call.listed.users[call.caller.user], call.listed
-    found = [one for one in store.repositories.values() if association(store, user, one) != "NONE"]
-    found.sort(key=lambda one: str(store.full_name(one)).casefold())
-    return paged(call, found, lambda one: repository(store, one))
+    wanted = {*call.query.get("affiliation", "owner,collaborator").upper().split(",")}
+    if not wanted <= {"OWNER", "COLLABORATOR", "ORGANIZATION_MEMBER"}:
+        raise invalid("Repository", "affiliation")
+    found = [one for one in store.repositories.values() if association(store, user, one) in wanted]
+    return _listed(call, found, "full_name")
+
+
+def list_of_organization(call: Call) -> Outcome:
+    """Those that the caller can see."""
+    owned = _owned(call, _organization(call), "all")
+    return _listed(call, [one for one in owned if can_see(call.store, call.caller, one)], "created")
+
+
+def list_of_user(call: Call) -> Outcome:
+    """Only public ones, even for their owner."""
+    user = call.store.user_named(call.args["username"])
+    if user is None:
+        raise not_found()
+    public = [one for one in _owned(call, user, "owner") if one.visibility is Visibility.PUBLIC]
+    return _listed(call, public, "full_name")
+
+
+def _owned(call: Call, owner: User, kind: str) -> list[Repository]:
+    """``kind``: GitHub's default for ``type``, the only value that the sandbox has."""
+    if call.query.get("type", kind) != kind:
+        raise Refusal(422, f"The sandbox does not have type={call.query['type']} in {call.path}")
+    return [one for one in call.listed.repositories.values() if one.owner == owner.id]
+
+
+def _listed(call: Call, found: list[Repository], default: str) -> Outcome:
+    """All dates of a repository are that of its creation here, so three of the four orders are the same."""
+    store, order = call.listed, call.query.get("sort", default)
+    direction = call.query.get("direction", "asc" if order == "full_name" else "desc")
+    if order not in ("created", "updated", "pushed", "full_name"):
+        raise invalid("Repository", "sort")
+    if direction not in ("asc", "desc"):
+        raise invalid("Repository", "direction")
+    if order == "full_name":
+        found.sort(key=lambda one: str(store.full_name(one)).casefold())
+    else:
+        found.sort(key=lambda one: (one.created_at, one.id))
+    shown = found if direction == "asc" else found[::-1]
+    return paged(call, shown, lambda one: repository(store, one))
 
 
 def list_collaborators(call: Call) -> Outcome:
