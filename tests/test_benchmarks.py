@@ -1,15 +1,22 @@
 """Every benchmark runs, in its smallest size, and prints one object of the promised shape. Figures are not judged."""
 
 import json
+import re
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
+from statistics import mean
 from typing import Any
 
+import httpx
 import pytest
 
 from benchmarks.claimants import Held, doubles
+from benchmarks.generated import Shape, generate
 from benchmarks.reading import TEXTS
+from benchmarks.servers.github import READER_TOKEN, GitHub, serving
 from tests.cluster import etcd_servers
 from tests.messaging import redis_servers
 
@@ -114,3 +121,82 @@ def test_a_claim_is_double_while_another_holds_the_item() -> None:
 
     assert doubles(apart) == 0
     assert doubles([*apart, Held("a", 2, 3), Held("a", 4, 5)]) == 2
+
+
+def test_generated_repositories_have_the_proportions_of_real_ones() -> None:
+    data = generate(Shape()).values()
+    items = [one for repo in data for one in repo.items.values()]
+    kinds = {
+        (2_703, 750, 0.42): [one.body for one in items],
+        (14_569, 425, 0.20): [one.body for repo in data for one in repo.comments],
+        (8_326, 210, 0.08): [one.body for repo in data for one in repo.review_comments],
+    }
+
+    for real, texts in kinds.items():
+        referring = mean(bool(re.search(r"(#|/issues/|/pull/)\d", one)) for one in texts)
+        assert (len(texts), mean(map(len, texts)), referring) == pytest.approx(real, rel=0.1)
+        assert "§" not in "".join(texts), "the revision that is compared with stops at it"
+    assert mean(one.pull for one in items) == pytest.approx(2 / 3, rel=0.1)
+    assert mean(one.open for one in items) == pytest.approx(0.11, rel=0.15)
+
+
+def test_the_seed_decides_what_is_generated() -> None:
+    assert generate(Shape(items=20)) == generate(Shape(items=20))
+    assert generate(Shape(items=20)) != generate(Shape(items=20, seed=2))
+
+
+@pytest.fixture
+def github() -> Iterator[GitHub]:
+    with serving(Shape(items=30)) as served:
+        yield served
+
+
+@pytest.fixture
+def client(github: GitHub) -> Iterator[httpx.Client]:
+    with httpx.Client(base_url=f"{github.url}/repos/acme/repo-1", trust_env=False) as made:
+        yield made
+
+
+def test_the_generated_github_pages_its_lists_and_counts_requests(
+    github: GitHub, client: httpx.Client
+) -> None:
+    first = client.get("/issues?state=all&direction=asc&per_page=20")
+    second = client.get(first.links["next"]["url"])
+    again = client.get(second.url, headers={"if-none-match": second.headers["etag"]})
+    reader = client.get("/collaborators", headers={"authorization": f"Bearer {READER_TOKEN}"})
+    written = client.post("/issues/1/comments", json={"body": "hello"})
+
+    assert [one["number"] for one in first.json() + second.json()] == [*github.data["repo-1"].items]
+    assert "next" not in second.links
+    assert [one.status_code for one in (again, reader, written)] == [304, 403, 403]
+    counts = github.take_counts()
+    assert (counts.requests, counts.not_get, counts.not_modified, len(counts.pages)) == (5, 1, 1, 3)
+    assert counts.most_at_a_time == 1
+
+
+def test_the_generated_github_counts_requests_that_overlap(github: GitHub) -> None:
+    with ExitStack() as running:
+        for _ in range(3):
+            running.enter_context(github.counting("GET", "/user"))
+    with github.counting("GET", "/user"):
+        assert github.counts.most_at_a_time == 3
+
+
+def test_the_generated_github_shows_a_change(github: GitHub, client: httpx.Client) -> None:
+    def numbers(path: str) -> list[int]:
+        return [one["number"] for one in client.get(path).json()]
+
+    since = "since=2025-01-01T00:00:00Z"
+    a, b, c = [one.number for one in github.data["repo-1"].items.values() if not one.pull][-3:]
+    assert numbers(f"/issues?state=all&{since}") == []
+
+    github.edit("repo-1", a, parent=("repo-1", b), blockers=(("repo-1", c),))
+    github.comment("repo-2", 1, "person-1", f"Needs acme/repo-1#{a}")
+
+    assert numbers(f"/issues?state=all&{since}") == numbers(f"/issues/{b}/sub_issues") == [a]
+    assert numbers(f"/issues/{a}/dependencies/blocked_by") == [c]
+    assert client.get(f"/issues/{a}/parent").json()["sub_issues_summary"]["total"] == 1
+    sources = [one["source"]["issue"]["url"] for one in client.get(f"/issues/{a}/timeline").json()]
+    assert f"{github.url}/repos/acme/repo-2/issues/1" in sources
+    said = client.get(f"{github.url}/repos/acme/repo-2/issues/comments?{since}").json()
+    assert [one["body"] for one in said] == [f"Needs acme/repo-1#{a}"]
