@@ -20,7 +20,7 @@ from bot.orchestrator.ports import Ports
 from bot.orchestrator.primary import Primary
 from bot.orchestrator.recheck import Recheck, Send
 from bot.orchestrator.reconcile_worker import Inbox
-from bot.orchestrator.recovery import received, recorded_at, recover
+from bot.orchestrator.recovery import recorded_at, recover, waiting_inbounds
 from bot.orchestrator.shell import Shell
 from bot.record import codec
 from bot.record.entry import Committed, Proposal
@@ -39,8 +39,8 @@ from bot.webhooks.translate.table import handles
 
 NOTICEABLE = Duration(5_000)
 """Shorter pauses between calls are usual."""
-MARKS_SINCE = 6
-"""The version of the rules from which on assignees and labels are known."""
+COMPLETE_SINCE = 8
+"""The version of the rules from which on an import reads assignees, labels and GitHub's own relations."""
 ONCE_KINDS = frozenset({codec.kind_of(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
 
@@ -74,9 +74,7 @@ class Replica:
         self._pacer = pacer
         self.app_id = app.id
         self._context = context = Context(ports, pacer, app.pages, limits)
-        self._around = around = GatherDependencies(
-            lambda: context.state, salt, app.host, imports=app.duty is Duty.ALL
-        )
+        self._around = around = GatherDependencies(lambda: context.state, salt, app.host)
         inbox = Inbox(app.id, handles, self.received)
         self.leader = (
             Primary(context, around)
@@ -145,8 +143,7 @@ class Replica:
         """Restore the state and the waiting causes from the log."""
         history = self._ports.history
         state = recover(history)
-        causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
-        self._context.resume(state, {cause: received(history, cause) for cause in causes})
+        self._context.resume(state, waiting_inbounds(history, state))
 
     async def adopt(self, policy: Policy | None) -> None:
         """Append ``policy`` to the log if it differs from the current one. Raises Misconfigured if it was emptied."""
@@ -159,9 +156,9 @@ class Replica:
         await self._ports.log.append([codec.encode(adopted, adopted.hash)])
 
     async def upgrade(self, newest: Committed | None) -> None:
-        """List all issues again if the ``newest`` decision is from before ecos kept assignees and labels."""
+        """List all issues again if the ``newest`` decision is from before an import read all about them."""
         decided = codec.decode(newest.entry) if newest else None
-        if isinstance(decided, Decided) and decided.rules < MARKS_SINCE:
+        if isinstance(decided, Decided) and decided.rules < COMPLETE_SINCE:
             again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode(again, "upgrade")])
 

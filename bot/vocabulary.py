@@ -86,6 +86,8 @@ class Permission(Enum):
     https://docs.github.com/rest/collaborators/collaborators#get-repository-permissions-for-a-user
     """
 
+    UNKNOWN = -1
+    """GitHub would not tell a scan. It allows nothing."""
     NONE = 0
     READ = 1
     TRIAGE = 2
@@ -95,6 +97,10 @@ class Permission(Enum):
 
     def covers(self, needed: "Permission") -> bool:
         return self.value >= needed.value
+
+
+ROLES = {one.name.lower(): one for one in Permission if one is not Permission.UNKNOWN}
+"""By GitHub's name."""
 
 
 class ItemKind(StrEnum):

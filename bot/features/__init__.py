@@ -6,6 +6,7 @@ from bot.features.checks import CHECKS
 from bot.features.claims import CLAIMING
 from bot.features.config_files import CONFIG_FILES
 from bot.features.drafts import DRAFTS
+from bot.features.imports import IMPORTS
 from bot.features.labels import LABELS
 from bot.features.links import LINKS
 from bot.features.mute import MUTE
@@ -31,4 +32,5 @@ FEATURES: tuple[Feature, ...] = (
     SHARING,
     AWARENESS,
     SUGGESTIONS,
+    IMPORTS,
 )

@@ -75,6 +75,10 @@ def load_key(pem: str, variable: str = "ECOS_PRIVATE_KEY") -> RSAPrivateKey:
     return key
 
 
+ANONYMOUS = Token("", Instant(0))
+"""Requests with it are sent without a token."""
+
+
 def given_token(value: str, variable: str) -> Token:
     """A token that somebody made, for as long as it lasts. Raises Misconfigured, which names the ``variable``."""
     if not _is_bearer(value.strip()):

@@ -211,7 +211,9 @@ class GithubkitClient:
         """Send the ETag of the last answer, and return that answer again if it is still valid."""
         key = (call.installation, str(url))
         known = None if call.writes else self._etags.get(key)
-        headers = {"Authorization": f"Bearer {token.value}", "X-GitHub-Api-Version": API_VERSION}
+        headers = {"X-GitHub-Api-Version": API_VERSION}
+        if token.value:
+            headers["Authorization"] = f"Bearer {token.value}"
         if known is not None:
             headers["If-None-Match"] = known.etag
         progress.sent = True

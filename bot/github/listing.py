@@ -5,8 +5,10 @@ time.
 Like :mod:`bot.github.reader`, it never sends and never salts.
 """
 
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from typing import TypeVar
 
 from bot.github import reader
 from bot.github.fields import Fields, objects
@@ -14,11 +16,14 @@ from bot.github.port import Answer, Call, Outcome
 from bot.github.reader import ItemRead, repository_path
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import Actor
-from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, RepoName
+from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
+
+T = TypeVar("T")
 
 _NONE = frozenset({410, 451})
 """There is no such list: the repository has no issues, or is withheld by law."""
-_OLDEST_FIRST = (("sort", "created"), ("direction", "asc"), ("per_page", "100"))
+_PAGE = (("per_page", "100"),)
+_OLDEST_FIRST = (("sort", "created"), ("direction", "asc"), *_PAGE)
 """New entries come last, so they push nothing to another page."""
 
 
@@ -43,34 +48,62 @@ class HeadRead:
     updated_at: Instant
 
 
-def items_call(installation: InstallationId, repo: RepoName) -> Call:
+def items_call(installation: InstallationId, repo: RepoName, state: str = "all") -> Call:
     """https://docs.github.com/rest/issues/issues#list-repository-issues: pull requests are among them."""
     path = f"{repository_path(repo)}/issues"
-    return Call(installation, "GET", path, (("state", "all"), *_OLDEST_FIRST))
+    return Call(installation, "GET", path, (("state", state), *_OLDEST_FIRST))
 
 
 def read_items(outcome: Outcome) -> tuple[ItemRead, ...]:
     """One page; empty if there is no list. Raises Outage: NotOffered if GitHub does not show it."""
-    return tuple(item for one in _elements(outcome, "items") if (item := _item(one)) is not None)
+    found = (reader.read_item(Answer(200, body=one.value)) for one in _elements(outcome, "items"))
+    return tuple(one for one in found if one is not None)
 
 
-def _item(found: Fields) -> ItemRead | None:
-    item = reader.read_item(Answer(200, body=found.value))
-    if item is None:
-        return None
-    return replace(item, parent=_parent_of(found), blockers=_blockers_of(found))
+def parts_call(installation: InstallationId, parent: IssueRef) -> Call:
+    """https://docs.github.com/rest/issues/sub-issues#list-sub-issues: a list of items."""
+    path = f"{repository_path(parent.repo)}/issues/{parent.number}/sub_issues"
+    return Call(installation, "GET", path, _PAGE)
 
 
-def _parent_of(found: Fields) -> IssueRef | None:
-    if not found.has("parent_issue_url"):
-        return None
-    owner, name, _, number = ("", "", "", "", *found.text("parent_issue_url").split("/"))[-4:]
-    return IssueRef(RepoName(owner, name), int(number)) if number.isdecimal() else None
+def timeline_call(installation: InstallationId, item: IssueRef) -> Call:
+    """https://docs.github.com/rest/issues/timeline#list-timeline-events-for-an-issue."""
+    path = f"{repository_path(item.repo)}/issues/{item.number}/timeline"
+    return Call(installation, "GET", path, _PAGE)
 
 
-def _blockers_of(found: Fields) -> int:
-    summary = "issue_dependencies_summary"
-    return found.object(summary).number("total_blocked_by") if found.has(summary) else 0
+def read_references(outcome: Outcome) -> tuple[ItemRead, ...]:
+    """The items on one page of a timeline that name its item. Raises Outage: NotOffered if GitHub does not show it."""
+    events = _elements(outcome, "a timeline")
+    named = (one for one in events if one.value.get("event") == "cross-referenced")
+    sources = (one.object("source") for one in named if one.has("source"))
+    return read_items(Answer(200, body=[one.value["issue"] for one in sources if one.has("issue")]))
+
+
+async def whole(
+    send: Callable[[Call], Awaitable[Outcome]], first: Call, read: Callable[[Outcome], Iterable[T]]
+) -> list[T]:
+    """Everything on the pages of the list that ``first`` asks for. Raises what ``read`` raises."""
+    found: list[T] = []
+    call: Call | None = first
+    while call is not None:
+        outcome = await send(call)
+        found += read(outcome)
+        call = reader.next_page(call, outcome)
+    return found
+
+
+async def thread(
+    send: Callable[[Call], Awaitable[Outcome]], installation: InstallationId, item: ItemRead
+) -> list[CommentRead]:
+    """The comments of one item, oldest first, those on lines of a diff included. Raises Outage."""
+    path = repository_path(item.repository)
+    first = Call(installation, "GET", f"{path}/issues/{item.number}/comments", _PAGE)
+    found = await whole(send, first, read_comments)
+    if item.kind is ItemKind.PULL_REQUEST:
+        first = Call(installation, "GET", f"{path}/pulls/{item.number}/comments", _PAGE)
+        found += await whole(send, first, read_review_comments)
+    return sorted(found, key=lambda one: one.created_at)
 
 
 def comments_call(installation: InstallationId, repo: RepoName) -> Call:
@@ -111,7 +144,7 @@ def read_heads(outcome: Outcome) -> tuple[HeadRead, ...]:
 
 
 def changed_since(call: Call, at: Instant) -> Call:
-    """``call`` for a list of comments, without those that are older."""
+    """``call`` for a list, without what was last changed before ``at``."""
     since = datetime.fromtimestamp(at // 1000, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return replace(call, query=(*call.query, ("since", since)))
 

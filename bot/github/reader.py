@@ -11,13 +11,14 @@ from urllib.parse import parse_qsl, quote, urlsplit
 from bot.errors import Outage
 from bot.github.fields import Fields, objects
 from bot.github.item_read import ItemRead as ItemRead  # noqa: PLC0414 modules import it from here
-from bot.github.item_read import labels_of, marks_of
+from bot.github.item_read import labels_of, marks_of, relatives_of
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.github.sunset import ENDED, ended
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.text.section import without_sections
 from bot.vocabulary import (
+    ROLES,
     InstallationId,
     Instant,
     IssueRef,
@@ -71,9 +72,11 @@ def permission_call(installation: InstallationId, repo: RepoName, login: str) ->
     return Call(installation, "GET", path)
 
 
-def read_permission(outcome: Outcome, user: UserId) -> Permission:
+def read_permission(outcome: Outcome, user: UserId, *, or_unknown: bool = False) -> Permission:
     """The role of ``user``; ``NONE`` if the login that was asked for belongs to another account by now."""
     answer = spoken(outcome, "a permission")
+    if or_unknown and answer.status == 403:
+        return Permission.UNKNOWN
     if answer.status in (404, 410):
         return Permission.NONE
     found = _found(answer, "a permission")
@@ -82,10 +85,7 @@ def read_permission(outcome: Outcome, user: UserId) -> Permission:
         return Permission.NONE
     # An organisation's own role counts as the built-in permission that it is based on.
     role = found.text("role_name") if found.has("role_name") else ""
-    return _ROLES.get(role) or _ROLES.get(coarse, Permission.NONE)
-
-
-_ROLES = {each.name.lower(): each for each in Permission}
+    return ROLES.get(role) or ROLES.get(coarse, Permission.NONE)
 
 
 def item_call(installation: InstallationId, ref: IssueRef) -> Call:
@@ -113,6 +113,7 @@ def read_item(outcome: Outcome) -> ItemRead | None:
         closed_at=found.instant("closed_at") if found.has("closed_at") else None,
         marks=marks_of(found),
         labels=labels_of(found),
+        relatives=relatives_of(found),
     )
 
 
@@ -128,7 +129,7 @@ def repository_call(installation: InstallationId, name: RepoName) -> Call:
 
 def read_repository(outcome: Outcome) -> RepositorySnapshot | None:
     answer = spoken(outcome, "a repository")
-    return None if answer.status in ABSENT else _repository(_found(answer, "a repository"))
+    return None if answer.status in ABSENT else repository_from(_found(answer, "a repository"))
 
 
 def app_call() -> Call:
@@ -174,7 +175,7 @@ def installation_repositories_call(installation: InstallationId) -> Call:
 def read_repositories(outcome: Outcome) -> tuple[RepositorySnapshot, ...]:
     """One page; see :func:`next_page`."""
     found = _found(spoken(outcome, "repositories"), "repositories")
-    return tuple(_repository(each) for each in found.objects("repositories"))
+    return tuple(repository_from(each) for each in found.objects("repositories"))
 
 
 def repository_installation_call(name: RepoName) -> Call:
@@ -249,7 +250,7 @@ def _installation(found: Fields) -> InstallationRead:
     )
 
 
-def _repository(found: Fields) -> RepositorySnapshot:
+def repository_from(found: Fields) -> RepositorySnapshot:
     owner = found.object("owner")
     return RepositorySnapshot(
         id=RepoId(found.number("id")),

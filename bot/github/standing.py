@@ -30,24 +30,14 @@ async def stands(send: Callable[[Call], Awaitable[Outcome]], first: Call, target
     return False
 
 
-async def read_targets(send: Callable[[Call], Awaitable[Outcome]], first: Call) -> set[IssueRef]:
-    """All items on the pages of the list that ``first`` asks for. Raises Outage as :func:`read_standing`."""
-    found: set[IssueRef] = set()
-    call: Call | None = first
-    while call is not None:
-        outcome = await send(call)
-        found |= {IssueRef(item.repository, item.number) for item in _items(outcome)}
-        call = next_page(call, outcome)
-    return found
-
-
 def read_standing(outcome: Outcome, target: IssueRef) -> bool:
     """Whether ``target`` is on this page. Raises Outage if GitHub gives no usable answer."""
     wanted = (target.repo.folded(), target.number)
-    return any((item.repository.folded(), item.number) == wanted for item in _items(outcome))
+    return any((item.repository.folded(), item.number) == wanted for item in read_related(outcome))
 
 
-def _items(outcome: Outcome) -> list[ItemRead]:
+def read_related(outcome: Outcome) -> list[ItemRead]:
+    """The items of one page; none if GitHub has no such relations. Raises Outage as :func:`read_standing`."""
     listed = isinstance(outcome, Answer) and outcome.status == 200 and outcome.body
     each = [Answer(200, body=one) for one in listed] if isinstance(listed, list) else [outcome]
     return [item for one in each if (item := read_item(one)) is not None]

@@ -12,7 +12,7 @@ from bot.vocabulary import InstallationId
 
 def admitted(inbound: Inbound, state: State) -> bool:
     """Whether the event's owner belongs to the ecosystem. While no owner is known, the first one does."""
-    listed, source = name_lookup.owners(state), source_of(inbound)
+    listed, source = name_lookup.served(state), source_of(inbound)
     if source is not None and _is_known(source.installation, listed, state):
         return True
     if isinstance(inbound, InstallationChanged):
@@ -29,7 +29,7 @@ def of_the_ecosystem(
     """The installations of the ecosystem's owners, oldest first; while none is known, those of the oldest's owner."""
     by_age = sorted({one.id: one for one in installations}.values(), key=lambda one: one.id)
     first = {one.account.login.casefold() for one in by_age[:1]}
-    owners = name_lookup.owners(state)
+    owners = name_lookup.served(state)
     listed = owners or first
     return tuple(
         one

@@ -25,6 +25,7 @@ from bot.orchestrator.ruleset import RULES_VERSION, decide
 from bot.orchestrator.situation import Look, Looked, freeze, situation_of
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound
+from bot.record.listed import PageListed
 from bot.record.payload import Decided, Parked
 from bot.state import evolve
 from bot.state.model import State
@@ -167,7 +168,7 @@ class DecisionWorker:
             decided = decision_on(cause, work.inbound, gathered, context.state, context.now)
             # folded on trial first: what cannot be folded must not reach the log
             writes = evolve.writes(context.state, decided) if decided else frozenset()
-            proposal = decided and context.own.encode(decided, cause, gathered.texts)
+            proposal = context.own.encode(decided, cause, gathered.texts) if decided else None
         except Exception as error:  # noqa: BLE001 as above
             return await self._park(cause, broken(error, DECIDING), error)
         if proposal is None:
@@ -210,7 +211,7 @@ class DecisionWorker:
 
     async def _take_less(self, work: _Work, gathered: Gathered, size: int) -> Duration | None:
         """Decide again with as many named items as fit in one entry; park the cause if it is large without them."""
-        work.targets = fewer_targets(work.targets, gathered, size)
+        work.targets = fewer_targets(work.inbound, work.targets, gathered, size)
         if work.targets < FEWEST_TARGETS:
             return await self._park(work.cause, TOO_LARGE)
         return AT_ONCE
@@ -223,18 +224,23 @@ class DecisionWorker:
 
 
 def lane_for(inbound: Inbound, cause: str) -> Hashable:
-    """The item, else the repository or installation, else the cause itself: commands on the terminal do not wait."""
+    """The item, else the repository or installation. Commands on the terminal and listed pages wait for nothing."""
     item = lane_of(inbound)
     if item is not None:
         return item
     source = source_of(inbound)
-    if source is None:
+    if source is None or isinstance(inbound, PageListed):
         return cause
     return source.repository.id if source.repository else ("installation", source.installation)
 
 
-def fewer_targets(targets: int, gathered: Gathered, size: int) -> int:
-    """How many named items fit in one entry, if a decision with ``targets`` had ``size`` bytes."""
+def fewer_targets(inbound: Inbound, targets: int, gathered: Gathered, size: int) -> int:
+    """How many named items fit in one entry, if a decision with ``targets`` had ``size`` bytes.
+
+    A listed page loses none: it is parked, and its import proposes each part alone.
+    """
+    if isinstance(inbound, PageListed):
+        return 0
     return min(targets, len(gathered.wanted)) * ENTRY_LIMIT * 9 // (size * 10)
 
 

@@ -13,6 +13,7 @@ from bot.github.grant import grant_call, read_lacks
 from bot.github.port import Call, Outcome
 from bot.github.standing import stands
 from bot.orchestrator import relation_recheck
+from bot.orchestrator.import_rights import Rights
 from bot.orchestrator.incoming_text import is_imported, place_of
 from bot.orchestrator.needs import Asked, Asking, needs
 from bot.orchestrator.needs import ask as _ask
@@ -28,12 +29,9 @@ from bot.vocabulary import (
     InstallationId,
     Instant,
     IssueRef,
-    Permission,
     RepoId,
     UserId,
 )
-
-Rights = dict[tuple[RepoId, UserId], Permission]
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,19 +64,16 @@ class Gathered:
 class GatherDependencies:
     """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
 
-    ``rights`` are remembered only where the import runs, since that forgets them again.
+    ``rights``: of the repositories that are being imported; the import adds and removes them. Without ``fetches``, no
+    item that an imported text names is asked for.
     """
 
     state: Callable[[], State]
     salt: Callable[[], bytes]
     host: str
     app: AppSeen | None = None
-    rights: Rights = field(default_factory=dict)
-    imports: bool = True
-
-    def forget_rights(self, repo: RepoId) -> None:
-        """Forget the rights in ``repo``, which are remembered while a page of it is imported."""
-        self.rights = {place: right for place, right in self.rights.items() if place[0] != repo}
+    rights: dict[RepoId, Rights] = field(default_factory=dict)
+    fetches: bool = True
 
 
 async def gather(
@@ -92,18 +87,18 @@ async def gather(
     state = around.state()
     look = look_at(inbound, state, app)
     looked = await asking.look(look) if look.texts else Looked({}, {}, look)
-    questions = Questions(inbound, state, app, Hand(looked.contents, around.salt, targets))
+    hand = Hand(looked.contents, around.salt, targets, around.fetches)
+    questions = Questions(inbound, state, app, hand)
     examined = False
     for incoming in look.spoken:
         heard = hear(incoming, looked)
         if heard is not None:
             questions.ask_about(heard)
             examined |= _examined(heard.reading)
-    own = place_of(inbound, state)[1]
+    where, own = place_of(inbound, state)
     if questions.is_open():
-        await _answer(asking, questions, own, around.rights if is_imported(inbound) else {})
-    if questions.permissions and around.imports and is_imported(inbound):
-        around.rights |= {(one.repo, one.user): one.permission for one in questions.permissions}
+        rights = around.rights.get(where.id) if where and is_imported(inbound) else None
+        await _answer(asking, questions, own, rights or Rights())
     found: list[Detail] = []
     if (doubt := relation_recheck.question(inbound, state)) is not None:
         found.append(await _related(asking, *doubt))
@@ -193,7 +188,7 @@ async def _answer(
         questions.learn_comment(outcome)
     outcomes = outcomes[len(unclear) :]
     for actor, outcome in zip(rights, outcomes, strict=False):
-        questions.learn_right(actor, outcome)
+        remembered.known[actor.id] = questions.learn_right(actor, outcome)
     for name, outcome in zip(names, outcomes[len(rights) :], strict=True):
         questions.learn_repository(name, outcome)
     away = questions.rights_elsewhere()

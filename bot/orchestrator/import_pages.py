@@ -1,247 +1,237 @@
-"""Imports what a repository contained before ecos was installed there: lists it page by page, as if it came now.
+"""Imports what a repository contained before ecos came: lists it page by page.
 
-It also imports what changed while webhooks were lost for good. Then it reads only the comments that changed, but all
-items, since only that shows which are gone.
+The items come first, of all repositories, so that reading a text for links needs no request for what it names. The log
+says which page is next, so an import that was interrupted goes on there.
 
-Each item and comment becomes an inbound under a cause of its own. The cause contains the time of the last change, so
-duplicates count once. What is older than the known state is skipped. Commands are not answered, since they were not
-meant for ecos.
+It also imports what changed since a time: while webhooks were lost for good, or since the last scan. Then it reads only
+the comments that changed, but all items, since only that shows which are gone. A scan leaves out closed items that did
+not change.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from dataclasses import replace
-from itertools import groupby, islice
-from typing import TypeVar
+from functools import partial
+from typing import Any, TypeVar
 
-from bot.cluster.history import Reading
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github import listing, reader
-from bot.github.listing import CommentRead, HeadRead
-from bot.github.port import Call, NoToken, Outcome
+from bot.github.port import Answer, Call, Outcome
 from bot.github.reader import ItemRead, NotOffered
 from bot.github.standing import stands
 from bot.orchestrator import rereading
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.import_differences import Differences
-from bot.orchestrator.import_piece import IMPORTED, Piece, Texts, Way, source_at
-from bot.orchestrator.reading import is_plain
-from bot.record.inbound import (
-    Actor,
-    CommentSnapshot,
-    CommentWritten,
-    ItemChange,
-    ItemSnapshot,
-    ItemWritten,
-    Source,
-    SweepDue,
-)
-from bot.record.text import Place
-from bot.state.claims import marked
-from bot.state.kept import own_comment
-from bot.state.model import Repository, State
-from bot.vocabulary import Index, Instant, IssueId, ItemKind, RepoId, UserId
+from bot.orchestrator.failures import park
+from bot.orchestrator.import_differences import find_gone
+from bot.orchestrator.import_entries import Entries
+from bot.orchestrator.import_piece import Import, Job, Piece
+from bot.orchestrator.import_relations import Relations
+from bot.orchestrator.import_rights import Rights
+from bot.record.inbound import ImportEnded
+from bot.record.listed import ImportStep
+from bot.state import imports
+from bot.state.imports import ITEMS
+from bot.text.mentions import most_mentions
+from bot.vocabulary import IssueId, ItemKind, RepoId
 
-NOBODY = Actor(UserId(0), "")
-ITEMS = "issues"
-COMMENTS = ("comments", "review comments")
-BATCH = 25
-"""The most pieces that are proposed together."""
+BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
 
 Found = TypeVar("Found")
+Take = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
 
 
 @dataclass(slots=True)
 class Lists:
     """Which lists of a repository are ``read`` completely, and why others are ``unread``: GitHub does not show them.
 
-    ``followed``: those that were read when all that depends on them was last done. ``items``: by number and
-    without texts, what was listed, if only changes are imported.
+    ``followed``: those that were read when all that depends on them was last done. If only changes are imported,
+    ``items`` has what was listed, by number and without texts, and ``bodies`` the numbers of those to read.
     """
 
     read: set[str] = field(default_factory=set)
     unread: dict[str, str] = field(default_factory=dict)
     followed: set[str] | None = None
     items: dict[int, ItemRead] = field(default_factory=dict)
+    bodies: set[int] = field(default_factory=set)
 
 
-@dataclass(slots=True)
 class Importer:
-    """Imports one repository. ``since``: the entry that added it. ``gone``: items deleted or transferred meanwhile.
+    """Call :meth:`list_items`, then :meth:`resolve`. Both raise Outage when GitHub cannot answer now.
 
-    ``lists``: what earlier tries have read, which is not read again. ``changed``: import only what changed since then.
+    ``lists``: what earlier tries have read, which is not read again.
     """
 
-    repo: RepoId
-    since: Index
-    around: GatherDependencies
-    history: Reading
-    way: Way
-    gone: set[IssueId]
-    lists: Lists
-    changed: Instant | None = None
+    def __init__(self, work: Import, lists: Lists) -> None:
+        self.work, self.lists, self.entries = work, lists, Entries(work)
+        if (known := imports.progress(work.state, work.repo)) is not None:
+            lists.read |= known.read
 
-    async def run(self) -> None:
-        """Import the items first, since a comment needs its item; then what other repositories had said about them.
+    async def list_items(self) -> None:
+        work, name = self.work, self.work.home.snapshot.name
+        if work.changed is None or not work.scans:
+            await self._pages(ITEMS, listing.items_call(work.access, name), self._items)
+            return
+        closed = listing.items_call(work.access, name, "closed")
+        await self._pages("open issues", listing.items_call(work.access, name, "open"), self._items)
+        await self._pages(ITEMS, listing.changed_since(closed, work.changed), self._items)
 
-        Raises Outage when GitHub cannot answer now. The repository must be installed whenever this continues.
-        """
-        await self._pages(ITEMS, listing.items_call, listing.read_items, self._item)
-        if ITEMS in self.lists.read:
-            calls = listing.comments_call, listing.read_comments
-            await self._pages(COMMENTS[0], *calls, self._comment)
-            calls = listing.review_comments_call, listing.read_review_comments
-            await self._pages(COMMENTS[1], *calls, self._comment)
-            if any(map(self._is_open_pull, self.around.state().items.values())):
-                pulls = listing.pulls_call, listing.read_heads
-                await self._pages("pull requests", *pulls, self._head)
-        self.around.rights.clear()
-        if self.lists.followed != self.lists.read:
-            if self.changed is None:
+    async def resolve(self) -> None:
+        """Read relations and texts; then what other repositories had said about the items."""
+        work, lists = self.work, self.lists
+        if ITEMS in lists.read:
+            if lists.followed is None:
+                await self._compare()
+            await work.way.run_all(self._bodies, *self._other_lists())
+        if lists.followed != lists.read:
+            await self.entries.unknown_rights()
+            if work.changed is None:
                 await self._follow()
-            elif ITEMS in self.lists.read:
-                state, salt = self.around.state, self.around.salt
-                listed = tuple(self.lists.items.values())
-                await Differences(
-                    self.repo, self.changed, listed, state, salt, self.way, self._cause
-                ).run()
-            self.lists.followed = set(self.lists.read)
+            lists.followed = set(lists.read)
 
-    async def _follow(self) -> None:
-        """Read again what may name the items, and check earlier links."""
-        for due in rereading.naming(self.repo, self.since, self.around.state(), self.history):
-            if due is None:
-                self.around.rights.clear()
-                await self.way.let_others_go()
+    async def end(self) -> None:
+        """Log the end of the import, if all of it could be read."""
+        if not self.lists.unread:
+            await self.work.say(Piece("end", ImportEnded(self.work.repo, self.work.since)))
+
+    async def _items(self, page: Sequence[ItemRead], step: ImportStep) -> None:
+        work, known, changed = self.work, self.work.state.items, self.work.changed
+        naming = [one for one in page if most_mentions(one.body or "")]
+        if changed is None:
+            bodies = tuple(one.number for one in naming)
+            relatives = tuple(one.relatives for one in page if one.relatives.related)
+            await self.entries.items(page, replace(step, bodies=bodies, relatives=relatives))
+            return
+        moved = {*work.state.moved.values()}  # their texts keep the meaning that they had
+        for one in naming:
+            item = IssueId(work.repo, one.number)
+            if (one.updated_at >= changed or item not in known) and item not in moved:
+                self.lists.bodies.add(one.number)
+        self.lists.items |= {one.number: replace(one, title="", body=None) for one in page}
+        await self.entries.items(page)
+
+    async def _compare(self) -> None:
+        """Find GitHub's own relations, and what is gone."""
+        work, relations = self.work, Relations(self.work)
+        if work.changed is not None:
+            await find_gone(work, work.changed, self.lists.items)
+            await relations.compare(self.lists.items.values(), work.changed)
+        elif (known := imports.progress(work.state, work.repo)) is not None:
+            await relations.add(known.relatives)
+
+    async def _bodies(self) -> None:
+        if BODIES not in self.lists.read:
+            known = imports.progress(self.work.state, self.work.repo)
+            if known is not None and known.bodies:
+                await self.entries.bodies(known.bodies, ImportStep(BODIES))
             else:
-                await self.way.say(Piece(self._cause(f"again/{due.text}"), due))
-        await self._relations()
-        for sweep in rereading.linked(self.repo, self.around.state()):
-            await self.way.say(Piece(self._cause(f"links/{self.around.state().applied}"), sweep))
+                await self.entries.bodies(self.lists.bodies)
+            self.lists.read.add(BODIES)
 
-    async def _relations(self) -> None:
-        """Check which of GitHub's relations that people had made still exist: while ecos had no access, no webhook
-        came.
-        """
-        for link in rereading.links(self.repo, self.around.state()):
-            made = rereading.made(link, self.around.state())
-            if made is not None:
-                call, target, relation = made
-                if await stands(self.way.send, call, target):
-                    cause = self._cause(f"relation/{self.around.state().applied}")
-                    await self.way.say(Piece(cause, relation))
+    def _other_lists(self) -> list[Job]:
+        """Those that can have entries. A scan writes no checks, so it needs no commits."""
+        work, entries = self.work, self.entries
+        items = [one for one in work.state.items.values() if one.id.repo == work.repo]
+        at, jobs = (work.access, work.home.snapshot.name), list[Job]()
+        if items:
+            jobs.append(partial(self._comments, COMMENTS, listing.comments_call(*at)))
+        if any(one.kind is ItemKind.PULL_REQUEST for one in items):
+            jobs.append(partial(self._comments, REVIEW_COMMENTS, listing.review_comments_call(*at)))
+        if not work.scans and any(one.is_open_pull for one in items):
+            jobs.append(partial(self._pages, PULLS, listing.pulls_call(*at), entries.heads))
+        return jobs
 
-    async def _pages(
-        self,
-        what: str,
-        first: Callable[..., Call],
-        read: Callable[[Outcome], Iterable[Found]],
-        piece: Callable[[Found], Piece | None],
-    ) -> None:
-        """Import one list, unless that is done. If GitHub does not show it, the import goes on without."""
+    async def _comments(self, what: str, first: Call) -> None:
+        changed = self.work.changed
+
+        async def take(page: Sequence[listing.CommentRead], step: ImportStep) -> None:
+            short = changed is not None and step.onward is None  # not worth an entry
+            await self.entries.comments(page, None if short else step)
+
+        await self._pages(
+            what, first if changed is None else listing.changed_since(first, changed), take
+        )
+
+    async def _pages(self, what: str, first: Call, take: Take[Found]) -> None:
+        """Import one list from its next page on. If GitHub does not show it, the import goes on without."""
         if what in self.lists.read:
             return
-        repository = self._repository()
-        page_one = first(repository.installation, repository.snapshot.name)
-        if self.changed is not None and what in COMMENTS:
-            page_one = listing.changed_since(page_one, self.changed)
-        call: Call | None = page_one
-        while call is not None:
-            outcome = await self.way.send(call)
-            if isinstance(outcome, NoToken):
-                raise Outage(outcome.reason)
-            self.around.forget_rights(self.repo)  # they are trusted for one page
+        work, known = self.work, imports.progress(self.work.state, self.work.repo)
+        later = replace(first, imports=work.home.snapshot.name)
+        onward = dict(known.pages).get(what) if known else None
+        outcomes = [await work.ask(first if onward is None else replace(later, query=onward))]
+        if onward and isinstance(outcomes[0], Answer) and outcomes[0].status == 422:
+            outcomes = [await work.ask(first)]  # GitHub no longer knows that page
+
+        async def fetch(call: Call | None) -> None:
+            if call is not None:
+                outcomes.append(await work.ask(call))
+
+        while outcomes:
+            outcome = outcomes.pop()
             try:
-                page = read(outcome)
+                page = self._read(what, outcome)
             except NotOffered as refusal:
-                if not self.way.believes(what):
+                if not work.way.believes(what):
                     raise
                 self.lists.unread[what] = str(refusal)
                 return
-            for batch in _batches(page):
-                if pieces := [*filter(None, map(piece, batch))]:
-                    await self.way.say(*pieces)
-            call = reader.next_page(replace(call, imports=repository.snapshot.name), outcome)
+            call = reader.next_page(later, outcome)
+            step = ImportStep(what, call.query if call else None)
+            await work.way.run_all(partial(take, page, step), partial(fetch, call))
         self.lists.read.add(what)
         self.lists.unread.pop(what, None)
 
-    def _item(self, found: ItemRead) -> Piece | None:
-        id_ = IssueId(self.repo, found.number)
-        if self.changed is not None:
-            self.lists.items[found.number] = replace(found, title="", body=None)
-        if id_ in self.gone or not _is_news(found, id_, self.around.state()):
-            return None
-        texts = Texts(self.around.salt, Place(self.repo, found.number))
-        item, since = texts.item(found), found.closed_at
-        inbound = ItemWritten(
-            self._source(), item, ItemChange.OTHER, imported=True, since=since, marks=found.marks
-        )
-        return Piece(self._cause(f"{found.number}@{found.updated_at}"), inbound, texts.all)
+    def _read(self, what: str, outcome: Outcome) -> Sequence[Any]:
+        """One page. An entry that cannot be read is parked, unless nothing on the page is what GitHub describes."""
+        read = _READERS.get(what, listing.read_items)
+        try:
+            return read(outcome)
+        except Exception as error:
+            body = outcome.body if isinstance(outcome, Answer) and outcome.status == 200 else None
+            found: list[Any] = []
+            for one in body if isinstance(body, list) else ():
+                with suppress(Exception):  # it is parked below
+                    found += read(Answer(200, body=[one]))
+            if isinstance(error, Outage) and not found:
+                raise
+            park(self.work.context, error, f"reading a page of {what}", repo=self.work.repo)
+            return found
 
-    def _comment(self, found: CommentRead) -> Piece | None:
-        """Comments of bots, ecos included, prove nothing. An unknown item is gone, or its own webhook will come."""
-        state = self.around.state()
-        item = state.items.get(IssueId(self.repo, found.number))
-        if item is not None and found.id == own_comment(item.id, state):
-            cause = self._cause(f"{found.number}/{found.id}@{found.updated_at}")
-            return Piece(cause, SweepDue((item.id,)))  # somebody may have edited it
-        if item is None or item.id in self.gone or found.author.bot or found.body is None:
-            return None
-        texts = Texts(self.around.salt, Place(self.repo, found.number, found.id))
-        comment = CommentSnapshot(
-            found.id,
-            found.author,
-            texts.lay_aside(found.body),
-            found.created_at,
-            found.updated_at,
-        )
-        inbound = CommentWritten(self._source(), item, comment, imported=True)
-        place = f"{found.number}/{found.id}@{found.updated_at}"
-        return Piece(self._cause(place), inbound, texts.all)
+    async def _follow(self) -> None:
+        """Read again what may name the items, and check earlier links."""
+        work, rights, borrowed = self.work, self.work.around.rights, set[RepoId]()
+        try:
+            for due in rereading.naming(work.repo, work.since, work.state, work.context.history):
+                if due is None:
+                    await work.context.scheduler.let_others_go()
+                    await work.way.turn()
+                    continue
+                if due.origin.item.repo not in rights:
+                    rights[due.origin.item.repo] = Rights()
+                    borrowed.add(due.origin.item.repo)
+                await work.say(Piece(f"again/{due.text}", due))
+        finally:
+            for repo in borrowed:
+                rights.pop(repo, None)
+        await self._former_relations()
+        for sweep in rereading.linked(work.repo, work.state):
+            await work.say(Piece(f"links/{work.state.applied}", sweep))
 
-    def _is_open_pull(self, item: ItemSnapshot) -> bool:
-        return item.is_open_pull and item.id.repo == self.repo
-
-    def _head(self, found: HeadRead) -> Piece | None:
-        """The list may be older than the last webhook, so the item is shown as it was at that time."""
-        state, id_ = self.around.state(), IssueId(self.repo, found.number)
-        item = state.items.get(id_)
-        if item is None or state.heads.get(id_) == found.commit:
-            return None
-        seen = replace(item, updated_at=min(item.updated_at, found.updated_at))
-        inbound = ItemWritten(
-            self._source(), seen, ItemChange.OTHER, imported=True, head=found.commit
-        )
-        return Piece(self._cause(f"head/{found.number}@{found.commit}"), inbound)
-
-    def _cause(self, what: str) -> str:
-        return f"{IMPORTED}{self.since}:{self.repo}/{what}"
-
-    def _source(self) -> Source:
-        return source_at(self._repository(), NOBODY)
-
-    def _repository(self) -> Repository:
-        return self.around.state().repositories[self.repo]
+    async def _former_relations(self) -> None:
+        """Check which of GitHub's relations that people had made still exist: while ecos had no access, no webhook
+        came.
+        """
+        work = self.work
+        for link in rereading.links(work.repo, work.state):
+            made = rereading.made(link, work.state)
+            if made is not None:
+                call, target, relation = made
+                if await stands(work.way.send, call, target):
+                    await work.say(Piece(f"relation/{work.state.applied}", relation))
 
 
-def _batches(page: Iterable[Found]) -> Iterator[list[Found]]:
-    """Texts without links share their commits. Others go alone, to reuse what was asked for those before."""
-    for plain, run in groupby(page, _is_plain):
-        while batch := [*islice(run, BATCH if plain else 1)]:
-            yield batch
-
-
-def _is_plain(found: object) -> bool:
-    return isinstance(found, ItemRead | CommentRead) and is_plain(found.body or "")
-
-
-def _is_news(found: ItemRead, id_: IssueId, state: State) -> bool:
-    """Whether ``found`` is newer than the known item, or brings a body, marks or the day of its end."""
-    known = state.items.get(id_)
-    if known is None or known.updated_at < found.updated_at:
-        return True
-    if found.kind is ItemKind.ISSUE and found.marks != marked(id_, state).marks:
-        return True
-    read = (known.body is None) == (found.body is None)
-    dated = found.closed_at in (None, state.since.get(id_))
-    return known.updated_at == found.updated_at and not (read and dated)
+_READERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
+    COMMENTS: listing.read_comments,
+    REVIEW_COMMENTS: listing.read_review_comments,
+    PULLS: listing.read_heads,
+}

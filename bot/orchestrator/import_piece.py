@@ -1,66 +1,66 @@
-"""What an import proposes, and how: shared by all that it reads."""
+"""What the parts of an import share: the repository, and how they reach GitHub and the log."""
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable, Iterable, Sequence
+from hashlib import sha256
 from typing import Protocol
 
-from bot.frozen import dataclass
-from bot.github.port import Call, Outcome
+from bot.errors import Outage
+from bot.frozen import dataclass, field
+from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import ItemRead
-from bot.record.inbound import (
-    Actor,
-    CommentDeleted,
-    CommentWritten,
-    ImportEnded,
-    ItemDeleted,
-    ItemSnapshot,
-    ItemTransferred,
-    ItemWritten,
-    RelationChanged,
-    Source,
-    SweepDue,
-    TextDue,
-)
+from bot.orchestrator.context import Context
+from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.page_parts import parts
+from bot.record import codec
+from bot.record.inbound import Actor, Inbound, ItemSnapshot, RepositorySnapshot, Source
+from bot.record.listed import ImportStep, ListedItem, ListedRelation, ListedText, PageListed
+from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
-from bot.state.model import Repository
-from bot.vocabulary import DeliveryId, IssueId, TextId
+from bot.state.imports import is_scan, scan_installation
+from bot.state.model import Repository, State
+from bot.vocabulary import (
+    DeliveryId,
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    IssueRef,
+    RepoId,
+    TextId,
+    UserId,
+)
 
 IMPORTED = "import:"
 """Begins the cause of each piece."""
+NOBODY = Actor(UserId(0), "")
+Job = Callable[[], Awaitable[None]]
 
-Listed = (
-    ItemWritten
-    | CommentWritten
-    | TextDue
-    | RelationChanged
-    | SweepDue
-    | ImportEnded
-    | ItemDeleted
-    | ItemTransferred
-    | CommentDeleted
-)
+
+class Way(Protocol):
+    """How an import shares GitHub and the replica with other work."""
+
+    async def send(self, call: Call) -> Outcome: ...
+
+    async def turn(self) -> None:
+        """Wait while much else is to be decided."""
+
+    async def run_all(self, *jobs: Job) -> None:
+        """Run ``jobs``, in their order or at the same time."""
+
+    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+        """Called before ``texts`` of ``home`` are read for links."""
+
+    def believes(self, what: str) -> bool:
+        """Whether to go on without a list that GitHub does not show. Else it is asked again soon."""
 
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """What the import found, to be received under ``cause`` with its texts."""
+    """What the import found, with its new texts. ``name``: the end of its cause."""
 
-    cause: str
-    inbound: Listed
+    name: str
+    inbound: Inbound
     texts: tuple[Text, ...] = ()
-
-
-class Way(Protocol):
-    """How an import sends and proposes. Each method waits while much else is to be decided."""
-
-    async def send(self, call: Call) -> Outcome: ...
-
-    async def say(self, *pieces: Piece) -> None:
-        """Return when all ``pieces`` are decided."""
-
-    async def let_others_go(self) -> None: ...
-
-    def believes(self, what: str) -> bool:
-        """Whether to go on without a list that GitHub does not show. Else it is asked again soon."""
 
 
 @dataclass(slots=True)
@@ -88,6 +88,114 @@ class Texts:
             found.created_at,
             found.updated_at,
         )
+
+
+@dataclass(slots=True)
+class Batch:
+    """The parts of one ``PageListed``, and their new texts."""
+
+    items: list[ListedItem] = field(default_factory=list)
+    texts: list[ListedText] = field(default_factory=list)
+    relations: list[ListedRelation] = field(default_factory=list)
+    step: ImportStep | None = None
+    new: list[Text] = field(default_factory=list)
+
+    def name(self) -> str:
+        """It differs from that of other parts."""
+        said = (
+            [(one.item.id, one.item.updated_at) for one in self.items],
+            [(one.origin, one.at) for one in self.texts],
+            [one.link for one in self.relations],
+            self.step,
+        )
+        return sha256(codec.dump(said)).hexdigest()[:8]
+
+
+@dataclass(frozen=True, slots=True)
+class Import:
+    """One import of ``repo``, which entry ``since`` began. ``changed``: it reads only what changed since then.
+
+    ``gone``: items that were deleted or transferred meanwhile. The repository must be known whenever it continues.
+    """
+
+    repo: RepoId
+    since: Index
+    changed: Instant | None
+    context: Context
+    around: GatherDependencies
+    way: Way
+    gone: set[IssueId] = field(default_factory=set)
+
+    @property
+    def state(self) -> State:
+        return self.context.state
+
+    @property
+    def home(self) -> Repository:
+        return self.state.repositories[self.repo]
+
+    @property
+    def access(self) -> InstallationId:
+        """A scan also asks about repositories that it does not import; its token is the same for all."""
+        return self.home.installation or scan_installation(self.home.snapshot.owner)
+
+    @property
+    def scans(self) -> bool:
+        return is_scan(self.home.installation)
+
+    def ref(self, number: int) -> IssueRef:
+        return IssueRef(self.home.snapshot.name, number)
+
+    def source(self, sender: Actor = NOBODY) -> Source:
+        return source_at(self.home, sender)
+
+    def texts(self, place: Place) -> Texts:
+        return Texts(self.around.salt, place)
+
+    async def ask(self, call: Call) -> Outcome:
+        """Raises Outage if GitHub gives no token."""
+        outcome = await self.way.send(call)
+        if isinstance(outcome, NoToken):
+            raise Outage(outcome.reason)
+        return outcome
+
+    async def say(self, *pieces: Piece) -> None:
+        """Return when all ``pieces`` are decided or parked. Those that the log has already are not added again."""
+        context, causes = self.context, {self._cause(one.name): one for one in pieces}
+        new = [
+            context.own.encode(Received(one.inbound), cause, one.texts)
+            for cause, one in causes.items()
+            if not context.history.by_key(cause)
+        ]
+        if new:
+            await context.commit(*new)
+        for cause in causes:
+            await context.decided(cause)
+        await self.way.turn()
+
+    async def say_page(self, what: str, batch: Batch, sender: Actor = NOBODY) -> None:
+        """Say ``batch`` in one entry. If that is parked, say each part alone, so that only the wrong one is."""
+        if not (batch.items or batch.texts or batch.relations or batch.step):
+            return
+        name = f"{what}/{self.state.applied}/{batch.name()}"
+        head = self.source(sender), self.since, self.state.applied
+        listed = tuple(batch.items), tuple(batch.texts), tuple(batch.relations)
+        page = PageListed(*head, *listed, batch.step)
+        await self.say(Piece(name, page, tuple(batch.new)))
+        parked = self.context.inbounds.get(cause := self._cause(name))
+        if isinstance(parked, PageListed):
+            await self._say_parts(name, parked)
+            await self.context.propose(Unparked(cause, ParkedChoice.DROP, "the import"), cause)
+
+    async def _say_parts(self, name: str, page: PageListed) -> None:
+        each: Sequence[Inbound] = parts(page)
+        if page.step is not None:
+            each = (*each, PageListed(page.source, page.since, page.seen, step=page.step))
+        for nth, part in enumerate(each):
+            await self.say(Piece(f"{name}/{nth}", part))
+
+    def _cause(self, name: str) -> str:
+        return f"{IMPORTED}{self.since}:{self.repo}/{name}"
 
 
 def source_at(repository: Repository, sender: Actor) -> Source:

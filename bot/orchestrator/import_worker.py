@@ -1,34 +1,36 @@
 """When a repository is imported, and how fast: one at a time in each installation, with lower priority than webhooks.
 
-It stores nothing: after a crash it lists again, and skips what is in the log. It proposes the next pieces when the last
-ones are decided, so that somebody who writes to ecos waits for one batch of each installation at most.
+The items of all repositories are listed before any text is read. It proposes the next entry when the last one is
+decided, so that somebody who writes to ecos waits for one page of each installation at most.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
 from bot.orchestrator.context import Context
+from bot.orchestrator.failures import park
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_pages import Importer, Lists
-from bot.orchestrator.import_piece import IMPORTED, Piece
+from bot.orchestrator.import_piece import IMPORTED, Import, Job
 from bot.orchestrator.limits import MOST_DOUBLINGS
 from bot.orchestrator.scheduler import Signal
 from bot.record.inbound import (
-    ImportEnded,
     Inbound,
     InstallationChanged,
     ItemDeleted,
     ItemTransferred,
+    RepositorySnapshot,
 )
-from bot.record.payload import Received
 from bot.state.backlog import import_work
+from bot.state.imports import ITEMS
 from bot.state.visibility import may_know
 from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 
 FEW = 8
 """An import continues while at most so many other causes are undecided."""
+RETRIES = 3
 NEVER = Instant(2**53)
 PATIENCE = Duration(10_000)
 """After so long, imports go on without a list: GitHub may not show all of a new repository at once."""
@@ -70,46 +72,45 @@ class _Work:
         self._installation = installation
         self.progress = progress
         since, changed = context.state.imports[repo], context.state.changed.get(repo)
-        self.importer = Importer(
-            repo, since, around, context.history, self, set(), progress.lists, changed
-        )
+        self.of = Import(repo, since, changed, context, around, self)
+        self._importer = Importer(self.of, progress.lists)
         self.calm = Signal(context.scheduler)
         self.moved = context.now
 
-    async def run(self) -> None:
-        """Import the repository, then log the end of the import if all of it could be read."""
-        repo, since = self.importer.repo, self.importer.since
+    async def run(self) -> bool:
+        """List the items, or do the rest if they are listed. Returns whether nothing is left to do now."""
+        importer, lists = self._importer, self.progress.lists
         try:
-            await self._turn()
-            await self.importer.run()
-            if not self.progress.lists.unread:
-                await self.say(Piece(f"{IMPORTED}{since}:{repo}", ImportEnded(repo, since)))
+            await self.turn()
+            if ITEMS not in lists.read:
+                await importer.list_items()
+                if ITEMS in lists.read and self.of.changed is None:
+                    return False
+            await importer.resolve()
+            await importer.end()
         except _Unwanted:
             pass
+        finally:
+            self.of.around.rights.pop(self.of.repo, None)
+        return True
 
     async def send(self, call: Call) -> Outcome:
         outcome = await self._context.send(call, patient=True)
-        await self._turn()
+        await self.turn()
         return outcome
 
-    async def say(self, *pieces: Piece) -> None:
-        context = self._context
-        if new := [one for one in pieces if not context.history.by_key(one.cause)]:
-            batch = (context.own.encode(Received(one.inbound), one.cause, one.texts) for one in new)
-            await context.commit(*batch)
-        for one in pieces:
-            await context.decided(one.cause)
-        await self._turn()
+    async def run_all(self, *jobs: Job) -> None:
+        """One after another, as GitHub asks of Apps."""
+        for job in jobs:
+            await job()
+
+    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+        """The survey has found all repositories that they may name."""
 
     def believes(self, what: str) -> bool:
-        return self._importing.refused(self.importer.repo, what)
+        return self._importing.refused(self.of.repo, what)
 
-    async def let_others_go(self) -> None:
-        await self._context.scheduler.let_others_go()
-        await self._turn()
-
-    async def _turn(self) -> None:
-        """Wait while much else is to be decided."""
+    async def turn(self) -> None:
         while self._is_wanted() and not self._importing.is_calm():
             await self.calm.wait()
         if not self._is_wanted():
@@ -117,10 +118,10 @@ class _Work:
         self.moved = self._context.now
 
     def _is_wanted(self) -> bool:
-        state, repo = self._context.state, self.importer.repo
+        state, repo = self._context.state, self.of.repo
         known = state.repositories.get(repo)
         mine = known is not None and known.installation == self._installation
-        return mine and state.imports.get(repo) == self.importer.since
+        return mine and state.imports.get(repo) == self.of.since
 
 
 class ImportWorker:
@@ -157,22 +158,27 @@ class ImportWorker:
         """Import one repository after another."""
         while work is not None:
             try:
-                await work.run()
+                ended = await work.run()
             except Outage as outage:
                 del self._works[installation]
-                await self._pause(work.importer.repo, work.progress, str(outage))
+                await self._pause(work.of.repo, work.progress, str(outage))
+            except Exception as error:  # noqa: BLE001 whatever it is, the other imports go on
+                del self._works[installation]
+                park(self.context, error, "importing", repo=work.of.repo)
+                work.progress.again = NEVER
             else:
                 del self._works[installation]
-                self._ended(work.importer.repo, work.progress)
+                if ended:
+                    self._ended(work.of.repo, work.progress)
             work = self._next(installation)
             self._moved()
         self._homes.remove(installation)
 
     def _next(self, installation: InstallationId) -> _Work | None:
-        """The next import; those that failed before come after the others."""
+        """The next import: one whose items are not listed yet, unless it fails again and again."""
         new = _Progress()
         todo = (
-            (known.failures, repo, since)
+            (known.failures > RETRIES, ITEMS in known.lists.read, known.failures, repo, since)
             for repo, since in self.context.state.imports.items()
             if self._home(repo) == installation
             and (known := self._progress.get((repo, since), new)).again <= self.context.now
@@ -180,7 +186,7 @@ class ImportWorker:
         first = min(todo, default=None)
         if first is None:
             return None
-        _, repo, since = first
+        *_, repo, since = first
         progress = self._progress.setdefault((repo, since), new)
         work = self._works[installation] = _Work(self, self._around, installation, repo, progress)
         return work
@@ -253,8 +259,8 @@ class ImportWorker:
             self._wanted.set()
         if isinstance(inbound, (ItemDeleted, ItemTransferred)):
             for work in self._works.values():
-                if work.importer.repo == inbound.item.repo:
-                    work.importer.gone.add(inbound.item)
+                if work.of.repo == inbound.item.repo:
+                    work.of.gone.add(inbound.item)
 
     def noted(self, cause: str) -> None:
         """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
@@ -274,7 +280,7 @@ class ImportWorker:
         """Whether an import in progress may change what is shown in ``repo``, so that one update at its end is better.
 
         An import of a repository that the readers of ``repo`` may not know changes nothing there, so nothing waits for
-        it.
+        it once ``repo`` itself is imported.
         """
         state = self.context.state
         known = state.repositories.get(repo)
@@ -284,7 +290,7 @@ class ImportWorker:
             work is not None
             and self.is_calm()
             and self.context.now < work.moved + STALLED
-            and may_know(state, work.importer.repo, repo)
+            and (repo in state.imports or may_know(state, work.of.repo, repo))
         )
 
     def stalls(self) -> Iterator[Instant]:

@@ -7,6 +7,7 @@ person had written there before does not count any more. Registered agents count
 from typing import assert_never
 
 from bot.frozen import dataclass, replace
+from bot.orchestrator import page_parts
 from bot.record.fact import GONE
 from bot.record.failure import WorkFailed
 from bot.record.inbound import (
@@ -36,6 +37,7 @@ from bot.record.inbound import (
     WorkflowRan,
 )
 from bot.record.link import Origin
+from bot.record.listed import PageListed
 from bot.state.agents import bot_works_in
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, IssueId, RepoId, TextId, UserId
@@ -71,11 +73,11 @@ class IncomingText:
         return self.by.bot and not self.by_agent
 
 
-_WITH_SOURCE = Webhook | TextDue  # made once: that takes longer than the check
+_WITH_SOURCE = Webhook | TextDue | PageListed  # made once: that takes longer than the check
 
 
 def source_of(inbound: Inbound) -> Source | None:
-    """The envelope of a webhook, or of a text that is read again; all else has none."""
+    """The envelope of a webhook, of a listed page, or of a text that is read again; all else has none."""
     return inbound.source if isinstance(inbound, _WITH_SOURCE) else None
 
 
@@ -128,7 +130,7 @@ def lane_of(inbound: Inbound) -> IssueId | None:
             return None
         case FeatureInbound() | WorkFailed():
             return inbound.item
-        case OperatorSpoke() | SweepDue() | ImportEnded():
+        case OperatorSpoke() | SweepDue() | ImportEnded() | PageListed():
             return None
         case _:
             assert_never(inbound)
@@ -148,11 +150,13 @@ def repositories_of(inbound: Inbound) -> frozenset[RepoId]:
 def is_imported(inbound: Inbound) -> bool:
     """Whether it comes from an import or is read again, instead of from a webhook."""
     listed = isinstance(inbound, (CommentWritten, ItemWritten)) and inbound.imported
-    return listed or isinstance(inbound, TextDue)
+    return listed or isinstance(inbound, (TextDue, PageListed))
 
 
 def is_late(inbound: Inbound, known: State) -> bool:
     """Whether it was listed in a repository, or for an item, that ecos lost access to before the decision."""
+    if isinstance(inbound, PageListed):
+        return not _reached(inbound.source, known)
     if not isinstance(inbound, (CommentWritten, ItemWritten)) or not inbound.imported:
         return False
     lost = isinstance(inbound, CommentWritten) and inbound.item.id not in known.items
@@ -180,6 +184,11 @@ def _of_agent(text: IncomingText, known: State, me: UserId) -> IncomingText:
 
 def brought(inbound: Inbound, text: TextId) -> IncomingText | None:
     """``text`` as ``inbound`` brought it, read with an empty state; ``None`` if it did not."""
+    if isinstance(inbound, PageListed):
+        items = (one.item for one in inbound.items if one.item.body == text)
+        said = [(Origin(one.id), one.author, one.updated_at) for one in items]
+        said += [(one.origin, one.by, one.at) for one in inbound.texts if one.text == text]
+        return next((IncomingText(at, text, None, by, when, False) for at, by, when in said), None)
     spoken = _spoken(inbound, State(), UserId(0))
     return next((incoming for incoming in spoken if incoming.text == text), None)
 
@@ -188,6 +197,8 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
     match inbound:
         case TextDue():
             return _again(inbound, known)
+        case PageListed():
+            return tuple([one for due in page_parts.texts(inbound) for one in _again(due, known)])
         case CommentWritten():
             body = () if inbound.imported else _body(inbound.item, inbound.item.author, known)
             return body + _comment(inbound, known, me)

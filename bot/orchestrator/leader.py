@@ -41,6 +41,7 @@ from bot.record.payload import (
     TermStarted,
     Unparked,
 )
+from bot.state.imports import scanned
 
 
 class _Onlooker:
@@ -93,7 +94,7 @@ class Leader:
         kept = {type(work): work for work in self._features if work.lasting and not lasting}
         self._features = tuple(kept.get(type(work), work) for work in self._works())
         self._received, self._decided = self._hooks("received"), self._hooks("decided")
-        works = (
+        works: tuple[Any, ...] = (
             self._surveying,
             self._deciding,
             self._importing,
@@ -101,6 +102,11 @@ class Leader:
             self._reconciling,
             EraseWorker(context),
         )
+        self._taking_over = scanned(context.state)
+        if (
+            self._taking_over
+        ):  # nothing else runs before the App's installations replace those of the scan
+            works, self._features = works[:2], ()
         for work in works:
             context.scheduler.start(work.run())
         for feature in self._features:
@@ -128,6 +134,9 @@ class Leader:
                 self._acting.decided(payload)
                 if any(isinstance(fact, WritingAllowed) for fact in payload.facts):
                     self._sweep()
+                if self._taking_over and not scanned(self._context.state):
+                    self._taking_over = False
+                    self._context.scheduler.soon(self._begin_again)
             case Unparked():
                 self._deciding.join(key)
             case Attempting() | Parked():
@@ -151,6 +160,10 @@ class Leader:
             case _:
                 assert_never(payload)
 
+    def _begin_again(self) -> None:
+        if self._context.fence is not None:
+            self.begin(lasting=True)
+
     def _works(self) -> tuple[FeatureWorker, ...]:
         kinds: tuple[type[FeatureWorker], ...] = with_features((), "works")
         return tuple(kind(self._context, self._around) for kind in kinds)
@@ -162,5 +175,5 @@ class Leader:
         return [hook for hook in hooks if hook.__func__ is not idle]
 
     def _sweep(self) -> None:
-        for cause, sweep in sweeps(self._context.state):
+        for cause, sweep in () if self._taking_over else sweeps(self._context.state):
             self._context.scheduler.start(self._context.propose(Received(sweep), cause))

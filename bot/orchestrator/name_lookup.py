@@ -14,16 +14,26 @@ from bot.orchestrator.repo_settings import settings_for
 from bot.record.inbound import RepositorySnapshot
 from bot.record.observed import AppSeen
 from bot.record.policy import Alias, Policy
+from bot.state.imports import is_scan
 from bot.state.model import Repository, State
 from bot.state.table import Table
 from bot.state.visibility import may_name
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar, RelationWord, grammar
-from bot.vocabulary import IssueId, IssueRef, RepoId, RepoName
+from bot.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 
 
 def owners(state: State) -> frozenset[str]:
-    """The ecosystem's owners as folded logins; without a policy, the first installation's.
+    """The ecosystem's owners as folded logins: those that the App serves, and those that were scanned."""
+    return served(state).union(map(str.casefold, _scanned(state)))
+
+
+def _scanned(state: State) -> list[str]:
+    return [one.login for id_, one in state.installations.items() if is_scan(id_)]
+
+
+def served(state: State) -> frozenset[str]:
+    """The policy's owners as folded logins; without a policy, the first installation's.
 
     A former login means the account that had it, even if somebody else has it today, unless the account's new login is
     listed too.
@@ -48,8 +58,14 @@ def called(state: State) -> frozenset[str]:
 
 def home(state: State) -> RepoName:
     """The repository for words on the terminal, which have no thread: a nameless one of the first owner."""
-    owner = next(iter(state.policy.owners), None) or state.first_owner or ""
-    return RepoName(owner, "")
+    owner = next(iter(state.policy.owners), None) or state.first_owner
+    return RepoName(owner or min(_scanned(state), default=""), "")
+
+
+def installation_of(owner: str, state: State) -> InstallationId | None:
+    """The one to ask with about repositories of ``owner``."""
+    known = state.installations.items()
+    return min((id_ for id_, one in known if one.called(owner) and not one.suspended), default=None)
 
 
 @dataclass(frozen=True, slots=True, eq=False)

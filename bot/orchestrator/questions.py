@@ -12,7 +12,8 @@ from bot.github import reader
 from bot.github.comment import comment_call, read_comment
 from bot.github.port import Call, Outcome
 from bot.orchestrator import command_table, name_lookup
-from bot.orchestrator.incoming_text import item_of, place_of, spoken_in
+from bot.orchestrator.import_rights import Rights
+from bot.orchestrator.incoming_text import is_imported, item_of, place_of, spoken_in
 from bot.orchestrator.needs import needs
 from bot.orchestrator.read_set import keys_read
 from bot.orchestrator.situation import ReadText
@@ -23,25 +24,28 @@ from bot.record.inbound import (
     ItemSnapshot,
     OperatorSpoke,
     RepositorySnapshot,
+    TextDue,
 )
 from bot.record.link import Origin
 from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
 from bot.record.text import Place, Text, salted
 from bot.state import keys
 from bot.state.agents import bot_works_in
+from bot.state.imports import listed_until
 from bot.state.model import State, Statement
 from bot.state.slice import ALWAYS
 from bot.text.mentions import Mention
 from bot.vocabulary import (
+    FOREVER,
     CommentId,
     InstallationId,
+    Instant,
     IssueId,
     IssueRef,
     Permission,
     RepoId,
     RepoName,
     TextId,
-    UserId,
 )
 
 TARGET_LIMIT = 500
@@ -53,12 +57,13 @@ FEWEST_TARGETS = 50
 @dataclass(frozen=True, slots=True)
 class Hand:
     """What a decision has besides the state: the words of the texts, random salts for new ones, and how many items it
-    may look up because they are named.
+    may look up because they are named. ``fetches``: as in ``GatherDependencies``.
     """
 
     contents: Mapping[TextId, str]
     salt: Callable[[], bytes]
     targets: int = TARGET_LIMIT
+    fetches: bool = True
 
 
 class Questions:
@@ -76,30 +81,27 @@ class Questions:
         self._own = item_of(inbound)
         self._comment = inbound.comment if isinstance(inbound, CommentWritten) else None
         self._state = state
-        self._salt = hand.salt
-        self._contents = hand.contents
-        self._targets = hand.targets
-        self._refs: dict[IssueRef, None] = {}
+        self._hand, self._scans = hand, app.scans
+        self._imported = is_imported(inbound) and not isinstance(inbound, TextDue)
+        self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
         self._actors: dict[Actor, None] = {}
         self._repositories: dict[RepoName, RepositorySnapshot] = {}
         self._elsewhere: dict[tuple[Actor, RepoId], None] = {}
         for one in needs():
-            for actor in one.people(inbound, state) if one.people else ():
-                self._actors[actor] = None
+            self._actors |= dict.fromkeys(one.people(inbound, state) if one.people else ())
         if isinstance(inbound, OperatorSpoke):
             meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
             self._hear(meant, None, None)
         if self._same_second():
-            self._refs[self._own_ref()] = None
+            self._refs[self._own_ref()] = FOREVER
 
     def ask_about(self, heard: ReadText) -> None:
         """Note what a new text requires: its author's right, and the items that it names."""
         incoming, reading = heard.incoming, heard.reading
-        if (
-            reading.claims or reading.placed
-        ) and incoming.by.login:  # a deleted account has no right
+        if (reading.claims or reading.placed) and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
-        self._name([claim.mention for claim in reading.claims], self._spoken_in)
+        at = incoming.at if self._imported else FOREVER
+        self._name([claim.mention for claim in reading.claims], self._spoken_in, at)
         for one in reading.placed:
             self._hear(one.command, incoming.origin.item, incoming.by)
 
@@ -118,21 +120,21 @@ class Questions:
             if repository.installation is not None
         }
 
-    def learn_right_in(self, place: tuple[Actor, RepoId], outcome: Outcome) -> None:
+    def learn_right_in(self, place: tuple[Actor, RepoId], outcome: Outcome) -> Permission:
         actor, repo = place
-        permission = reader.read_permission(outcome, actor.id)
+        permission = reader.read_permission(outcome, actor.id, or_unknown=self._scans)
         if actor.bot:  # its right comes from its registration alone
             works = bot_works_in(actor, repo, self._state)
             permission = Permission.TRIAGE if works else Permission.NONE
         self.permissions.append(PermissionSeen(repo, actor.id, permission))
+        return permission
 
-    def rights(self, remembered: Mapping[tuple[RepoId, UserId], Permission]) -> dict[Actor, Call]:
+    def rights(self, remembered: Rights) -> dict[Actor, Call]:
         """Calls for the rights that are not ``remembered``; the others are added to ``permissions``."""
         if self._where is None or self._installation is None:
             return {}
         for actor in [*self._actors]:
-            right = remembered.get((self._where.id, actor.id))
-            if right is not None:
+            if not actor.bot and (right := remembered.of(actor.id)) is not None:
                 del self._actors[actor]
                 self.permissions.append(PermissionSeen(self._where.id, actor.id, right))
         return {
@@ -140,9 +142,9 @@ class Questions:
             for actor in self._actors
         }
 
-    def learn_right(self, actor: Actor, outcome: Outcome) -> None:
+    def learn_right(self, actor: Actor, outcome: Outcome) -> Permission:
         assert self._where is not None
-        self.learn_right_in((actor, self._where.id), outcome)
+        return self.learn_right_in((actor, self._where.id), outcome)
 
     def unclear_comment(self) -> tuple[Call, ...]:
         """A call for the comment, if the known version has the same second and other words."""
@@ -180,7 +182,7 @@ class Questions:
     def unknown_items(self) -> dict[IssueRef, Call]:
         """Calls for the unknown items. Adds the key of every known one to ``wanted``."""
         calls = {}
-        for ref in self._refs:
+        for ref, at in self._refs.items():
             repository = self._repository(ref.repo)
             if repository is None:
                 self.items[ref] = ItemSeen(ref, None, None)
@@ -191,7 +193,7 @@ class Questions:
                 self.wanted.add(keys.item_key(self._state.moved[item]))
                 continue
             installation = self._installation_for(ref.repo)
-            if installation is not None and self._must_fetch(item):
+            if installation is not None and self._must_fetch(item, at):
                 calls[ref] = reader.item_call(installation, IssueRef(repository.name, ref.number))
             elif ref.repo in self._repositories:  # known, but not by this name
                 self.items[ref] = ItemSeen(ref, None, repository)
@@ -210,7 +212,7 @@ class Questions:
 
     def _hear(self, command: Command | Mistake, here: IssueId | None, by: Actor | None) -> None:
         """Note what a ``command`` by ``by`` in the thread of ``here`` requires; both are ``None`` on the terminal."""
-        self._name(mentions_of(command))
+        self._name(mentions_of(command), None, FOREVER)
         if isinstance(command, Mistake):
             return
         self.said.append((command, here))
@@ -219,12 +221,13 @@ class Questions:
             places = command_table.elsewhere(command, here, self._where, self._state)
             self._elsewhere |= {(by, repo): None for repo in places}
 
-    def _name(self, mentions: Iterable[Mention], where: RepositorySnapshot | None = None) -> None:
-        """``where``: the repository in which they were written, if they are elsewhere today."""
+    def _name(
+        self, mentions: Iterable[Mention], where: RepositorySnapshot | None, at: Instant
+    ) -> None:
         for mention in mentions:
             ref = name_lookup.resolve(mention, where or self._where, self._state)
-            if ref is not None and len(self._refs) < self._targets:
-                self._refs[ref] = None
+            if ref is not None and len(self._refs) < self._hand.targets:
+                self._refs[ref] = max(at, self._refs.get(ref, at))
 
     def _known_comment(self) -> Statement | None:
         if self._own is None or self._comment is None:
@@ -244,17 +247,19 @@ class Questions:
         return words(before.title) != words(own.title) or words(before.body) != words(own.body)
 
     def _words(self, text: TextId | None) -> str:
-        return self._contents.get(text, "") if text is not None else ""
+        return self._hand.contents.get(text, "") if text is not None else ""
 
     def _own_ref(self) -> IssueRef:
         assert self._own is not None
         assert self._where is not None
         return IssueRef(self._where.name, self._own.id.number)
 
-    def _must_fetch(self, item: IssueId) -> bool:
+    def _must_fetch(self, item: IssueId, at: Instant) -> bool:
+        """What an imported text named ``at`` that time is not asked for if a later list lacked it."""
         if self._own is not None and item == self._own.id:
             return self._same_second()
-        return item not in self._state.items
+        unlisted = self._hand.fetches and at >= listed_until(self._state, item.repo)
+        return item not in self._state.items and unlisted
 
     def _repository(self, name: RepoName) -> RepositorySnapshot | None:
         known = self._state.meant(name)
@@ -267,14 +272,11 @@ class Questions:
     def _installation_for(self, name: RepoName) -> InstallationId | None:
         if self._where is not None and name.owner.casefold() == self._where.name.owner.casefold():
             return self._installation
-        for installation, account in sorted(self._state.installations.items()):
-            if account.called(name.owner) and not account.suspended:
-                return installation
-        return None
+        return name_lookup.installation_of(name.owner, self._state)
 
     def _snapshot(self, id_: IssueId, found: reader.ItemRead) -> ItemSnapshot:
         """What was fetched, as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
-        title = salted(found.title, self._salt(), Place(id_.repo, id_.number))
+        title = salted(found.title, self._hand.salt(), Place(id_.repo, id_.number))
         self.texts.append(title)
         body = self._body_of_own(found) if self._own and self._own.id == id_ else None
         return ItemSnapshot(

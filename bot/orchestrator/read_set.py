@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from bot.orchestrator.incoming_text import lane_of, repositories_of
 from bot.orchestrator.needs import needs
+from bot.orchestrator.page_parts import parts
 from bot.record.inbound import (
     CommentWritten,
     Inbound,
@@ -14,7 +15,9 @@ from bot.record.inbound import (
     RelationChanged,
     SweepDue,
 )
+from bot.record.listed import PageListed
 from bot.state import keys
+from bot.state.imports import is_scan
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, Relation, RepoId
 
@@ -24,6 +27,10 @@ DEPENDANTS = 50
 
 def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
     """The item of ``inbound``; if a repository changed or was removed, everything linked with it: it may be hidden."""
+    if isinstance(inbound, PageListed):
+        for part in parts(inbound):
+            yield from keys_read(part, state)
+        return
     lane = lane_of(inbound)
     if lane is not None:
         yield keys.item_key(lane)
@@ -49,8 +56,13 @@ def _elsewhere(inbound: Inbound, state: State) -> Iterator[str]:
             yield keys.item_key(inbound.to.id)
     if isinstance(inbound, InstallationChanged):
         yield from _refused(inbound.installation, state)
-    if changed := repositories_of(inbound):
+    if changed := frozenset(one for one in repositories_of(inbound) if not _scanned(one, state)):
         yield from _showing(changed, state)
+
+
+def _scanned(repo: RepoId, state: State) -> bool:
+    """Whether only a scan has read it. Then ecos shows nothing of it anywhere."""
+    return repo in state.repositories and is_scan(state.repositories[repo].installation)
 
 
 def _showing(changed: frozenset[RepoId], state: State) -> Iterator[str]:

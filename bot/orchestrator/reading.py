@@ -9,14 +9,15 @@ from collections.abc import Callable, Mapping
 from bot.commands.parser import parse
 from bot.orchestrator.situation import SILENT, Look, Looked, Reading
 from bot.text.links import find_links
+from bot.text.mentions import most_mentions
 from bot.text.reader import read as read_text
 from bot.text.relations import Grammar
 from bot.vocabulary import TextId
 
 PLAIN = 1_000
 """Texts of at most so many characters are not parsed if they contain no sign of a link or command."""
-_SIGNS = ("#", "@", "/", "&", "\\", "gh-")
-"""Each mention of an item and each command contains one of them."""
+_SIGNS = ("@", "/", "&", "\\")
+"""Each command contains one of them."""
 
 
 def read(look: Look, words: Callable[[TextId], str | None]) -> Looked:
@@ -42,13 +43,14 @@ def unread(look: Look, contents: Mapping[TextId, str]) -> list[TextId]:
     ]
 
 
-def is_plain(content: str) -> bool:
+def _is_plain(content: str) -> bool:
     """Whether ``content`` has no link or command, as far as that is known without parsing it."""
-    return len(content) <= PLAIN and not any(map(content.lower().__contains__, _SIGNS))
+    short = len(content) <= PLAIN
+    return short and not any(map(content.__contains__, _SIGNS)) and not most_mentions(content)
 
 
 def _reading(content: str, grammar: Grammar) -> Reading:
-    if is_plain(content):
+    if _is_plain(content):
         return SILENT
     document = read_text(content)
     whole = document.read_to == len(content)

@@ -128,7 +128,7 @@ class Recheck:
                 return codec.encode(Parked(cause, broken(error, DECIDING)), cause)
             if len(own.payload) <= ENTRY_LIMIT:
                 return own
-            targets = fewer_targets(targets, gathered, len(own.payload))
+            targets = fewer_targets(inbound, targets, gathered, len(own.payload))
         return codec.encode(Parked(cause, TOO_LARGE), cause)
 
     def _may_give_up(self, proposal: Proposal, said: Decided | Parked) -> bool:

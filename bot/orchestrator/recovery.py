@@ -61,6 +61,12 @@ def received(history: Reading, cause: str) -> Inbound:
     raise BrokenInvariant(f"{cause} waits, yet the log does not hold what it received")
 
 
+def waiting_inbounds(history: Reading, state: State) -> dict[str, Inbound]:
+    """What each waiting cause received, oldest first."""
+    causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
+    return {cause: received(history, cause) for cause in causes}
+
+
 def recorded_at(history: Reading, index: Index) -> Instant:
     """When the entry at ``index`` was recorded. Invariant: the log contains it."""
     found = history.entry(index)

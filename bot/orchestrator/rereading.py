@@ -36,11 +36,10 @@ def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterat
     for after in range(0, since, WINDOW):
         upto = Index(min(after + WINDOW, since))
         for text, index in history.texts_with(words, Index(after), upto):
-            due = _due(text, index, state, history)
-            if due is None or due.origin.item.repo == repo:
-                continue
             if names.search(history.text(text) or ""):
-                yield due
+                due = _due(text, index, state, history)
+                if due is not None and due.origin.item.repo != repo:
+                    yield due
         yield None
 
 

@@ -9,6 +9,8 @@ from collections.abc import Callable
 from bot.frozen import replace
 from bot.orchestrator.changes import LastRule, changes
 from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.incoming_text import is_late
+from bot.orchestrator.page_parts import is_overtaken, parts
 from bot.orchestrator.rules.command import command
 from bot.orchestrator.rules.edit_conflict import crossed
 from bot.orchestrator.rules.link import link
@@ -19,11 +21,12 @@ from bot.orchestrator.situation import Situation
 from bot.record.action import Action
 from bot.record.fact import ItemObserved
 from bot.record.features import with_features
-from bot.record.inbound import CommentWritten, Inbound
+from bot.record.inbound import CommentWritten, Inbound, TextDue
+from bot.record.listed import PageListed
 from bot.state.model import State
 from bot.vocabulary import ItemState
 
-RULES_VERSION = 7
+RULES_VERSION = 8
 """Raised when the same situation would be decided differently. A replay compares only decisions of its own version."""
 
 Rule = Callable[[Inbound, Situation], Decision]
@@ -35,19 +38,42 @@ LAST_RULES: tuple[LastRule, ...] = (refresh,)
 
 def decide(inbound: Inbound, situation: Situation) -> Decision:
     """The facts to record and the actions to take for ``inbound``."""
-    decision, now = NOTHING, situation
-    for rule in with_features(RULES, "rules"):
-        found = rule(inbound, now)
-        if found is not NOTHING:
-            decision += found
-            if found.facts:
-                now = now.after(found.facts)
+    decision, now = (_of_page if type(inbound) is PageListed else _of_rules)(inbound, situation)
+    if situation.observed.app.scans:
+        return Decision(decision.facts)
     if _is_plain_comment(inbound, decision, situation.known):
         return decision
     changed, actions = changes(inbound, situation.known, now.known), list[Action]()
     for last in with_features(LAST_RULES, "last_rules"):
         actions += last(inbound, situation, changed)
     return decision + Decision((), tuple(dict.fromkeys(actions)))
+
+
+def _of_rules(inbound: Inbound, now: Situation) -> tuple[Decision, Situation]:
+    """What the rules find, and the situation after it."""
+    decision = NOTHING
+    for rule in with_features(RULES, "rules"):
+        found = rule(inbound, now)
+        if found is not NOTHING:
+            decision += found
+            if found.facts:
+                now = now.after(found.facts)
+    return decision, now
+
+
+def _of_page(page: Inbound, situation: Situation) -> tuple[Decision, Situation]:
+    """The same for a listed page: for the page itself, then for each part with its own text."""
+    assert isinstance(page, PageListed)
+    if is_late(page, situation.known):
+        return NOTHING, situation
+    heard = {one.incoming.origin: (one,) for one in situation.heard}
+    decision, now = _of_rules(page, replace(situation, heard=()))
+    for part in parts(page):
+        if not is_overtaken(part, page, situation.known):
+            own = heard.get(part.origin, ()) if isinstance(part, TextDue) else ()
+            found, now = _of_rules(part, replace(now, heard=own))
+            decision += found
+    return decision, now
 
 
 def _is_plain_comment(inbound: Inbound, decision: Decision, before: State) -> bool:

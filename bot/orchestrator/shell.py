@@ -4,17 +4,16 @@ An exception in one of its coroutines stops it: it must not continue in an unkno
 """
 
 import asyncio
+from typing import Protocol
 
 import structlog
 
 from bot.cluster.port import Fence
 from bot.orchestrator.context import Context
-from bot.orchestrator.leader import Leader
-from bot.orchestrator.primary import Primary
 from bot.record.entry import Committed
 from bot.record.fact import OperatorAnswered
 from bot.record.message import Message
-from bot.record.payload import Decided
+from bot.record.payload import Decided, Payload
 from bot.vocabulary import Index, Instant
 
 _logger = structlog.get_logger()
@@ -23,8 +22,19 @@ STOP_PATIENCE = 8.0
 """Seconds that a write in flight gets at the end, so that GitHub's answer still becomes a receipt."""
 
 
+class Leading(Protocol):
+    """What a replica does while it leads; see ``Leader`` for the methods."""
+
+    def begin(self, *, lasting: bool) -> None: ...
+
+    def dismiss(self) -> None: ...
+
+    def hear(self, payload: Payload | None, key: str) -> None: ...
+
+
 class Shell:
-    def __init__(self, context: Context, leader: Leader | Primary) -> None:
+    def __init__(self, context: Context, leader: Leading, *, logs: bool = True) -> None:
+        self._logs = logs
         self._context = context
         self._leader = leader
         self._answers: dict[str, asyncio.Future[tuple[Message, ...]]] = {}
@@ -123,7 +133,8 @@ class Shell:
     def _take_lead(self) -> None:
         if self._claimed is not None and self._context.state.applied >= self._claimed[1]:
             (fence, _), self._claimed = self._claimed, None
-            _logger.info("leading", term=fence.term, replica=fence.replica)
+            if self._logs:
+                _logger.info("leading", term=fence.term, replica=fence.replica)
             self._context.fence = fence
             self._context.recall()
             self._leader.begin(lasting=True)

@@ -20,6 +20,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
+from bot.state.imports import is_scan
 from bot.state.model import State
 from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, UserId
 
@@ -140,6 +141,23 @@ def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
         _changed(found.installation, tuple(chunk), removed if at == 0 else ())
         for at, chunk in enumerate(chunks)
     )
+
+
+def after_scan(state: State) -> list[InstallationChanged]:
+    """Remove what a scan made up in place of installations, with the repositories that the App did not take over."""
+    return [
+        InstallationChanged(
+            Source(DeliveryId("survey"), id_, None, NOBODY),
+            id_,
+            Actor(account.id, account.login),
+            InstallationChange.DELETED,
+            removed=tuple(
+                sorted(repo for repo, one in state.repositories.items() if one.installation == id_)
+            ),
+        )
+        for id_, account in sorted(state.installations.items())
+        if is_scan(id_)
+    ]
 
 
 def _known(installation: InstallationRead, state: State) -> bool:

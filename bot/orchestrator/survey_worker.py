@@ -13,7 +13,7 @@ from bot.github.reader import NotOffered
 from bot.orchestrator.admission import admitted
 from bot.orchestrator.context import Context
 from bot.orchestrator.incoming_text import source_of
-from bot.orchestrator.survey import Found, news, survey
+from bot.orchestrator.survey import Found, after_scan, news, survey
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
 from bot.state.model import State
@@ -153,6 +153,8 @@ class SurveyWorker:
         at = f"{SURVEY}:{context.term}:{context.now}"
         pieces = {f"{at}:{number}": one for number, one in enumerate(self._pieces(found))}
         await context.scheduler.together([self._piece(cause, one) for cause, one in pieces.items()])
+        for number, one in enumerate(after_scan(context.state), len(pieces)):
+            await self._piece(f"{at}:{number}", one)
         self._deciding, context.surveyed = False, True
         if not self._wanted:
             self._checked |= self._strangers - set(context.state.installations)

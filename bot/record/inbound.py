@@ -11,6 +11,7 @@ from bot.frozen import dataclass
 from bot.record.failure import WorkFailed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
+from bot.record.listed import PageListed
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414
 from bot.record.snapshots import ItemSnapshot as ItemSnapshot  # noqa: PLC0414
@@ -289,4 +290,5 @@ class CrewInbound(FeatureInbound):
         return None
 
 
-Inbound = Webhook | OperatorSpoke | SweepDue | ImportEnded | TextDue | WorkFailed | FeatureInbound
+Imports = PageListed | ImportEnded | TextDue
+Inbound = Webhook | Imports | OperatorSpoke | SweepDue | WorkFailed | FeatureInbound

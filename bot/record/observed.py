@@ -13,6 +13,9 @@ from bot.vocabulary import (
     UserId,
 )
 
+SCANNER = UserId(-1)
+"""In the place of the App's account while ``ecos scan`` decides: it has none, and writes nothing."""
+
 
 @dataclass(frozen=True, slots=True, order=True)
 class PermissionSeen:
@@ -37,6 +40,10 @@ class AppSeen:
     slug: str
     user: UserId
     host: str
+
+    @property
+    def scans(self) -> bool:
+        return self.user == SCANNER
 
 
 @kind("relation-seen")

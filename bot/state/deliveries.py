@@ -5,7 +5,7 @@ GitHub can send them again for some days. What changed since one was lost for go
 
 from bot.record.payload import DeliveryMissed, Reconciled
 from bot.state.model import State
-from bot.vocabulary import DAY, HOUR, Duration, Index, InstallationId, Instant
+from bot.vocabulary import DAY, HOUR, Duration, Index, InstallationId, Instant, RepoId
 
 GITHUB = "github.com"
 
@@ -71,9 +71,14 @@ def read_again(
     An import that has not read everything yet begins again.
     """
     for repo, known in branch.repositories.items():
-        if known.installation is None or installation not in (None, known.installation):
-            continue
-        if repo not in branch.imports or repo in branch.changed:
-            earliest = min(since, branch.changed.get(repo, since))
-            branch.changed = branch.changed.set(repo, earliest)
-        branch.imports = branch.imports.set(repo, index)
+        if installation in (None, known.installation):
+            read_again_in(branch, repo, since, index)
+
+
+def read_again_in(branch: State, repo: RepoId, since: Instant, index: Index) -> None:
+    known = branch.repositories.get(repo)
+    if known is None or known.installation is None:
+        return
+    if repo not in branch.imports or repo in branch.changed:
+        branch.changed = branch.changed.set(repo, min(since, branch.changed.get(repo, since)))
+    branch.imports = branch.imports.set(repo, index)

@@ -15,6 +15,7 @@ from bot.record.fact import (
 )
 from bot.record.inbound import CommentWritten, CrewInbound, Inbound
 from bot.record.link import Origin
+from bot.record.listed import PageListed
 from bot.record.payload import Erased
 from bot.record.text import CREW, Place
 from bot.state.model import State
@@ -58,6 +59,9 @@ def doom_late(branch: State, inbound: Inbound, cause: str, index: Index) -> None
     match inbound:
         case CommentWritten():
             doom_words(branch, Origin(inbound.item.id, inbound.comment.id), cause, index)
+        case PageListed():
+            for one in inbound.texts:
+                doom_words(branch, one.origin, cause, index)
         case CrewInbound():
             _doom_told(branch, inbound, cause, index)
         case _:

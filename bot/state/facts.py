@@ -28,12 +28,12 @@ from bot.record.link import (
     LinkRestored,
     LinkVouched,
 )
-from bot.state import away, deliveries, graph, keys, moves
+from bot.state import away, deliveries, graph, imports, keys, moves
 from bot.state.account import Account
 from bot.state.model import Repository, State, Statement
 from bot.state.owed import Mistaken
 from bot.state.said import Declaration, Vouch
-from bot.vocabulary import Index, Instant, IssueId, ItemState, RepoId
+from bot.vocabulary import Index, Instant, IssueId, ItemState
 
 MISTAKEN = 50
 """How many comments with mistakes are remembered at one item."""
@@ -72,7 +72,8 @@ def _observe_installation(
         former = tuple(name for name in names if name != fact.login.casefold())[-FORMER:]
     observed = Account(fact.account, fact.login, fact.suspended, fact.at, former)
     branch.installations = branch.installations.set(fact.installation, observed)
-    branch.first_owner = branch.first_owner or fact.login
+    if not imports.is_scan(fact.installation):
+        branch.first_owner = branch.first_owner or fact.login
     if known is not None and known.suspended and not fact.suspended:
         deliveries.read_again(branch, known.at, index, fact.installation)  # no webhooks came
     graph.bump(branch, keys.REPOSITORIES, index)
@@ -115,10 +116,9 @@ def _observe_repository(
     away.call(branch, repository, observed.former)
     known = branch.repositories.get(repository.id)
     if installation is None:
-        _end_import(branch, repository.id)
+        imports.end(branch, repository.id)
     elif known is None or known.installation != installation:
-        _end_import(branch, repository.id)
-        branch.imports = branch.imports.set(repository.id, index)
+        imports.start(branch, repository.id, index)
     branch.repositories = branch.repositories.set(
         repository.id, Repository(repository, installation)
     )
@@ -130,21 +130,17 @@ def _remove_repository(
     branch: State, removed: RepositoryRemoved, index: Index, now: Instant
 ) -> None:
     repo = removed.repo
-    _end_import(branch, repo)
+    imports.end(branch, repo)
+    imports.SCANS.discard(branch, repo)
     (away.keep if removed.returns else away.forget)(branch, repo)
     graph.remove_repository(branch, repo, index)
 
 
 def _import(branch: State, fact: Imported, index: Index, now: Instant) -> None:
     if branch.imports.get(fact.repo) == fact.since:
-        _end_import(branch, fact.repo)
-
-
-def _end_import(branch: State, repo: RepoId) -> None:
-    if repo in branch.imports:
-        branch.imports = branch.imports.delete(repo)
-    if repo in branch.changed:
-        branch.changed = branch.changed.delete(repo)
+        imports.end(branch, fact.repo)
+        if not imports.is_scan(branch.repositories[fact.repo].installation):
+            imports.SCANS.discard(branch, fact.repo)
 
 
 def _remove_installation(
@@ -157,7 +153,7 @@ def _remove_installation(
         branch.installations = branch.installations.delete(installation)
     for repo, known in list(branch.repositories.items()):
         if known.installation == installation:
-            _end_import(branch, repo)
+            imports.end(branch, repo)
             branch.repositories = branch.repositories.set(repo, Repository(known.snapshot, None))
     graph.bump(branch, keys.REPOSITORIES, index)
 

@@ -68,7 +68,7 @@ class Slice(State):
             self.__dict__.update(zip(_WHOLE, _whole(whole), strict=True))
 
     def branch(self) -> State:
-        copy = Slice(self, None)
+        copy = Slice(self.whole if self.among is None else self, None)
         copy.__dict__ = self.__dict__ | copy.__dict__  # with the fields that are made already
         return copy
 

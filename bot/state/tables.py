@@ -57,6 +57,11 @@ class FeatureTable(Generic[Key, Value]):
         if key in table:
             self._replace(branch, table.delete(key))
 
+    def discard(self, branch: State, key: Key) -> None:
+        """Remove ``key`` if it is there, and supersede no decision."""
+        if key in self.of(branch):
+            self._replace(branch, self.of(branch).delete(key))
+
     def item_of(self, key: Any, value: Any) -> IssueId:
         item: IssueId = key if self.item is None else self.item(key, value)
         return item

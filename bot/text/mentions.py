@@ -61,8 +61,17 @@ _ITEM = re.compile(
     rf"(?i:https?)://(?P<host>[^/\s@]+)/(?P<owner>{_OWNER})/(?P<repo>{_REPO})/(?:issues|pull)/"
     r"(?P<number>[1-9][0-9]{0,9})(?=[/?#]|$)"
 )
+_SIGN = re.compile(
+    r"#[1-9]|-(?<=[gG][hH]-)[1-9]|/(?:(?<=issues/)|(?<=pull/)|(?<=\\/))[1-9]|&(?:#|sol;)"
+)
+"""``#1``, ``GH-1``, ``issues/1`` and ``pull/1``; in the address of a link also with an escape or an entity."""
 _TRAIL = ".,;:!?*_~'\")]}»”’。，"
 """Characters that end a sentence, not an address."""
+
+
+def most_mentions(source: str) -> int:
+    """At most so many items are named in ``source``. It takes no parser, and is 0 for most texts."""
+    return len(_SIGN.findall(source))
 
 
 def sightings(line: Line, source: str, grammar: Grammar) -> list[Sighting]:

@@ -1,4 +1,5 @@
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -37,6 +38,7 @@ from bot.github.reader import (
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Origin
+from bot.record.listed import Relatives
 from bot.vocabulary import (
     InstallationId,
     Instant,
@@ -187,7 +189,7 @@ def test_a_permission_that_may_not_be_read_names_the_missing_right() -> None:
 
 
 def test_an_issue_is_read() -> None:
-    assert read_item(ok(ISSUE)) == READ_ISSUE
+    assert read_item(ok(ISSUE)) == replace(READ_ISSUE, relatives=Relatives(29))
 
 
 @pytest.mark.parametrize(

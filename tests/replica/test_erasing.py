@@ -184,14 +184,14 @@ def test_an_installation_takes_the_texts_of_its_repositories_along() -> None:
 
 def test_what_comes_after_a_repository_went_and_came_back_is_spared() -> None:
     village = settled()
-    village.say("anna", "partner/Shop#5", "before")
+    village.say("anna", "partner/Shop#5", "before #4")
     village.flow()
     village.act(acts.Uninstall("anna", "partner"))
     village.act(acts.Install("anna", "partner"))
     village.say("anna", "partner/Shop#5", "after")
     village.flow()
 
-    assert kept(village).count("before") == 1, "its first copy went, and it was read again"
+    assert kept(village).count("before #4") == 1, "its first copy went, and it was read again"
     assert "after" in kept(village)
     assert "The till" in kept(village)
 

@@ -1,28 +1,31 @@
 """What a repository held before ecos came is read once, whatever dies meanwhile, and nobody is answered for it."""
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache
+from typing import Any
 
 import pytest
 from immutables import Map
 
+from bot.github import reader
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.world import World
-from bot.orchestrator import incoming_text, ruleset
+from bot.orchestrator import decision_worker, incoming_text, reading, ruleset
 from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.import_pages import BATCH
 from bot.orchestrator.import_worker import FEW
-from bot.record.entry import Proposal
-from bot.record.inbound import CommentWritten, ImportEnded, Inbound, ItemWritten
-from bot.record.payload import Decided, Received
-from bot.vocabulary import CommentId, RepoName
+from bot.record.inbound import ImportEnded, Inbound, ItemWritten
+from bot.record.listed import PageListed, Relatives
+from bot.record.payload import Received
+from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG
+from tests.replica.test_bugs import plant, reasons, retry
 from tests.replica.village import Village, place, policy, village_store
-from tests.replica.virtual import Course, Life
+from tests.replica.virtual import Course
 from tests.sandbox.client import START
 
 MANY = 300
@@ -105,22 +108,28 @@ def test_without_the_pause_it_would_be_written_over_and_over(
     assert edits
 
 
-def test_an_author_is_asked_about_once_a_page(arrived: Village) -> None:
+def test_rights_come_from_one_list_and_each_statement_has_its_writers(arrived: Village) -> None:
     village = arrived
 
-    pages = asked(village, "WAZAA/issues") + asked(village, "WAZAA/issues/comments")
-    assert pages == 4 + 3
-    assert asked(village, "tom/permission") <= pages + 1, (
-        "at the end of another import all are asked anew"
-    )
-    assert asked(village, "anna/permission") <= 3
-    decided = [one for one in village.payloads() if isinstance(one, Decided) and one.facts]
-    stated = [one for one in decided if one.cause.startswith("import:") and "@" in one.cause]
-    assert all(len(one.observed.permissions) == 1 for one in stated if _links(one))
+    assert asked(village, "WAZAA/issues") + asked(village, "WAZAA/issues/comments") == 4 + 3
+    assert asked(village, "WAZAA/collaborators") == 1
+    assert asked(village, "/permission") == 0
+    rights = {
+        (one.provenance.login, one.provenance.right) for one in village.state.statements.values()
+    }
+    assert rights == {
+        ("anna", Permission.ADMIN),
+        ("tom", Permission.TRIAGE),
+        ("rita", Permission.READ),
+    }
 
 
-def _links(decided: Decided) -> bool:
-    return any(type(fact).__name__ == "EvidenceStated" for fact in decided.facts)
+def test_without_that_list_each_writer_is_asked_about_once() -> None:
+    refused = Rule(Status(404), method="GET", path="/collaborators$", times=9)
+    village = came(120, plan=FaultPlan(rules=(refused,)))
+
+    assert [asked(village, f"{one}/permission") for one in ("anna", "tom", "rita")] == [1, 1, 1]
+    assert len({link for link in village.links() if link[1] == "depends-on"}) == 60
 
 
 def test_it_is_imported_once_however_often_ecos_starts() -> None:
@@ -146,12 +155,6 @@ def test_a_crash_before_any_effect_imports_the_same() -> None:
             village.shown("WAZAA#29"),
         )
         assert known == everything, f"after a crash before effect {nth}"
-        assert sorted(_things(village)) == sorted(_things(calm)), f"before effect {nth}"
-
-
-def _things(village: Village) -> list[str]:
-    """What was imported, whatever the entry that brought its repository."""
-    return [cause.split(":", 2)[2] for cause in imported(village)]
 
 
 @pytest.mark.parametrize("path", ["WAZAA/issues$", "WAZAA/issues/comments$"])
@@ -191,42 +194,132 @@ def test_what_is_deleted_while_it_is_listed_does_not_come_back() -> None:
     assert place("WAZAA#45").number not in {item.number for item in village.state.items}
 
 
-def test_who_speaks_meanwhile_goes_first() -> None:
-    village = Village(store=lived_in(60))
+@pytest.mark.parametrize("few", [FEW, 10_000], ids=["as shipped", "without the pause"])
+def test_who_speaks_meanwhile_goes_first(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("bot.orchestrator.import_worker.FEW", few)
+    slow = Rule(Status(502), method="GET", path="tom/permission$", times=80)
+    village = Village(plan=FaultPlan(rules=(slow,)), store=lived_in(60))
     while len(imported(village)) < 5:
         village.step()
     for nth in range(40, 80):
         village.say("tom", f"WAZAA#{nth}", "/ecos help")
     village.flow()
 
-    crowds = list(_others_before_each_piece(village))
-    assert len(crowds) > 60
-    assert max(crowds) >= FEW, "people did speak"
-    assert sum(crowd > FEW + 2 for crowd in crowds) <= 2, "one of each installation was on its way"
+    crowded = sum(crowd > FEW + 2 for crowd in _others_before_each_piece(village))
+    assert (crowded <= 2) is (few == FEW), "one of each installation was on its way"
 
 
-def test_texts_without_links_share_their_commits(monkeypatch: pytest.MonkeyPatch) -> None:
-    world = World(village_store())
-    for _ in range(BATCH * 2):
-        world.act(acts.OpenIssue("tom", WAZAA, "Work", "Plain words."), START)
-    for nth in range(3):
-        world.act(acts.OpenIssue("tom", WAZAA, "More", f"Part of #{40 + nth}"), START)
+def quietly(world: World) -> Store:
+    """Its store, of which no webhook is left."""
     for hook in world.due_webhooks(START):
         world.delivered(hook, 202, START)
-    sizes, append = [], Life.append
+    return replace(world.store, deliveries=Map())
 
-    async def counted(life: Life, batch: Sequence[Proposal]) -> object:
-        sizes.append(len(batch))
-        return await append(life, batch)
 
-    monkeypatch.setattr(Life, "append", counted)
-    village = Village(store=replace(world.store, deliveries=Map()))
+def test_a_text_that_cannot_name_an_item_costs_no_parser_no_question_and_no_entry(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    world = World(village_store())
+    for nth in range(50):
+        world.act(acts.OpenIssue("tom", WAZAA, "Work", f"See a/b, @anna & *{nth}*."), START)
+        world.act(acts.Comment("rita", WAZAA, 31, f"/ecos help {nth}"), START)
+    plant(monkeypatch, reading, "read_text", lambda _: True)
+    village = Village(store=quietly(world))
     village.flow()
 
-    assert sizes.count(BATCH) == 2
     assert len(village.state.items) == len(village.world.store.issues)
-    assert len(village.links()) == 3
-    assert asked(village, "/collaborators/tom/permission") == 1
+    assert (reasons(village), asked(village, "/collaborators"), asked(village, "/permission")) == (
+        [],
+        0,
+        0,
+    )
+    assert not [one for one in village.words.values() if one.startswith("/ecos")]
+    assert len([one for one in imported(village) if f":{village.id('WAZAA#29').repo}/" in one]) < 8
+
+
+def test_what_texts_name_is_never_asked_for_alone() -> None:
+    """They name later items, those of a later repository, and numbers that name nothing."""
+    world, old = World(village_store()), Instant(START - DAY)
+    for nth in range(120):
+        body = f"Uses #{151 - nth}, feeds Extension#1, as in #{5000 + nth}"
+        world.act(acts.OpenIssue("tom", WAZAA, "Work", body), old)
+    village = Village(store=quietly(world))
+    village.flow()
+
+    assert len(village.links()) == 2 * 120
+    paths = (one.path for one in village.world.journal if isinstance(one, Requested))
+    assert [one for one in paths if re.search(r"/issues/\d+$", one)] == []
+
+
+def related() -> Store:
+    """WAZAA#32 to #34 are parts of FLUENCE#20. #33 waits for #34, and #34 for DevTools#162."""
+    world = World(village_store())
+    for number in (32, 33, 34):
+        world.act(acts.OpenIssue("tom", WAZAA, "Work"), START)
+        world.act(acts.AddSubIssue("anna", WAZAA, number, place("FLUENCE#20")), START)
+    world.act(acts.Block("anna", WAZAA, 33, place("WAZAA#34")), START)
+    world.act(acts.Block("anna", WAZAA, 34, place("DevTools#162")), START)
+    return quietly(world)
+
+
+RELATED = {
+    *((f"WAZAA#{number}", "part-of", "FLUENCE#20") for number in (32, 33, 34)),
+    ("WAZAA#33", "depends-on", "WAZAA#34"),
+    ("WAZAA#34", "depends-on", "DevTools#162"),
+}
+
+
+def test_relations_from_before_the_installation_are_imported() -> None:
+    village = Village(store=related())
+    village.flow()
+
+    assert village.links() == RELATED
+    assert village.labels("WAZAA#33") == ["blocked"]
+    assert asked(village, "/blocked_by") == 2
+    assert [one.kind for one in village.deeds() if "label" not in one.kind] == []
+
+
+def test_a_ledger_from_before_that_gets_them_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    with monkeypatch.context() as older:
+        older.setattr(reader, "relatives_of", lambda item: Relatives(item.number("number")))
+        older.setattr(decision_worker, "RULES_VERSION", 7)
+        village = Village(store=related())
+        village.flow()
+    assert village.links() == set()
+    assert asked(village, "/blocked_by") + asked(village, "/parent") == 0, (
+        "the lists lack the fields"
+    )
+
+    for _ in range(2):
+        village.die()
+        village.flow()
+        assert (village.links(), asked(village, "/blocked_by")) == (RELATED, 2)
+
+
+def test_a_text_that_breaks_the_parser_is_parked_and_the_rest_of_its_page_is_read(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    plant(monkeypatch, reading, "read_text", lambda text: text.endswith("\n\n4"))
+    village = came(8)
+
+    assert reasons(village) == ["ZeroDivisionError while gathering"]
+    assert not village.state.imports
+    assert {one for one, relation, _ in village.links() if relation == "depends-on"} == {
+        "WAZAA#32",
+        "WAZAA#33",
+        "WAZAA#37",
+    }
+
+
+def test_an_item_that_cannot_be_read_is_parked_and_a_retry_brings_it() -> None:
+    with pytest.MonkeyPatch.context() as patch:
+        plant(patch, reader, "marks_of", lambda item: item.value["title"] == "Work 2")
+        village = came(4)
+
+    assert reasons(village) == ["ZeroDivisionError while reading a page of issues"]
+    assert len(village.state.items) == len(village.world.store.issues) - 1
+    retry(village)
+    assert ("WAZAA#34", "part-of", "WAZAA#29") in village.links()
 
 
 def _others_before_each_piece(village: Village) -> Iterator[int]:
@@ -242,20 +335,21 @@ def _others_before_each_piece(village: Village) -> Iterator[int]:
             undecided.discard(entry.key)
 
 
-def test_what_was_taken_in_before_a_crash_is_not_received_again() -> None:
-    village = Village(store=lived_in(60))
-    while len(imported(village)) < 40:
+def test_after_a_crash_it_goes_on_from_the_next_page() -> None:
+    village = Village(store=lived_in())
+    while asked(village, "WAZAA/issues/comments") < 3:
         village.step()
     village.die()
     village.flow()
 
-    again = [one.entry.key for one in village.history.read() if not one.first]
-    assert len([key for key in again if key.startswith("import:")]) <= 1
+    assert (asked(village, "WAZAA/issues"), asked(village, "WAZAA/issues/comments")) == (4, 3 + 1)
+    assert len({link for link in village.links() if link[1] == "depends-on"}) == MANY // 2
 
 
 def test_nobody_waits_for_an_import_that_stands_still() -> None:
+    unlisted = Rule(Status(404), method="GET", path="/collaborators$", times=9)
     rule = Rule(Status(502), method="GET", path="rita/permission$", times=30)
-    village = Village(plan=FaultPlan(rules=(rule,)), store=lived_in(12))
+    village = Village(plan=FaultPlan(rules=(unlisted, rule)), store=lived_in(12))
     village.wait(5_000)
     village.say("anna", "WAZAA#29", "Uses #31")
     village.wait(120_000)
@@ -267,21 +361,15 @@ def test_nobody_waits_for_an_import_that_stands_still() -> None:
 
 def test_nothing_in_the_open_waits_for_an_import_in_hiding() -> None:
     world = World(village_store())
-    for nth in range(MANY):
-        world.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), f"Secret {nth}"), START)
-    for hook in world.due_webhooks(START):
-        world.delivered(hook, 202, START)
-    village = Village(store=world.store)
-    vault = village.id("Vault#7").repo
-    while vault not in village.state.imports or min(village.state.imports) != vault:
-        village.step()
-
+    world.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Secret", "See #99"), START)
+    stalled = Rule(Status(502), method="GET", path="Vault/issues/99$", times=30)
+    village = Village(plan=FaultPlan(rules=(stalled,)), store=quietly(world))
+    village.wait(10_000)
     village.say("anna", "WAZAA#29", "Uses #31")
-    while not village.shown("WAZAA#29"):
-        village.step()
+    village.wait(10_000)
 
-    assert vault in village.state.imports
-    village.flow()
+    assert village.id("Vault#7").repo in village.state.imports
+    assert village.shown("WAZAA#29")
 
 
 def test_a_repository_that_goes_is_not_imported_on_and_one_that_comes_back_is_anew() -> None:
@@ -299,21 +387,26 @@ def test_a_repository_that_goes_is_not_imported_on_and_one_that_comes_back_is_an
     assert len([link for link in village.links() if link[1] == "part-of"]) == 20
 
 
-@pytest.mark.parametrize("kind", [ItemWritten, CommentWritten])
+@pytest.mark.parametrize("kind", [ItemWritten, PageListed])
 def test_what_was_listed_of_a_repository_that_went_is_nothing(
-    kind: type[ItemWritten | CommentWritten],
+    kind: type[ItemWritten | PageListed],
 ) -> None:
     village = came(4)
     pieces = [village.inbound(cause) for cause in imported(village)]
     village.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"),)))
     village.flow()
-    piece = next(one for one in pieces if isinstance(one, kind) and one.source.repository)
+    wazaa = village.id("WAZAA#29").repo
+    piece = next(
+        one
+        for one in pieces
+        if isinstance(one, kind) and one.source.repository and one.source.repository.id == wazaa
+    )
     village.propose(Received(piece), "import:late")
     village.flow()
 
     assert "import:late" not in village.state.waiting, "it is decided, not parked"
-    assert piece.item.id not in village.state.items
-    assert piece.item.id.repo not in village.state.repositories
+    assert wazaa not in {item.repo for item in village.state.items}
+    assert wazaa not in village.state.repositories
 
 
 def test_nothing_is_written_before_it_is_adopted_but_the_one_comment() -> None:
@@ -332,15 +425,12 @@ def test_nothing_is_written_before_it_is_adopted_but_the_one_comment() -> None:
 def test_commands_of_old_would_be_answered_if_they_counted(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    real = incoming_text._comment
+    real = incoming_text._again
 
-    def credulous(inbound: CommentWritten, *rest: object) -> object:
-        return tuple(
-            type(one)(one.origin, one.text, one.before, one.by, one.at, commands=True)
-            for one in real(inbound, *rest)  # type: ignore[arg-type]
-        )
+    def credulous(*given: Any) -> object:
+        return tuple(replace(one, commands=True) for one in real(*given))
 
-    monkeypatch.setattr(incoming_text, "_comment", credulous)
+    monkeypatch.setattr(incoming_text, "_again", credulous)
     assert came(4).said("WAZAA#32") != []
 
 

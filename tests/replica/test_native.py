@@ -538,6 +538,7 @@ def test_a_late_removal_does_not_outlast_words_that_came_back(relation: str) -> 
 @pytest.mark.parametrize("ahead", [0, 3_600_000], ids=["right clock", "clock set back meanwhile"])
 def test_a_dependency_that_was_there_is_read_twice_without_a_warning(ahead: int) -> None:
     village = Village()
+    village.flow()  # an import would find the relation
     village.ahead = ahead
     relate(village, WAITS, CHORE, PLAN, by="renobot")
     village.say("anna", CHORE, f"Depends on {PLAN}")

@@ -5,12 +5,15 @@ from dataclasses import replace
 
 import pytest
 
+from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.store import Store
-from bot.vocabulary import IssueId
-from tests.replica.test_import import lived_in
+from bot.lab.sandbox.world import World
+from bot.vocabulary import IssueId, RepoName
+from tests.replica.test_import import lived_in, quietly
 from tests.replica.village import VILLAGE, Village, village_store
+from tests.sandbox.client import START
 
 FOR_EVER = 10**6
 HOUR = 3_600_000
@@ -79,7 +82,7 @@ def test_an_import_without_comments_goes_on_and_is_not_complete(path: str) -> No
 
     assert len(village.state.items) == len(village.world.store.issues)
     assert {link for link in village.links() if link[1] == "part-of"}
-    assert set(village.state.imports) == set(village.state.repositories)
+    assert village.id("WAZAA#30").repo in village.state.imports
     (warned,) = about(village, "comments for gerivdb (")
     assert "GitHub answered 404" in warned
 
@@ -90,7 +93,11 @@ def test_an_import_without_comments_goes_on_and_is_not_complete(path: str) -> No
 
 
 def allowing_little(store: Store) -> Store:
-    """``store`` with an App that has the permissions of the first ones."""
+    """``store`` with an App that has the permissions of the first ones, and pull requests that it may not read."""
+    world = World(store)
+    for name in ("Vault", "Inner"):
+        world.act(acts.OpenPull("anna", RepoName("gerivdb", name), "A change"), START)
+    store = quietly(world)
     return replace(
         store, app=replace(store.app, permissions={"metadata": "read", "issues": "write"})
     )

@@ -16,6 +16,7 @@ from bot.github.task import Result, Task
 from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.changes import Changes
+from bot.orchestrator.incoming_text import is_imported
 from bot.orchestrator.proposal import Reach
 from bot.orchestrator.readers import ends
 from bot.orchestrator.repo_settings import level_of
@@ -109,6 +110,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
         known, home = after.items.get(item), after.repositories.get(item.repo)
         if home is None or home.installation is None:
             continue
+        if known is not None and not known.is_open_pull and is_imported(inbound):
+            continue  # most of an import, and none gets a check
         if known is None or known.kind is ItemKind.PULL_REQUEST:  # not every item is read here
             yield Refresh(item, CHECK)
             if item in QUEUED.of(after):

@@ -8,9 +8,7 @@ from dataclasses import dataclass, replace
 
 from bot.lab.sandbox.repetition import each
 from bot.lab.sandbox.table import Table
-from bot.vocabulary import Instant, Permission, RepoName, Visibility
-
-ROLES = {role.name.lower(): role for role in Permission}
+from bot.vocabulary import ROLES, Instant, Permission, RepoName, Visibility
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,12 +17,12 @@ from bot.config.plain_text import NotText, read_text
 from bot.config.yaml_fault import A_COMMENT, lost_number
 from bot.errors import Misconfigured
 from bot.lab.sandbox.check_records import CONCLUSIONS
-from bot.lab.sandbox.ecosystem import ROLES, Ecosystem, read_ecosystem
+from bot.lab.sandbox.ecosystem import Ecosystem, read_ecosystem
 from bot.lab.sandbox.repetition import each
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.table import Table, table_of
 from bot.record.session import NoteKind, Strategy
-from bot.vocabulary import Instant, Relation, Visibility
+from bot.vocabulary import ROLES, Instant, Relation, Visibility
 
 Fields = Mapping[str, Any]
 _CHOICES = {"conclusion": CONCLUSIONS, "content": CONTENTS, "strategy": tuple(Strategy)}

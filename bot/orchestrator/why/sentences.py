@@ -34,6 +34,7 @@ from bot.record.inbound import (
     WorkflowRan,
 )
 from bot.record.link import Origin
+from bot.record.listed import PageListed
 from bot.record.observed import Observed
 from bot.state.keys import parse_item_key
 from bot.text.escape import quoted
@@ -54,6 +55,11 @@ class Sentences(LogText):
                 return f"listed: {self.place(Origin(item.id, comment.id))}"
             case ItemWritten(_, item, imported=True):
                 return f"listed: {self.item(item.id)}"
+            case PageListed(source, _, _, items, texts, relations):
+                counts = {"items": items, "texts": texts, "relations": relations}
+                said = ", ".join(f"{name}: {len(some)}" for name, some in counts.items() if some)
+                name = source.repository.name if source.repository else "a repository"
+                return f"listed in {name}: {said or 'nothing new'}"
             case CommentWritten(source, item, comment, edited):
                 verb = "edited" if edited else "wrote"
                 return f"{source.sender.login} {verb} {self.place(Origin(item.id, comment.id))}"
@@ -133,4 +139,5 @@ def _people(inbound: Inbound | None) -> dict[UserId, str]:
     item = item_of(inbound) if inbound else None
     actors = [source.sender] if source else []
     actors += [item.author] if item else []
+    actors += [one.by for one in inbound.texts] if isinstance(inbound, PageListed) else []
     return {actor.id: actor.login for actor in actors}

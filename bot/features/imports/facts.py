@@ -1,0 +1,99 @@
+"""What a scan adds to the log besides its import, and the rule that records the progress of both.
+
+The ``item`` of a scan's inbounds has the number 0: it stands for the repository.
+"""
+
+from typing import Any
+
+from bot.frozen import dataclass
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.log_text import LogText, Sentence, when
+from bot.orchestrator.situation import Situation
+from bot.record.fact import RepositoryObserved
+from bot.record.failure import WorkFailed
+from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
+from bot.record.kind import Fact, kind
+from bot.record.listed import ImportAdvanced, ImportBegun, PageListed
+from bot.state import imports
+from bot.state.facts import Fold
+from bot.state.imports import SCANS, Scan
+from bot.state.model import State
+from bot.vocabulary import Index, Instant, IssueId, RepoId
+
+
+@kind("rescan-asked")
+@dataclass(frozen=True, slots=True)
+class RescanAsked(FeatureInbound):
+    item: IssueId
+    changed: Instant
+
+
+@kind("scan-ended")
+@dataclass(frozen=True, slots=True)
+class ScanEnded(FeatureInbound):
+    item: IssueId
+    scan: Scan
+
+
+@kind("repository-named")
+@dataclass(frozen=True, slots=True)
+class RepositoryNamed(FeatureInbound):
+    """A scanned text may name ``repository``, which is not scanned."""
+
+    item: IssueId
+    repository: RepositorySnapshot
+
+
+@kind("scanned")
+@dataclass(frozen=True, slots=True)
+class Scanned(Fact):
+    repo: RepoId
+    scan: Scan
+
+
+def noted(inbound: Inbound, situation: Situation) -> Decision:
+    fact = _fact(inbound, situation.known)
+    return NOTHING if fact is None else Decision((fact,))
+
+
+def _fact(inbound: Inbound, known: State) -> Fact | None:
+    match inbound:
+        case PageListed(source, since, step=step) if step and source.repository:
+            return ImportAdvanced(source.repository.id, since, step)
+        case WorkFailed(repo=repo) if repo is not None:
+            return ImportBegun(repo, Instant(0))
+        case RescanAsked(item, changed):
+            return ImportBegun(item.repo, changed)
+        case ScanEnded(item, scan):
+            return Scanned(item.repo, scan)
+        case RepositoryNamed(item, repository) if item.repo not in known.repositories:
+            return RepositoryObserved(repository, None)
+        case _:
+            return None
+
+
+def _keep(branch: State, fact: Scanned, index: Index, now: Instant) -> None:
+    SCANS.put(branch, fact.repo, fact.scan, None)
+
+
+def _advanced(fact: ImportAdvanced, say: LogText) -> str:
+    page = "the last page" if fact.step.onward is None else "a page"
+    return f"{page} of {fact.step.what} of {say.repository(fact.repo)} is read"
+
+
+FOLDS: tuple[Fold[Any], ...] = (
+    Fold(ImportAdvanced, imports.advance),
+    Fold(ImportBegun, imports.begin),
+    Fold(Scanned, _keep),
+)
+SENTENCES: tuple[Sentence[Any], ...] = (
+    Sentence(ImportAdvanced, _advanced),
+    Sentence(
+        ImportBegun,
+        lambda fact, say: f"{say.repository(fact.repo)} is read again from {when(fact.changed)}",
+    ),
+    Sentence(Scanned, lambda fact, say: f"{say.repository(fact.repo)} is scanned"),
+    Sentence(RescanAsked, lambda one, say: f"a scan of {say.repository(one.item.repo)} began"),
+    Sentence(ScanEnded, lambda one, say: f"a scan of {say.repository(one.item.repo)} ended"),
+    Sentence(RepositoryNamed, lambda one, _: f"a text may name {one.repository.name}"),
+)

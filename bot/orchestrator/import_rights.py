@@ -1,0 +1,53 @@
+"""The rights of the writers in a repository that is being imported. Each is asked for once, or taken from one list."""
+
+from collections.abc import Awaitable, Callable
+
+from bot.frozen import dataclass, field
+from bot.github import reader
+from bot.github.collaborators import collaborators_call, read_collaborators
+from bot.github.port import Call, Outcome
+from bot.record.snapshots import Actor
+from bot.state.imports import is_scan
+from bot.state.model import Repository
+from bot.vocabulary import Permission, UserId, Visibility
+
+
+@dataclass(slots=True)
+class Rights:
+    """``others``: the right of everybody who is not ``known``; ``None`` if GitHub must be asked about each."""
+
+    known: dict[UserId, Permission] = field(default_factory=dict)
+    others: Permission | None = None
+
+    def of(self, user: UserId) -> Permission | None:
+        return self.known.get(user, self.others)
+
+
+async def rights_in(
+    home: Repository, writer: Actor, send: Callable[[Call], Awaitable[Outcome]]
+) -> Rights:
+    """Ask for the list of collaborators. Raises Outage.
+
+    If a scan's token may not see it, the right of one ``writer`` is asked for, to learn whether it may see any.
+    """
+    repository, installation = home.snapshot, home.installation
+    assert installation is not None, "only what is installed is imported"
+    call = collaborators_call(installation, repository.name)
+    outcome = await send(call)
+    try:
+        listed = read_collaborators(outcome)
+    except reader.NotOffered:
+        if not is_scan(installation):
+            return Rights()
+        outcome = await send(reader.permission_call(installation, repository.name, writer.login))
+        right = reader.read_permission(outcome, writer.id, or_unknown=True)
+        if right is Permission.UNKNOWN:
+            return Rights({repository.owner: Permission.ADMIN}, right)
+        return Rights({writer.id: right})
+    known = {user: right for user, right in listed.items() if right is not None}
+    # An App may not see all members of an organization. A personal account is in its own list.
+    sees_all = is_scan(installation) or repository.owner in known
+    if not sees_all or len(known) < len(listed) or reader.next_page(call, outcome):
+        return Rights(known)
+    public = repository.visibility is Visibility.PUBLIC
+    return Rights(known, Permission.READ if public else Permission.NONE)

@@ -1,0 +1,43 @@
+"""The parts of a listed page as inbounds of their own, so that the rules need not know about pages. Pure."""
+
+from bot.record.inbound import ItemChange, ItemWritten, RelationChanged, TextDue
+from bot.record.listed import PageListed
+from bot.state import keys
+from bot.state.model import State
+
+Part = ItemWritten | TextDue | RelationChanged
+
+
+def parts(page: PageListed) -> list[Part]:
+    source = page.source
+    return [
+        *(
+            ItemWritten(
+                source, one.item, ItemChange.OTHER, imported=True, since=one.since, marks=one.marks
+            )
+            for one in page.items
+        ),
+        *texts(page),
+        *(RelationChanged(source, one.link, True, one.ends, one.other) for one in page.relations),
+    ]
+
+
+def texts(page: PageListed) -> list[TextDue]:
+    source, home = page.source, page.source.repository
+    assert home is not None, "a page lists one repository"
+    return [TextDue(source, one.origin, one.text, one.by, one.at, home) for one in page.texts]
+
+
+def is_overtaken(part: Part, page: PageListed, known: State) -> bool:
+    """Whether a webhook about ``part`` was decided first. A page does not wait in the order of each of its items."""
+    match part:
+        case ItemWritten(item=item):
+            return item.id in known.items or known.version(keys.item_key(item.id)) > page.seen
+        case RelationChanged(link=link, ends=ends):
+            gone = (
+                one.id not in known.items and known.version(keys.item_key(one.id)) > page.seen
+                for one in ends
+            )
+            return any(gone) or (link in known.links and bool(known.links[link].native.heard_at))
+        case TextDue():
+            return False  # a text that is no longer in its place is not read

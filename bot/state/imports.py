@@ -1,0 +1,122 @@
+"""How far the import of each repository has come, and what ``ecos scan`` has read.
+
+A scan has no App, so it makes up an installation for each owner. Their ids are negative, which none of GitHub's is.
+"""
+
+from bot.frozen import dataclass, replace
+from bot.record.listed import ImportAdvanced, ImportBegun, Query, Relatives
+from bot.state import deliveries
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import FOREVER, Index, InstallationId, Instant, RepoId, UserId
+
+ITEMS = "issues"
+"""The name of the list of issues and pull requests."""
+
+
+@dataclass(frozen=True, slots=True)
+class Progress:
+    """The import that entry ``since`` began. ``began``: when it read its first page.
+
+    ``pages``: each list that was begun, with the query of its next page. The rest adds up the fields of ``ImportStep``.
+    """
+
+    since: Index
+    began: Instant
+    pages: tuple[tuple[str, Query | None], ...] = ()
+    bodies: tuple[int, ...] = ()
+    relatives: tuple[Relatives, ...] = ()
+
+    @property
+    def read(self) -> set[str]:
+        """The lists that were read to their end."""
+        return {what for what, onward in self.pages if onward is None}
+
+
+@dataclass(frozen=True, slots=True)
+class Scan:
+    """All that changed before ``complete`` is known; 0 if only single issues were read. ``at``: when it was read.
+
+    ``trusted``: the people who were found to have triage rights. ``plans``: the issues that were scanned alone.
+    """
+
+    complete: Instant
+    at: Instant
+    trusted: tuple[UserId, ...] = ()
+    plans: tuple[int, ...] = ()
+
+
+PROGRESS = FeatureTable("import-progress", RepoId, Progress, whole=True)
+SCANS = FeatureTable("scans", RepoId, Scan, whole=True)
+"""No rule reads these two, so a change of them supersedes no decision."""
+
+
+def scan_installation(owner: UserId) -> InstallationId:
+    return InstallationId(-owner)
+
+
+def is_scan(installation: InstallationId | None) -> bool:
+    return installation is not None and installation < 0
+
+
+def scanned(state: State) -> bool:
+    """Whether a scan filled this state, and no server has taken it over."""
+    return any(map(is_scan, state.installations))
+
+
+def progress(state: State, repo: RepoId) -> Progress | None:
+    """That of the import of ``repo`` that is under way, once it has read a page."""
+    known = PROGRESS.of(state).get(repo)
+    return known if known is not None and known.since == state.imports.get(repo) else None
+
+
+def listed_until(state: State, repo: RepoId) -> Instant:
+    """A time before which ``repo`` had no item that ecos does not know."""
+    home, known = state.repositories.get(repo), progress(state, repo)
+    if home is None or home.installation is None:
+        return Instant(0)
+    if known is not None and ITEMS in known.read:
+        return Instant(known.began - deliveries.LATE)
+    if repo in state.imports:
+        return state.changed.get(repo, Instant(0))
+    if is_scan(home.installation):
+        return SCANS.of(state)[repo].complete if repo in SCANS.of(state) else Instant(0)
+    return FOREVER
+
+
+def advance(branch: State, fact: ImportAdvanced, index: Index, now: Instant) -> None:
+    if branch.imports.get(fact.repo) != fact.since:
+        return
+    known, step = progress(branch, fact.repo) or Progress(fact.since, now), fact.step
+    pages = {**dict(known.pages), step.what: step.onward}
+    advanced = replace(
+        known,
+        pages=tuple(pages.items()),
+        bodies=known.bodies + step.bodies,
+        relatives=known.relatives + step.relatives,
+    )
+    PROGRESS.put(branch, fact.repo, advanced, None)
+
+
+def begin(branch: State, fact: ImportBegun, index: Index, now: Instant) -> None:
+    deliveries.read_again_in(branch, fact.repo, fact.changed, index)
+
+
+def start(branch: State, repo: RepoId, index: Index) -> None:
+    """Begin the import of ``repo``, which has a new installation. After a scan, only what changed since is read."""
+    known, scan = branch.repositories.get(repo), SCANS.of(branch).get(repo)
+    after_scan = known is not None and is_scan(known.installation) and scan is not None
+    complete = repo not in branch.imports or repo in branch.changed
+    earlier = branch.changed.get(repo, FOREVER)
+    end(branch, repo)
+    branch.imports = branch.imports.set(repo, index)
+    if after_scan and complete and scan is not None:
+        branch.changed = branch.changed.set(repo, min(scan.complete, earlier))
+
+
+def end(branch: State, repo: RepoId) -> None:
+    if repo in branch.imports:
+        branch.imports = branch.imports.delete(repo)
+    if repo in branch.changed:
+        branch.changed = branch.changed.delete(repo)
+    PROGRESS.discard(branch, repo)
