@@ -10,10 +10,11 @@ from bot.record.link import Link
 from bot.state.claims import marked
 from bot.state.events import state_of
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 
 COUNTED = 100
 """Of the items that wait for one, so many are counted."""
+IDLE = 365 * DAY
 
 _SOURCE_IS_FIRST = {Relation.DEPENDS_ON: False, Relation.COORDINATES: False, Relation.PART_OF: True}
 
@@ -23,7 +24,7 @@ Edges = Mapping[IssueId, Sequence[IssueId]]
 @dataclass(frozen=True, slots=True)
 class Ranked:
     """``frees``: the open items that depend on it, also through others. ``path``: the steps of its longest way to a
-    master issue, which is ``plan``.
+    master issue, which is ``plan``. ``idle``: nothing happened in it for a year.
     """
 
     item: IssueId
@@ -32,13 +33,14 @@ class Ranked:
     plan: IssueId | None
     priority: int
     created: Instant
+    idle: bool = False
 
     def urgency(self) -> tuple[object, ...]:
         """The order without age."""
-        return self.order()[:-2]
+        return self.priority > 0, -self.frees, -self.path, self.priority
 
     def order(self) -> tuple[object, ...]:
-        return self.priority > 0, -self.frees, -self.path, self.priority, self.created, self.item
+        return *self.urgency(), self.idle, self.created, self.item
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +88,9 @@ def ranking(state: State, seen: Collection[RepoId], plan: IssueId | None = None)
         waiting = reached(item, lambda one: dependants.get(one, ())) if item in dependants else ()
         frees, (path, master) = len([*islice(waiting, COUNTED)]), paths.get(item, (0, None))
         priority = marked(item, state).marks.priority
-        return Ranked(item, frees, path, master, priority, state.items[item].created_at)
+        known = state.items[item]
+        idle = known.updated_at < state.recorded_at - IDLE
+        return Ranked(item, frees, path, master, priority, known.created_at, idle)
 
     startable = sorted((ranked(one) for one in work if one not in before), key=Ranked.order)
     return Ranking(startable, sorted(one for one in work if one in before))
