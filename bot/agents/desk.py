@@ -12,6 +12,7 @@ from bot.agents.backlog import Backlog
 from bot.agents.caller import Caller, caller_of, claims_of
 from bot.agents.calls import Calls
 from bot.agents.context import context
+from bot.agents.ready import ready, scope
 from bot.agents.session_desk import SessionDesk
 from bot.agents.session_tools import LOCAL
 from bot.agents.tools import Result
@@ -33,7 +34,7 @@ from bot.record.clients import Grant
 from bot.sessions.service import Sessions
 from bot.state.claims import TERMINAL, Claim, deciding_pull, taken
 from bot.tasks import wait_for
-from bot.vocabulary import Duration, Index, IssueId, RepoId
+from bot.vocabulary import Duration, Index, IssueId
 
 MOST_CLAIMS = 20
 """That one agent works on at a time; those in review do not count."""
@@ -55,7 +56,7 @@ class Desk:
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
         self._tools: dict[type, Callable[[Caller, Any], Awaitable[Result]]] = {
-            tools.Ready: self._ready,
+            tools.Ready: partial(ready, self._backlog),
             tools.Next: self._next,
             tools.Claim: self._claim,
             tools.Context: partial(context, sessions),
@@ -91,31 +92,16 @@ class Desk:
             if claim.until is not None and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
 
-    async def _ready(self, caller: Caller, asked: tools.Ready) -> Result:
-        plan, repos = await self._scope(caller, asked)
-        found, state = self._backlog.ranking(caller, plan), caller.state
-        startable = [one for one in found.startable if one.item.repo in repos]
-        blocked = [one for one in found.blocked if one.repo in repos]
-        held = {one for one in (*(one.item for one in startable), *blocked) if taken(one, state)}
-        ready = [one for one in startable if one.item not in held]
-        if own := {*caller.offers()}:
-            ready.sort(key=lambda one: one.item not in own)
-        return {
-            "ok": True,
-            "taken": [caller.status(one) for one in sorted(held)[: asked.limit]],
-            "counts": {"ready": len(ready), "taken": len(held), "blocked": len({*blocked} - held)},
-            "ready": await asyncio.gather(*map(caller.ranked, ready[: asked.limit])),
-        }
-
     async def _next(self, caller: Caller, asked: tools.Next) -> Result:
-        (plan, repos), lasting = await self._scope(caller, asked), lasting_of(asked.lasting)
+        (plan, repos), lasting = await scope(caller, asked), lasting_of(asked.lasting)
         while (best := self._backlog.best(caller, plan, repos)) is not None:
             with self._backlog.asking(best.item):
                 described = await caller.ranked(best)  # first, so that GitHub delays no token
                 result = await self._take(caller, best.item, lasting)
             if not isinstance(result, WorkRefused):
                 return result | described
-        counts = (await self._ready(caller, tools.Ready(asked.plan, asked.repository, 1)))["counts"]
+        first = tools.Ready(asked.plan, asked.repository, 1)
+        counts = (await ready(self._backlog, caller, first))["counts"]
         held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
         message = (
             f"Nothing is ready for {caller.holder}: {held} taken or given back, {blocked} blocked."
@@ -212,14 +198,6 @@ class Desk:
         ]
         offers = [await caller.titled(one) | caller.offer(one) for one in caller.offers()]
         return {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
-
-    async def _scope(
-        self, caller: Caller, asked: tools.Ready | tools.Next
-    ) -> tuple[IssueId | None, frozenset[RepoId]]:
-        repos = caller.works
-        if asked.repository:
-            repos &= {await self._access.repository(caller.grant, asked.repository)}
-        return caller.item(asked.plan) if asked.plan else None, repos
 
     async def _answer(
         self, caller: Caller, call: WorkCalled, message: str, note: str = ""

@@ -1,6 +1,7 @@
 """``ecos doctor``: what is wrong and how to fix it, one line each. It only reads."""
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -18,7 +19,7 @@ from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
 from bot.cli.formatting import show
 from bot.cli.loopback import speak
-from bot.cli.opened import opened_ledger, pbft_member
+from bot.cli.opened import is_scanned, opened_ledger, pbft_member
 from bot.cli.service import served, told_by_the_bot, unserved
 from bot.cli.terminal import Terminal
 from bot.cluster.history import Reading
@@ -72,6 +73,9 @@ def _findings(
 
     ``member``: its name in a PBFT group.
     """
+    if not environment.get("ECOS_APP_ID") and (scan := [*_of_scan(environment)]):
+        yield from scan
+        return
     keyless = member not in (None, EXECUTOR_NAME)
     replica = list(machine.replica(environment))
     running = all(one.verdict is Status.OK for one in replica)
@@ -102,6 +106,18 @@ def _findings(
     file = environment.get("ECOS_ECOSYSTEM", "").strip()
     yield from policy(state, file, running=running, grouped=grouped)
     yield from crews(environment, state, wall_clock())
+
+
+def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Nothing unless a scan filled the data folder. It needs no App."""
+    with suppress(Misconfigured, Outage):  # the usual checks say what is wrong
+        if is_scanned(environment):
+            yield ok(
+                "scan", "`ecos scan` filled this data folder; `ecos setup` makes an App for it"
+            )
+            with opened_ledger(environment) as history:
+                yield from machine.ledger(history, recover(history))
+            yield from files(environment)
 
 
 def _service(state: State, history: Reading, told: Mapping[str, Any]) -> Iterator[Finding]:

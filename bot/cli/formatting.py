@@ -56,8 +56,11 @@ def read_since(words: str, now: Instant | None = None) -> Instant:
 
 def show(text: str, *, err: bool = False) -> None:
     """Print ``text`` without hidden characters, so that no text from GitHub can control the terminal."""
-    letters = ("·" if is_hidden(letter) else letter for letter in text.replace("\r", ""))
-    click.echo("".join(letters), err=err)
+    click.echo(visible(text), err=err)
+
+
+def visible(text: str) -> str:
+    return "".join("·" if is_hidden(letter) else letter for letter in text.replace("\r", ""))
 
 
 def marked(text: str, margin: str = "") -> str:

@@ -62,6 +62,7 @@ LATE = {
 """Commands that are imported only when they are used: ``serve`` does not need the sandbox or the simulation, and
 commands that read the ledger do not need the code that calls GitHub.
 """
+LATE["scan"] = "bot.cli.scan.command:scan_command"
 LATE["orchestrate"] = "bot.cli.orchestrate.command:orchestrate_command"
 
 
@@ -104,8 +105,9 @@ class Commands(click.Group):
 def ecos() -> None:
     """Link issues across repositories, and keep master issues up to date.
 
-    `ecos serve` runs the bot. Commands that read open its ledger, whether it runs or not; commands that act reach
-    the running bot on this machine. docs/running.md lists the environment variables.
+    Start with `ecos scan`, which reads your repositories with a token. `ecos serve` runs the bot. Commands that read
+    open the ledger, whether it runs or not; commands that act reach the running bot on this machine. docs/running.md
+    lists the environment variables.
     """
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import apsw
 
-from bot.cli.formatting import bare
+from bot.cli.formatting import bare, show
 from bot.cluster.collector import resting_collector
 from bot.cluster.history import Reading
 from bot.cluster.memory import Memory
@@ -15,13 +15,18 @@ from bot.cluster.reader import LedgerReader
 from bot.cluster.schema import damage
 from bot.config.folder import ledger_to_read
 from bot.config.pbft import pbft_name
+from bot.config.programs import refuse_tracked
 from bot.config.settings import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.log_text import when
 from bot.orchestrator.recovery import recover, refuse_newer
+from bot.orchestrator.scan_view import scan_view
+from bot.record import codec
 from bot.record.observed import AppSeen
+from bot.record.payload import Decided
+from bot.state.imports import scanned
 from bot.state.model import State
 from bot.text.mentions import read_reference
 from bot.vocabulary import Index, Instant, IssueId, UserId
@@ -62,8 +67,9 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
     path = ledger_to_read(data_dir(environment))
     if not _exists(path):
         raise Misconfigured(
-            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder, or run `ecos serve` once"
+            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder, or run `ecos scan` or `ecos serve` once"
         )
+    refuse_tracked(data_dir(environment))
     with LedgerReader(path) as history:
         try:
             refuse_newer(history.newest_fold(), history.newest("decided"))
@@ -82,16 +88,38 @@ def pbft_member(environment: Mapping[str, str]) -> str | None:
     return None
 
 
+def is_scanned(environment: Mapping[str, str]) -> bool:
+    """Whether a scan filled the data folder, and no server has gone on with it."""
+    if not _exists(ledger_to_read(data_dir(environment))):
+        return False
+    with opened_ledger(environment) as history:
+        newest = history.newest("decided")
+    decided = codec.decode(newest.entry) if newest else None
+    return isinstance(decided, Decided) and decided.observed.app.scans
+
+
 @contextmanager
-def opened(environment: Mapping[str, str], at: Instant | None = None) -> Iterator[Opened]:
-    """What ecos knows now, or what it knew ``at`` a time. Raises UserMistake for a time before the first entry."""
+def opened(
+    environment: Mapping[str, str], at: Instant | None = None, *, quiet: bool = False
+) -> Iterator[Opened]:
+    """What ecos knows now, or what it knew ``at`` a time. Raises UserMistake for a time before the first entry.
+
+    Unless ``quiet``, it says so if a scan has read only a part.
+    """
     with opened_ledger(environment) as history:
         index = None if at is None else history.at(at)
         if index == 0:
             raise UserMistake(f"ecos had no data at that time: {_beginning(history)}")
         with resting_collector():
             state = recover(history, index)
-        yield Opened(history, state)
+        if scanned(state) and state.imports and not quiet:
+            names = sorted(str(state.repositories[one].snapshot.name) for one in state.imports)
+            more = f" and {len(names) - 1} more" if names[1:] else ""
+            show(
+                f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.",
+                err=True,
+            )
+        yield Opened(history, scan_view(state, history.text))
 
 
 def _beginning(history: Reading) -> str:

@@ -14,9 +14,11 @@ from bot.orchestrator import replies
 from bot.orchestrator.incoming_text import lane_of
 from bot.orchestrator.log_text import when
 from bot.orchestrator.recovery import received
+from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.waits import waits
 from bot.record.message import StatusShown, WhyShown
+from bot.state.imports import scanned
 from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
 from bot.vocabulary import IssueId, RepoId
 
@@ -56,6 +58,9 @@ def _document(found: Opened, told: Mapping[str, Any] | None) -> Any:
 
 def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> Iterator[str]:
     yield f"ecos knows {_count(now.items, 'item')} in {_count(now.repositories, 'repository')}"
+    if scanned(found.state):
+        yield from _of_scan(now, found)
+        return
     nobody = unserved(found.state, told or {})
     yield f"  serves      {'nobody: ' + nobody if nobody else ', '.join(served(found.state))}"
     if told and "group" in told:
@@ -84,6 +89,15 @@ def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> I
     for what, problem in mistaken_files(found.state):
         yield f"              {what}: {problem}"
     yield f"  as of       entry {now.applied}, {when(now.recorded_at)}, term {now.term}"
+
+
+def _of_scan(now: Overview, found: Opened) -> Iterator[str]:
+    yield f"  scanned     {now.imported} of {_count(now.installed, 'repository')}, of {', '.join(served(found.state))}"
+    yield f"  links       {now.links}, {now.confirmed} of them count"
+    yield f"  plans       {len(masters(found.state))}"
+    for row in parked(found.state):
+        yield f"  parked      {row.cause}: {row.parked}"
+    yield f"  as of       {when(now.recorded_at)}: `ecos scan` reads what changed since"
 
 
 def _show_item(found: Opened, item: IssueId, as_json: bool) -> None:

@@ -10,14 +10,17 @@ from typing import Any
 
 import click
 
-from bot.agents.tools import TOOLS, Result, failure
+from bot.agents.tools import TOOLS, Ready, Result, failure
 from bot.cli import remote
 from bot.cli.formatting import marked, minute, one_line, show, show_json
+from bot.cli.opened import is_scanned, opened
 from bot.cli.terminal import pass_settings
+from bot.config.settings import texts_of
 from bot.errors import Outage, UserMistake
 from bot.messaging.events.event import Event
 from bot.messaging.events.follower import Follower
 from bot.messaging.events.inbox import brief
+from bot.messaging.rpc.wire import Method
 from bot.record.plain import from_plain
 
 READ = 30_000
@@ -67,7 +70,7 @@ def _command(
         except ValueError as error:
             raise click.UsageError(str(error)) from None
         try:
-            result = remote.request(environment, method, asked)
+            result = _asked(environment, method, asked)
         except (UserMistake, Outage) as error:
             if not as_json:
                 raise
@@ -75,6 +78,8 @@ def _command(
         if as_json:
             show_json(result)
         else:
+            if isinstance(asked, Ready) and sys.stdout.isatty() and _is_operator(environment):
+                _add_titles(environment, result["ready"])
             show("\n".join(lines(result)))
         return 0 if result["ok"] else 1
 
@@ -84,6 +89,29 @@ def _command(
     return click.Command(
         name, callback=pass_settings(run), params=[*parameters, as_json], help=about
     )
+
+
+def _is_operator(environment: Mapping[str, str]) -> bool:
+    """Whether this is the person at the data folder's terminal; an agent has a token."""
+    return not any(texts_of(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN"))
+
+
+def _asked(environment: Mapping[str, str], method: Method[Any, Result], asked: object) -> Result:
+    """The bot's answer; for ``ready`` after a scan, that of the data folder."""
+    if isinstance(asked, Ready) and _is_operator(environment) and is_scanned(environment):
+        from bot.cli.scan.offline import ready_in  # noqa: PLC0415 the other commands start sooner without it
+
+        with opened(environment) as found:
+            return ready_in(found, asked)
+    return remote.request(environment, method, asked)
+
+
+def _add_titles(environment: Mapping[str, str], rows: list[Result]) -> None:
+    """A person may read the titles of outsiders, which are withheld from agents."""
+    if untitled := [one for one in rows if one["title"] is None]:
+        with opened(environment, quiet=True) as found:
+            for one in untitled:
+                one["title"] = found.audience().title_words(found.meant(one["item"]))
 
 
 def _follow(environment: Mapping[str, str], after: str | None, as_json: bool) -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 from bot.config.folder import settings_in
 from bot.config.given import PATHS
 from bot.config.plain_text import NotText, read_text
+from bot.config.programs import refuse_tracked
 from bot.config.settings import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured
 
@@ -25,6 +26,7 @@ _VALUE = re.compile(rf"({_WORD})(?:\s+#.*)?")
 def with_saved(environment: Mapping[str, str]) -> Mapping[str, str]:
     """``environment``, and what only the settings file sets. Raises Misconfigured if that file cannot be used."""
     folder = data_dir(environment)
+    refuse_tracked(folder)
     saved = read_saved(folder)
     if not saved:
         return environment

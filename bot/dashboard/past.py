@@ -16,7 +16,9 @@ from bot.dashboard.page import Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
 from bot.errors import Outage, UserMistake
 from bot.insight.view import seen_by
+from bot.orchestrator.scan_view import counting_unknown
 from bot.state import snapshot
+from bot.state.imports import scanned
 from bot.state.model import State
 from bot.tasks import wait_for
 from bot.vocabulary import Index, Instant, IssueId, TextId
@@ -30,7 +32,7 @@ WAITING, KEPT = 4, 32
 
 class Past:
     def __init__(self, parts: Parts) -> None:
-        self._ledger = parts.ledger
+        self._ledger, self._parts = parts.ledger, parts
         self._kept: dict[tuple[IssueId, Index], State] = {}
         self._jobs, self._places = Jobs[State](at_once=1), asyncio.Semaphore(WAITING)
 
@@ -48,7 +50,9 @@ class Past:
             raise UserMistake("Reading the history took too long. Try an earlier time.") from None
 
     async def _keep(self, master: IssueId, upto: Index) -> State:
-        state = self._kept[master, upto] = await self._replay(master, upto)
+        state = await self._replay(master, upto)
+        state = counting_unknown(state) if scanned(self._parts.state) else state
+        self._kept[master, upto] = state
         if len(self._kept) > KEPT:
             del self._kept[next(iter(self._kept))]
         return state

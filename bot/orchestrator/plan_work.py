@@ -1,16 +1,18 @@
 """What counts as the work of an issue: linked items, and the entries of its checklists. Pure."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from itertools import pairwise
 
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience, other_end
 from bot.record.link import Link
+from bot.state.model import State
+from bot.text.address import whole_row
 from bot.text.outline import Entry, EntryKind, outline
 from bot.text.reader import read
 from bot.text.section import without_sections
-from bot.vocabulary import IssueId, Relation
+from bot.vocabulary import IssueId, ItemKind, Relation
 
 TASK_WORDS = 200
 """Code points of an entry of a checklist that are kept."""
@@ -53,25 +55,50 @@ def _checklists(
 
     An entry stands for linked items if it names nothing else, or names them first or in parentheses at its end.
     """
-    state = audience.state
-    where = state.repositories[item.repo].snapshot
-    known = state.items.get(item)
-    words = audience.words(known.body) if known and known.body else None
+    words = _body(item, audience)
     tasks: list[Entry] = []
     listed: set[IssueId] = set()
-    if words is None or state.app is None or "[" not in words:
-        return tasks, listed
-    words = without_sections(words)
-    for entry in outline(read(words), name_lookup.grammar_of(state, state.app, where), TASK_WORDS):
+    for entry, mentioned in _entries(item, words if "[" in words else "", audience.state):
         if entry.kind is not EntryKind.TASK:
             continue
-        mentions = entry.mentions if _names_items(entry, words) else ()
-        found = (name_lookup.look_up(mention, where, state) for mention in mentions)
-        named = {one[1] for one in found if one is not None and one[1] in linked}
+        named = {one for one in mentioned if one in linked} if _names_items(entry, words) else set()
         listed |= named
         if not named:
             tasks.append(entry)
     return tasks, listed
+
+
+def listed_items(item: IssueId, audience: Audience) -> set[IssueId]:
+    """The items that the checklists of ``item`` name, and the issues that entries of its other lists stand for."""
+    words, known, found = _body(item, audience), audience.state.items, set[IssueId]()
+    for entry, mentioned in _entries(item, words, audience.state):
+        if entry.kind is EntryKind.TASK:
+            found.update(mentioned)
+        elif _in_list(entry, words) and _names_items(entry, words):
+            found.update(
+                one for one in mentioned if one in known and known[one].kind is ItemKind.ISSUE
+            )
+    return found
+
+
+def _body(item: IssueId, audience: Audience) -> str:
+    known = audience.state.items.get(item)
+    return without_sections(audience.words(known.body) or "") if known and known.body else ""
+
+
+def _entries(item: IssueId, words: str, state: State) -> Iterator[tuple[Entry, list[IssueId]]]:
+    """The outline of ``words``, the body of ``item``; each entry with the items that it names."""
+    if not words or state.app is None:
+        return
+    where = state.repositories[item.repo].snapshot
+    for entry in outline(read(words), name_lookup.grammar_of(state, state.app, where), TASK_WORDS):
+        found = (name_lookup.look_up(mention, where, state) for mention in entry.mentions)
+        yield entry, [one[1] for one in found if one is not None]
+
+
+def _in_list(entry: Entry, text: str) -> bool:
+    start, _ = whole_row(text, entry.start)
+    return bool(text[start : entry.start].strip()) and entry.kind is EntryKind.REFERENCE
 
 
 def _names_items(entry: Entry, text: str) -> bool:

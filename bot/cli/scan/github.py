@@ -1,0 +1,130 @@
+"""GitHub as a scan uses it: with a user's token or none, only for reading, and four requests at a time.
+
+A failure that a few retries do not cure ends the scan, with one line on its cause and its remedy.
+"""
+
+import asyncio
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from urllib.parse import urlsplit
+
+from bot.config.clock import wall_clock
+from bot.config.plain_text import unquoted
+from bot.config.programs import output_of
+from bot.errors import BrokenInvariant, Outage
+from bot.github.app_auth import Token, given_token
+from bot.github.limits import MINUTE, is_limit, named_wait
+from bot.github.port import Answer, Call, GitHub
+from bot.orchestrator.log_text import when
+from bot.vocabulary import Duration, Instant
+
+AT_ONCE = 4
+PAUSES = (0.5, 2.0)
+"""Seconds before a request that failed is sent again."""
+SHORT_LIMIT = Duration(2 * MINUTE)
+"""A rate limit that ends so soon is waited for."""
+VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
+SIGN_IN = "run `gh auth login`, or set GH_TOKEN"
+_SSO = re.compile(r"url=(https://[\w./:?=&%-]+)")
+
+
+class Interrupted(Outage):
+    """The scan cannot go on now."""
+
+
+class RateLimited(Interrupted):
+    pass
+
+
+def token_for(host: str, environment: Mapping[str, str]) -> tuple[Token | None, str]:
+    """The token for the GitHub at ``host``, and where it came from. Raises Misconfigured."""
+    for name in VARIABLES:
+        if environment.get(name, "").strip():
+            return given_token(unquoted(environment[name]), name), name
+    issued = output_of("gh", "auth", "token", "--hostname", host)
+    return (given_token(issued, "`gh auth token`"), "gh") if issued else (None, "")
+
+
+class ReadOnly:
+    """Implements ``GitHub``, except that it raises Interrupted. ``source``: of the token; empty without one.
+
+    ``resume``: until when GitHub asked it to wait.
+    """
+
+    def __init__(self, client: GitHub, api: str, source: str) -> None:
+        self.source = source
+        self.requests = 0
+        self._client = client
+        self._host = urlsplit(api).netloc
+        self._room = asyncio.Semaphore(AT_ONCE)
+        self.resume = Instant(0)
+        self._failure: Interrupted | None = None
+
+    async def send(self, call: Call) -> Answer:
+        if call.method != "GET":
+            raise BrokenInvariant(f"a scan was about to {call.method} {call.path}")
+        if not self.source and "/collaborators" in call.path:
+            return Answer(403)  # GitHub tells no stranger
+        async with self._room:
+            try:
+                answer = await self._answered(call)
+            except Interrupted as failure:
+                self._failure = self._failure or failure
+                raise
+        # The limits are obeyed here, so the pacer of the decisions must not wait for them.
+        headers = {name: one for name, one in answer.headers.items() if "ratelimit" not in name}
+        return replace(answer, headers=headers)
+
+    async def _answered(self, call: Call) -> Answer:
+        for pause in (*PAUSES, None):
+            await asyncio.sleep(max(0, self.resume - wall_clock()) / 1000)
+            if self._failure is not None:
+                raise self._failure
+            self.requests += 1
+            outcome = await self._client.send(call)
+            if isinstance(outcome, Answer) and is_limit(outcome):
+                self._limited(outcome, last=pause is None)
+            elif isinstance(outcome, Answer) and outcome.status < 500:
+                return self._accepted(outcome)
+            elif pause is not None:
+                await asyncio.sleep(pause)
+        if isinstance(outcome, Answer):
+            raise Interrupted(f"GitHub answers {outcome.status}: run the scan again later")
+        raise Interrupted(
+            f"No answer from {self._host} ({outcome.reason}): check the network, a proxy, and ECOS_GITHUB_API_URL"
+        )
+
+    def _limited(self, answer: Answer, *, last: bool) -> None:
+        now = wall_clock()
+        until = named_wait(answer, now) or Instant(now + MINUTE)
+        used_up = answer.headers.get("x-ratelimit-remaining") == "0"
+        if last or used_up or until - now > SHORT_LIMIT:
+            again = f"run the scan again after {when(Instant(until + MINUTE))[11:16]} UTC"
+            if self.source:
+                raise RateLimited(f"GitHub's rate limit is used up: {again}")
+            raise RateLimited(
+                f"GitHub's rate limit without a token is used up: {SIGN_IN}, or {again}"
+            )
+        self.resume = max(self.resume, until)
+
+    def _accepted(self, answer: Answer) -> Answer:
+        if answer.status == 401 and not self.source:
+            raise Interrupted(f"{self._host} shows nothing without a token: {SIGN_IN}")
+        if answer.status == 401:
+            remedy = "run `gh auth login`" if self.source == "gh" else "replace it, or unset it"
+            raise Interrupted(
+                f"GitHub refuses the token from {self.source}, which may have expired: {remedy}"
+            )
+        sso = answer.headers.get("x-github-sso", "")
+        if answer.status == 403 and (sso or "SAML" in message_of(answer)):
+            where = found[1] if (found := _SSO.search(sso)) else "the token's settings on GitHub"
+            raise Interrupted(
+                f"The organization requires SSO for the token from {self.source}: authorize it at {where}"
+            )
+        return answer
+
+
+def message_of(answer: Answer) -> str:
+    message = answer.body.get("message") if isinstance(answer.body, dict) else None
+    return " ".join(message.split())[:200] if isinstance(message, str) else ""

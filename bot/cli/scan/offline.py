@@ -1,0 +1,47 @@
+"""``ecos ready`` from the data folder of a scan, with no bot and no request to GitHub."""
+
+import asyncio
+
+from bot.agents import tools
+from bot.agents.backlog import Backlog
+from bot.agents.caller import caller_of
+from bot.agents.ready import ready
+from bot.cli.opened import Opened
+from bot.cluster.memory import Memory
+from bot.cluster.solo import Solo
+from bot.config.clock import wall_clock
+from bot.github.port import Call, NoAnswer
+from bot.messaging.access import Access
+from bot.messaging.tokens import OPERATOR
+from bot.orchestrator.ports import Ports
+from bot.record.snapshots import Actor
+from bot.state.imports import SCANS
+from bot.state.model import State
+from bot.vocabulary import Permission, ReplicaId, RepoId
+
+
+def trusted(author: Actor, repo: RepoId, state: State) -> bool:
+    """Whether the last scan found that ``author`` has triage rights."""
+    return repo in SCANS.of(state) and author.id in SCANS.of(state)[repo].trusted
+
+
+class _NoGitHub:
+    async def send(self, call: Call) -> NoAnswer:
+        return NoAnswer("only the data folder is read", sent=False)
+
+
+class _Recorded(Access):
+    async def role(self, user: Actor, repo: RepoId) -> Permission:
+        return Permission.TRIAGE if trusted(user, repo, self.state()) else Permission.UNKNOWN
+
+
+def ready_in(found: Opened, asked: tools.Ready) -> tools.Result:
+    """Raises UserMistake."""
+
+    async def answer() -> tools.Result:
+        unused = Solo(Memory(), ReplicaId("none"), wall_clock)
+        ports = Ports(wall_clock, found.history, unused, _NoGitHub())
+        access = _Recorded(lambda: found.state, ports.github, wall_clock)
+        return await ready(Backlog(), await caller_of(OPERATOR, access, ports), asked)
+
+    return asyncio.run(answer())

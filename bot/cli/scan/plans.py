@@ -1,0 +1,192 @@
+"""Reads single issues and what their roll-ups need, without the rest of their repositories.
+
+That is what an issue's text names, its relations, and what names it in its timeline. Open items that it waits for are
+read in the same way, but of their texts only links with a relation are followed.
+"""
+
+import asyncio
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+
+from bot.cli.scan.scanner import Scanner
+from bot.errors import UserMistake
+from bot.github import listing, reader
+from bot.github.listing import CommentRead
+from bot.github.port import Call, Outcome
+from bot.github.reader import ItemRead, NotOffered
+from bot.github.standing import read_related, standing_call
+from bot.orchestrator import name_lookup
+from bot.orchestrator.audience import Audience, other_end
+from bot.orchestrator.import_differences import deleted_comments, is_at, look_for
+from bot.orchestrator.import_entries import Entries
+from bot.orchestrator.import_piece import Import
+from bot.orchestrator.import_relations import Relations
+from bot.orchestrator.plan_work import plan_work
+from bot.orchestrator.scan_view import counting_unknown
+from bot.record.inbound import RepositorySnapshot
+from bot.state.views import ref_of
+from bot.text.links import find_links
+from bot.text.mentions import most_mentions
+from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
+
+MOST = 1_000
+"""Items that are read for one scan. A plan with more needs a scan of its repositories."""
+
+
+class PlanReader:
+    """Its methods raise Outage. It asks for each item once."""
+
+    def __init__(self, scanner: Scanner) -> None:
+        self._scanner = scanner
+        self._entries: dict[RepoId, Entries] = {}
+        self._found: dict[IssueId, ItemRead] = {}
+        self._asked: set[IssueId] = set()
+        self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
+        self._answers: dict[tuple[object, ...], Outcome] = {}
+        self._send = scanner.github
+
+    async def read(self, refs: Sequence[IssueRef]) -> list[IssueId]:
+        """Returns the items of ``refs``. Raises UserMistake if GitHub does not show one."""
+        scanner, plans = self._scanner, list[IssueId]()
+        scanner.around.fetches, scanner.github = False, self._send_once
+        for ref in refs:
+            if (item := await self._item(ref)) is None:
+                raise UserMistake(
+                    f"GitHub shows no {ref}: check the number, and that the token may read issues there"
+                )
+            plans.append(item)
+        read, due = set[IssueId](), {*plans}
+        while due:
+            await scanner.run_all(
+                *(partial(self._thread, one, one in plans) for one in sorted(due))
+            )
+            read |= due
+            audience = Audience(counting_unknown(scanner.state), scanner.context.words, "")
+            work = (
+                one for item in due & self._found.keys() for one in plan_work(item, audience)[0]
+            )
+            due = {*filter(audience.open, work)} - read
+        for repo, entries in self._entries.items():
+            await scanner.end(
+                entries, Instant(0), (one.number for one in plans if one.repo == repo)
+            )
+        return plans
+
+    async def _send_once(self, call: Call) -> Outcome:
+        if (key := (call.path, call.query)) not in self._answers:
+            self._answers[key] = await self._send(call)
+        return self._answers[key]
+
+    async def _entries_of(self, name: RepoName) -> Entries | None:
+        """``None`` if GitHub does not show the repository."""
+        scanner = self._scanner
+        async with self._locks[name.folded()]:
+            if (found := await scanner.repositories.named(name)) is None:
+                return None
+            if (repo := found.snapshot.id) not in self._entries:
+                await scanner.install([found])
+                await scanner.read_files(repo)
+                self._entries[repo] = Entries(
+                    replace(scanner.work(repo), since=scanner.state.applied)
+                )
+        return self._entries[repo]
+
+    async def _thread(self, item: IssueId, is_plan: bool) -> None:
+        """Read what ``item`` names and what names it, then its own texts."""
+        ref = ref_of(self._scanner.state, item)
+        if ref is None or await self._item(ref) is None:
+            return
+        found, entries = self._found[item], self._entries[item.repo]
+        work, home = entries.work, entries.work.home.snapshot
+        comments = await listing.thread(work.ask, work.access, found)
+        named = [
+            *await self._named(home, [found.body or ""], plain=is_plan),
+            *await self._named(home, _bodies(comments), plain=False),
+        ]
+        await self._scanner.run_all(*(partial(self._add, one) for one in named))
+        naming = await _around(work, found)
+        for one in naming:
+            await self._add(IssueRef(one.repository, one.number), one)
+        await Relations(work).compare([found], Instant(0))
+        await entries.bodies([item.number])
+        await entries.comments(comments)
+        await deleted_comments(work, found, comments)
+        near = self._among((*named, *(IssueRef(one.repository, one.number) for one in naming)))
+        for repo, theirs in [*self._entries.items()]:
+            await theirs.bodies(one.number for one in near if one.repo == repo)
+        if is_plan:  # the timeline does not say that it was a comment which named it
+            links = work.state.links_at(item)
+            stating = {one.origin.item for link in links for one in work.state.links[link].proofs}
+            silent = self._among(IssueRef(one.repository, one.number) for one in naming) - stating
+            native = {other_end(one, item) for one in links if work.state.links[one].native.theirs}
+            await work.way.run_all(*(partial(self._comments, one) for one in silent - native))
+
+    async def _comments(self, item: IssueId) -> None:
+        entries = self._entries[item.repo]
+        work = entries.work
+        await entries.comments(await listing.thread(work.ask, work.access, self._found[item]))
+
+    def _among(self, refs: Iterable[IssueRef]) -> set[IssueId]:
+        """The items of ``refs`` that were read."""
+        found = (name_lookup.find(ref, self._scanner.state) for ref in refs)
+        return {one[1] for one in found if one and one[1] in self._found}
+
+    async def _named(
+        self, home: RepositorySnapshot, texts: list[str], *, plain: bool
+    ) -> list[IssueRef]:
+        """What ``texts`` link to; ``plain``: also what they only mention."""
+        texts, scanner = [*filter(most_mentions, texts)], self._scanner
+        await scanner.prepare(home, texts)
+        assert scanner.around.app is not None
+        grammar = name_lookup.grammar_of(scanner.state, scanner.around.app, home)
+        claims = (claim for text in texts for claim in find_links(text, grammar))
+        wanted = (one for one in claims if plain or one.keyword or one.relation != Relation.RELATES)
+        refs = (name_lookup.resolve(one.mention, home, scanner.state) for one in wanted)
+        return [*dict.fromkeys(filter(None, refs))]
+
+    async def _add(self, ref: IssueRef, found: ItemRead | None = None) -> None:
+        if ref.repo.owner.casefold() in name_lookup.owners(self._scanner.state):
+            await self._item(ref, found)
+
+    async def _item(self, ref: IssueRef, found: ItemRead | None = None) -> IssueId | None:
+        """Put it into the log as it is now. Its body is not read for links yet."""
+        entries = await self._entries_of(ref.repo)
+        if entries is None:
+            return None
+        work, item = entries.work, IssueId(entries.work.repo, ref.number)
+        async with self._locks[item]:
+            if item not in self._asked:
+                if len(self._asked) >= MOST:
+                    raise UserMistake(
+                        f"This plan has more than {MOST:,} items: scan its owner or its repositories"
+                    )
+                self._asked.add(item)
+                if found is None and item in work.state.items:
+                    found = await look_for(work, item)
+                elif found is None:
+                    found = reader.read_item(await work.ask(reader.item_call(work.access, ref)))
+                if found is not None and is_at(found, work.ref(ref.number)):
+                    await entries.items([found])
+                    self._found[item] = found
+        return item if item in self._found else None
+
+
+async def _around(work: Import, item: ItemRead) -> list[ItemRead]:
+    """The items that name ``item``, its parts and its blockers."""
+    ref, found = work.ref(item.number), list[ItemRead]()
+    with suppress(NotOffered):
+        timeline = listing.timeline_call(work.access, ref)
+        found += await listing.whole(work.ask, timeline, listing.read_references)
+    if item.relatives.parts:
+        found += await listing.whole(work.ask, listing.parts_call(work.access, ref), read_related)
+    if item.relatives.blockers:
+        blockers = standing_call(work.access, ref, Relation.DEPENDS_ON)
+        found += await listing.whole(work.ask, blockers, read_related)
+    return found
+
+
+def _bodies(comments: Iterable[CommentRead]) -> list[str]:
+    return [one.body for one in comments if one.body and not one.author.bot]

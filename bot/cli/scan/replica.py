@@ -1,0 +1,149 @@
+"""The replica of a scan: the log, the rules and the state of ``ecos serve``, without writes or a server."""
+
+import asyncio
+from collections.abc import AsyncIterator, Callable
+from contextlib import AsyncExitStack, asynccontextmanager
+from pathlib import Path
+
+from bot.cli.scan.github import Interrupted, ReadOnly
+from bot.cluster.collector import resting_collector
+from bot.cluster.ledger import Ledger
+from bot.cluster.private import write_private
+from bot.cluster.solo import Solo
+from bot.config.clock import wall_clock
+from bot.config.folder import (
+    key_in,
+    ledger_in,
+    local_group_in,
+    make_folder,
+    refuse_emptied,
+    replica_id,
+    settings_in,
+)
+from bot.config.programs import refuse_tracked
+from bot.config.salts import salt
+from bot.errors import Misconfigured
+from bot.github.limits import Limits as Allowance
+from bot.github.pacer import Pacer
+from bot.github.port import Call, Outcome
+from bot.orchestrator.context import Context
+from bot.orchestrator.decision_worker import DecisionWorker
+from bot.orchestrator.erase_worker import EraseWorker
+from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.limits import Limits
+from bot.orchestrator.ports import Ports
+from bot.orchestrator.recovery import recover, refuse_newer, snapshot_of, waiting_inbounds
+from bot.orchestrator.shell import Shell
+from bot.record import codec
+from bot.record.observed import SCANNER, AppSeen
+from bot.record.payload import Payload, Received, Unparked
+from bot.replica import ONCE_KINDS
+from bot.state.evolve import FOLD_VERSION
+from bot.vocabulary import Duration, InstallationId
+
+LIMITS = Limits(outage=Duration(2_000))
+"""An event for which GitHub's answer cannot be read is parked soon: somebody waits."""
+UNPACED = Allowance(points_per_minute=10**9)
+SNAPSHOT = 200
+"""Entries after which the state is saved at the end."""
+
+
+class _Deciding:
+    """In the place of ``Leader``: it decides, and erases the texts of what was deleted."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        self._context, self._around = context, around
+        self.opened: Callable[[], None] = lambda: None
+        self.begun = asyncio.Event()
+
+    def blocks(self, installation: InstallationId | None) -> bool:
+        return False
+
+    def begin(self, *, lasting: bool) -> None:
+        self._context.begin(lasting=lasting)
+        self._deciding = DecisionWorker(self._context, self._around, self)
+        self._context.scheduler.start(EraseWorker(self._context).run())
+        self.begun.set()
+
+    def dismiss(self) -> None:
+        """Nobody works for it."""
+
+    def hear(self, payload: Payload | None, key: str) -> None:
+        if isinstance(payload, Received | Unparked):
+            self._deciding.join(key)
+
+
+class _Ending:
+    """GitHub for decisions. If it fails, the replica ends, and the next scan decides what is left."""
+
+    def __init__(self, github: ReadOnly, context: Callable[[], Context]) -> None:
+        self._github, self._context = github, context
+
+    async def send(self, call: Call) -> Outcome:
+        try:
+            return await self._github.send(call)
+        except Interrupted as failure:
+            self._context().broke(failure)
+            return await asyncio.Future()  # it is cancelled
+
+
+def check_folder(folder: Path) -> None:
+    """Raise Misconfigured unless a scan may use ``folder``, as far as its files show."""
+    refuse_tracked(folder)
+    if any(place(folder).exists() for place in (settings_in, key_in, local_group_in)):
+        raise _of_an_app(folder)
+
+
+@asynccontextmanager
+async def scanning(
+    folder: Path, github: ReadOnly, host: str
+) -> AsyncIterator[tuple[Context, GatherDependencies, "asyncio.Task[None]"]]:
+    """Lead on the ledger in ``folder``. The task ends if the replica does. Raises Misconfigured."""
+    async with AsyncExitStack() as stack:
+        ledger = _opened(folder)
+        stack.callback(ledger.close)
+        refuse_newer(ledger.newest_fold(), ledger.newest("decided"))
+        with resting_collector():
+            state = recover(ledger)
+        if ledger.meta("group") is not None or (state.app is not None and not state.app.scans):
+            raise _of_an_app(folder)
+        if state.app is not None and state.app.host != host:
+            raise Misconfigured(
+                f"{folder} has a scan of {state.app.host}: name another folder in ECOS_DATA_DIR"
+            )
+        log = Solo(ledger, replica_id(folder), wall_clock)
+        stack.push_async_callback(log.close)
+        ports = Ports(
+            wall_clock, ledger, log, _Ending(github, lambda: context), warn=lambda _: None
+        )
+        context: Context = Context(ports, Pacer(UNPACED), "", LIMITS)
+        context.resume(state, waiting_inbounds(ledger, state))
+        around = GatherDependencies(
+            lambda: context.state, salt, host, AppSeen("ecos", SCANNER, host)
+        )
+        shell = Shell(context, deciding := _Deciding(context, around), logs=False)
+        shell.lead(await log.claim(), await log.barrier())
+        following = asyncio.create_task(shell.run(state.applied))
+        try:
+            await deciding.begun.wait()
+            yield context, around, following
+        finally:
+            shell.halt()
+            await asyncio.wait({following})
+            saved = ledger.latest_snapshot(FOLD_VERSION)
+            if context.state.applied - (saved.index if saved else 0) >= SNAPSHOT:
+                ledger.save_snapshot(snapshot_of(context.state))
+
+
+def _opened(folder: Path) -> Ledger:
+    make_folder(folder)
+    refuse_emptied(folder)
+    if not any(folder.iterdir()):  # in a folder with other files, it would hide those too
+        write_private(folder / ".gitignore", "*\n")
+    return Ledger(ledger_in(folder), ONCE_KINDS, erases=codec.erased_by)
+
+
+def _of_an_app(folder: Path) -> Misconfigured:
+    return Misconfigured(
+        f"{folder} is the data folder of an App: name another folder in ECOS_DATA_DIR, or ask `ecos status`"
+    )

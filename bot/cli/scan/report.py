@@ -1,0 +1,124 @@
+"""What a scan found, as data: the JSON of ``--json``, from which the screen is made."""
+
+from collections.abc import Collection
+from typing import Any
+
+from bot.cli.scan.offline import trusted
+from bot.features.claims.ranking import Ranked, ranking
+from bot.features.claims.texts import why
+from bot.features.rollup.picture import picture
+from bot.insight.awareness import brief, sentence, signals
+from bot.orchestrator.audience import Audience
+from bot.orchestrator.repo_settings import masters
+from bot.record.link import Link
+from bot.state.claims import taken
+from bot.state.views import parked, ref_of
+from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
+
+Data = dict[str, Any]
+READY = 10
+"""So many of the issues that can start are listed."""
+
+
+class Report:
+    """``audience``: with the view of a scan. ``repos``: those that the report is about."""
+
+    def __init__(self, audience: Audience, repos: Collection[RepoId]) -> None:
+        self._audience, self._state, self._repos = audience, audience.state, {*repos}
+
+    def summary(self) -> Data:
+        """Plans, what needs a person, and ready work."""
+        state, repos = self._state, self._repos
+        items = [one for one in state.items.values() if one.id.repo in repos]
+        startable = ranking(state, state.repositories).startable
+        ready = [one for one in startable if one.item.repo in repos and not taken(one.item, state)]
+        found = [one for one in signals(self._audience) if one.item.repo in repos]
+        plans = (one for one in masters(state) if one.repo in repos and one in state.items)
+        statements = (one for at, one in state.statements.items() if at.item.repo in repos)
+        return {
+            "repositories": sorted(str(state.repositories[one].snapshot.name) for one in repos),
+            "partial": not repos.isdisjoint(state.imports),
+            "rights_unknown": any(one.provenance.right is Permission.UNKNOWN for one in statements),
+            "counts": {
+                "items": len(items),
+                "open": sum(self._audience.open(one.id) for one in items),
+                "links": len(self._links()),
+                "ready": len(ready),
+                "parked": len(parked(state)),
+            },
+            "plans": [self._plan(one) for one in sorted(plans, key=self._newest)],
+            "attention": [
+                self._item(one.signal.item)
+                | {"rule": one.signal.rule, "text": sentence(one.signal, self._audience, one.more)}
+                for one in brief(found)
+            ],
+            "ready": [*map(self._ranked, ready[:READY])],
+        }
+
+    def everything(self) -> Data:
+        """Each item and each link, closed ones included."""
+        items = sorted(one for one in self._state.items if one.repo in self._repos)
+        return {"items": [*map(self._item, items)], "links": [*map(self._link, self._links())]}
+
+    def roll_up(self, item: IssueId) -> Data:
+        """The plan ``item`` with its work. An entry of a checklist has only a title."""
+        shown = picture(item, self._audience)
+        waits = (
+            self._item(one.item) | {"waits_for": [*map(self._name, one.blockers)]}
+            for one in shown.waits
+        )
+        held = (self._item(one) | {"by": shown.taken[one].by} for one in shown.in_progress)
+        work = {
+            "waiting": [*waits],
+            "in_progress": [*held],
+            "ready": [*map(self._item, shown.ready), *({"title": one} for one in shown.unticked)],
+            "done": [*map(self._item, shown.done), *({"title": one} for one in shown.ticked)],
+        }
+        return self._plan(item) | {"work": work}
+
+    def _links(self) -> list[Link]:
+        return sorted(
+            link
+            for link, record in self._state.links.items()
+            if record.stands
+            and (link.source.repo in self._repos or link.target.repo in self._repos)
+        )
+
+    def _item(self, item: IssueId) -> Data:
+        known, name = self._state.items[item], self._state.repositories[item.repo].snapshot.name
+        path = "issues" if known.kind is ItemKind.ISSUE else "pull"
+        return {
+            "item": self._name(item),
+            "kind": known.kind,
+            "state": known.state,
+            "title": self._audience.words(known.title),
+            "trusted": trusted(known.author, item.repo, self._state),
+            "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
+        }
+
+    def _link(self, link: Link) -> Data:
+        return {
+            "source": self._name(link.source),
+            "relation": link.relation,
+            "target": self._name(link.target),
+            "confirmed": self._state.links[link].confirmed,
+        }
+
+    def _plan(self, item: IssueId) -> Data:
+        shown = picture(item, self._audience)
+        return self._item(item) | {
+            "done": shown.finished,
+            "total": shown.total,
+            "waiting": len(shown.waits),
+            "in_progress": len(shown.in_progress),
+            "ready": shown.startable,
+        }
+
+    def _ranked(self, one: Ranked) -> Data:
+        return self._item(one.item) | {"why": str(why(one, self._audience.short))}
+
+    def _newest(self, item: IssueId) -> tuple[bool, int, IssueId]:
+        return not self._audience.open(item), -self._state.items[item].updated_at, item
+
+    def _name(self, item: IssueId) -> str:
+        return str(ref_of(self._state, item))

@@ -1,0 +1,126 @@
+"""Finds the repositories of the targets on GitHub."""
+
+from dataclasses import dataclass
+from itertools import count
+from urllib.parse import urlsplit
+
+from bot.cli.scan.github import SIGN_IN, Interrupted, ReadOnly, message_of
+from bot.cli.scan.targets import Target
+from bot.errors import UserMistake
+from bot.github import reader
+from bot.github.fields import Fields, objects
+from bot.github.port import Answer, Call
+from bot.record.snapshots import RepositorySnapshot
+from bot.vocabulary import FOREVER, InstallationId, Instant, RepoName
+
+NEARBY_PAGES = 3
+"""Of an owner who is no target, so many pages of repositories are read, to know what short names mean."""
+_ANY = InstallationId(0)
+_PAGE = (("per_page", "100"),)
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """``host``: of its pages. ``unused``: a fork in which nobody can have written issues."""
+
+    snapshot: RepositorySnapshot
+    host: str
+    pushed_at: Instant
+    unused: bool
+
+
+class Repositories:
+    """Each answer is asked for once. Its methods raise Outage."""
+
+    def __init__(self, github: ReadOnly) -> None:
+        self._github = github
+        self.has_token = bool(github.source)
+        self._owners: dict[str, list[Found]] = {}
+        self._named: dict[RepoName, Found | None] = {}
+
+    async def of_target(self, target: Target) -> list[Found]:
+        """Raises UserMistake if GitHub does not show it."""
+        if target.repo is None:
+            return [one for one in await self._of_owner(target.owner, None) if not one.unused]
+        outcome = await self._github.send(reader.repository_call(_ANY, target.name))
+        found = _found(Fields.of(self._shown(outcome, f"repository {target.name}"), "a repository"))
+        self._named[found.snapshot.name.folded()] = found
+        return [found]
+
+    async def named(self, name: RepoName) -> Found | None:
+        if (key := name.folded()) not in self._named:
+            answer = await self._github.send(reader.repository_call(_ANY, name))
+            shown = answer.status == 200
+            self._named[key] = _found(Fields.of(answer.body, "a repository")) if shown else None
+        return self._named[key]
+
+    async def nearby(self, owner: str) -> list[Found]:
+        """The repositories of ``owner`` that short names may mean."""
+        try:
+            return await self._of_owner(owner, NEARBY_PAGES)
+        except UserMistake:
+            return self._owners.setdefault(owner.casefold(), [])
+
+    async def _of_owner(self, owner: str, pages: int | None) -> list[Found]:
+        if owner.casefold() not in self._owners:
+            found = self._owners[owner.casefold()] = await self._listed(owner, pages)
+            self._named |= {one.snapshot.name.folded(): one for one in found}
+        return self._owners[owner.casefold()]
+
+    async def _listed(self, owner: str, pages: int | None) -> list[Found]:
+        """Only the list of the token's own account has its private repositories."""
+        send, name = self._github.send, reader.segment(owner)
+        call = Call(_ANY, "GET", f"/orgs/{name}/repos", _PAGE)
+        outcome = await send(call)
+        if outcome.status == 404:
+            call = Call(_ANY, "GET", f"/users/{name}/repos", _PAGE)
+            if await self._login() == owner.casefold():
+                call = Call(_ANY, "GET", "/user/repos", (("affiliation", "owner"), *_PAGE))
+            outcome = await send(call)
+        found: list[Found] = []
+        for page in count(1):
+            found += map(_found, objects(self._shown(outcome, f"account {owner}"), "repositories"))
+            if page == pages or (onward := reader.next_page(call, outcome)) is None:
+                break
+            outcome = await send(onward)
+        return found
+
+    async def _login(self) -> str | None:
+        """The token of a workflow has no account."""
+        outcome = await self._github.send(Call(_ANY, "GET", "/user")) if self.has_token else None
+        user = reader.read_user(outcome) if outcome and outcome.status == 200 else None
+        return user.login.casefold() if user else None
+
+    def _shown(self, answer: Answer, what: str) -> object:
+        if answer.status == 200 and answer.body is None:
+            raise Interrupted(
+                "The answer is not from GitHub's API: check ECOS_GITHUB_API_URL (it ends in /api/v3 for a server)"
+            )
+        if answer.status == 200:
+            return answer.body
+        if answer.status != 404:
+            raise UserMistake(
+                f"GitHub refuses the {what} ({answer.status} {message_of(answer)}): check what the token may read"
+            )
+        private = (
+            "" if what.startswith("account") else f"; if it is private, {self._remedy(answer)}"
+        )
+        raise UserMistake(f"GitHub shows no {what}: check the name{private}")
+
+    def _remedy(self, answer: Answer) -> str:
+        scopes = answer.headers.get("x-oauth-scopes")
+        if not self._github.source:
+            return SIGN_IN
+        if scopes is not None and "repo" not in scopes.replace(",", " ").split():
+            return "the token needs the scope `repo` (`gh auth refresh --scopes repo`)"
+        return "give the token access to it"
+
+
+def _found(one: Fields) -> Found:
+    closed = one.value.get("has_issues") is False and not one.value.get("open_issues_count")
+    return Found(
+        reader.repository_from(one),
+        urlsplit(one.text("html_url")).netloc if one.has("html_url") else "",
+        one.instant("pushed_at") if one.has("pushed_at") else FOREVER,
+        one.flag("fork") and closed,
+    )

@@ -1,0 +1,240 @@
+"""Reads the targets into the log: whole repositories with the import of ``ecos serve``, and single plans."""
+
+import asyncio
+import re
+from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.cli.scan.github import ReadOnly
+from bot.cli.scan.repositories import Found, Repositories
+from bot.config.repository_file import config_file
+from bot.config.salts import salt
+from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
+from bot.github.contents import contents_call, read_contents
+from bot.github.port import Call, Outcome
+from bot.github.reader import InstallationRead, NotOffered
+from bot.orchestrator import survey
+from bot.orchestrator.context import Context
+from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.import_differences import look_for
+from bot.orchestrator.import_entries import Entries
+from bot.orchestrator.import_pages import Importer, Lists
+from bot.orchestrator.import_piece import Import, Job
+from bot.orchestrator.recovery import recorded_at
+from bot.orchestrator.repo_settings import all_aliases
+from bot.record.inbound import Actor, Inbound, RepositorySnapshot
+from bot.record.payload import FilesRead, ParkedChoice, Received, Unparked
+from bot.record.policy import OWNERS_HOME, FileKind, FilePlace
+from bot.state.deliveries import LATE
+from bot.state.imports import SCANS, Scan, scan_installation
+from bot.state.model import State
+from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
+
+REPOSITORIES = 8
+"""So many are read at a time, so that the pages in memory stay few."""
+STALE = LATE
+"""An import that an earlier scan began so long ago is followed by one of what changed since."""
+_SHORT_NAME = re.compile(r"(?<![\w.-])([\w.-]{1,100})`?[ \u00a0\u202f]?#[1-9]")
+
+
+class Scanner:
+    """Implements ``Way``. ``refused``: the repositories of which GitHub does not show a list, and which list.
+
+    ``steps``: how many of the two steps of each repository are done.
+    """
+
+    def __init__(
+        self, context: Context, around: GatherDependencies, github: ReadOnly, found: Repositories
+    ) -> None:
+        self.context, self.around, self.repositories = context, around, found
+        self.github: Callable[[Call], Awaitable[Outcome]] = github.send
+        self.refused: dict[RepoId, str] = {}
+        self.steps = 0
+        self._room = asyncio.Semaphore(REPOSITORIES)
+        self._learning = asyncio.Lock()
+        self._scanned: dict[RepoId, Found] = {}
+
+    @property
+    def state(self) -> State:
+        return self.context.state
+
+    async def send(self, call: Call) -> Outcome:
+        return await self.github(call)
+
+    async def turn(self) -> None:
+        """Nothing else is to be decided."""
+
+    def believes(self, what: str) -> bool:
+        return True
+
+    async def run_all(self, *jobs: Job) -> None:
+        """At the same time. If one fails, the others first log what they have read."""
+        for result in await asyncio.gather(*(job() for job in jobs), return_exceptions=True):
+            if isinstance(result, BaseException):
+                raise result
+
+    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+        """Make known the repositories that ``texts`` may name by a short name."""
+        async with self._learning:
+            nearby = await self.repositories.nearby(home.name.owner)
+            unknown = [
+                one.snapshot for one in nearby if one.snapshot.id not in self.state.repositories
+            ]
+            if not unknown:
+                return
+            names = {name.casefold() for text in texts for name in _SHORT_NAME.findall(text)}
+            aliases = (one for one in all_aliases(self.state) if one.alias.casefold() in names)
+            names |= {one.repo.name.casefold() for one in aliases}
+            for one in unknown:
+                if one.name.name.casefold() in names:
+                    await self.say(RepositoryNamed(IssueId(one.id, 0), one))
+
+    async def say(self, inbound: Inbound) -> None:
+        cause = f"scan:{salt().hex()}"
+        await self.context.propose(Received(inbound), cause)
+        await self.context.decided(cause)
+
+    async def catch_up(self) -> None:
+        """Decide what the last scan left undecided, and try again what it parked."""
+        for cause, waiting in sorted(self.state.waiting.items(), key=lambda one: one[1].received):
+            if waiting.parked is not None:
+                await self.context.propose(Unparked(cause, ParkedChoice.RETRY, "ecos scan"), cause)
+            await self.context.decided(cause)
+
+    async def gone(self, owners: Sequence[str]) -> list[RepoId]:
+        """The known repositories of ``owners`` that GitHub no longer shows. A stranger cannot tell."""
+        listed = {
+            one.snapshot.id for owner in owners for one in await self.repositories.nearby(owner)
+        }
+        logins = {owner.casefold() for owner in owners} if self.repositories.has_token else ()
+        return [
+            repo
+            for repo, known in sorted(self.state.repositories.items())
+            if known.snapshot.name.owner.casefold() in logins and repo not in listed
+            if await self.repositories.named(known.snapshot.name) is None
+        ]
+
+    async def install(self, found: Iterable[Found], gone: Collection[RepoId] = ()) -> None:
+        """Have the repositories count as those of an App do. Each that is new gets an import."""
+        owners: dict[Actor, list[RepositorySnapshot]] = {}
+        for one in found:
+            self._scanned[one.snapshot.id] = one
+            owner = Actor(one.snapshot.owner, one.snapshot.name.owner)
+            owners.setdefault(owner, []).append(one.snapshot)
+        for owner, own in owners.items():
+            installation = InstallationRead(scan_installation(owner.id), owner, suspended=False)
+            for piece in survey.news(survey.Found(installation, (*own,), (*gone,)), self.state):
+                await self.say(piece)
+
+    async def import_all(self, repos: Sequence[RepoId]) -> None:
+        """Import each, or what changed in it. What the last scan did not finish comes first."""
+        outside = self._outside({*repos})
+        begun = {repo: self._began(repo) for repo in repos if repo in self.state.imports}
+        whole = [self._importer(repo) for repo in begun]
+        await self._each(whole, self._list)
+        await self._each(whole, self._resolve)
+        stale = (repo for repo, at in begun.items() if at < self.context.since - STALE)
+        again = [*(repo for repo in repos if repo not in begun), *stale]
+        for repo in again:
+            if repo not in self.state.imports:
+                await self.say(RescanAsked(IssueId(repo, 0), self._complete(repo)))
+        changed = [self._importer(repo) for repo in again if repo not in self.refused]
+        await self._each(changed, self._list)
+        await self._each(changed, self._resolve)
+        await self.run_all(*(partial(self._refresh, one) for one in outside))
+
+    def work(self, repo: RepoId) -> Import:
+        since = self.state.imports.get(repo, self.state.applied)
+        return Import(repo, since, self.state.changed.get(repo), self.context, self.around, self)
+
+    async def read_files(self, repo: RepoId) -> None:
+        """Its configuration files, if they may have changed. They say what names and words mean."""
+        work, scan = self.work(repo), SCANS.of(self.state).get(repo)
+        if scan is not None and self._scanned[repo].pushed_at < scan.complete:
+            return
+        name = work.home.snapshot.name
+        shared = (FileKind.OWNER,) if name.name.casefold() == OWNERS_HOME else ()
+        for place in (FilePlace(repo, kind) for kind in (*shared, FileKind.REPOSITORY)):
+            try:
+                data = read_contents(await self.send(contents_call(work.access, name, place.path)))
+            except NotOffered:
+                return
+            known = self.state.files.get(place)
+            file = None if data is None else config_file(data, place.kind, name, known)
+            if file != known:
+                await self.context.propose(FilesRead(((place, file),)), "configuration files")
+
+    async def end(self, entries: Entries, complete: Instant, plans: Iterable[int] = ()) -> None:
+        """Log what was read of a repository, and whose titles an agent may be shown."""
+        repo, owner = entries.work.repo, entries.work.home.snapshot.owner
+        authors = {
+            one.author
+            for one in self.state.items.values()
+            if one.id.repo == repo and one.state is ItemState.OPEN and one.kind is ItemKind.ISSUE
+        }
+        others = sorted((one for one in authors if one.id != owner), key=lambda one: one.id)
+        rights = await entries.rights(others[0]) if others else self.around.rights.get(repo)
+        known = rights.known.items() if rights else ()
+        trusted = {owner, *(user for user, right in known if right.covers(Permission.TRIAGE))}
+        before = SCANS.of(self.state).get(repo, Scan(Instant(0), Instant(0)))
+        scan = Scan(
+            max(complete, before.complete),
+            self.context.now,
+            tuple(sorted(trusted)),
+            tuple(sorted({*before.plans, *plans})),
+        )
+        await self.say(ScanEnded(IssueId(repo, 0), scan))
+
+    def _outside(self, repos: Collection[RepoId]) -> list[IssueId]:
+        """The items elsewhere that those in ``repos`` have more to do with than a mention."""
+        links = (one for one in self.state.links if one.relation is not Relation.RELATES)
+        ends = ((one.source, one.target) for one in links)
+        near = (pair for pair in ends if any(end.repo in repos for end in pair))
+        return sorted({end for pair in near for end in pair if end.repo not in repos})
+
+    async def _refresh(self, item: IssueId) -> None:
+        """Its state may have changed since the last scan. If GitHub hides its repository now, it stays as it was."""
+        work = self.work(item.repo)
+        if await self.repositories.named(work.home.snapshot.name) and (
+            found := await look_for(work, item)
+        ):
+            await Entries(work).items([found if work.scans else replace(found, body=None)])
+
+    def _importer(self, repo: RepoId) -> Importer:
+        return Importer(self.work(repo), Lists())
+
+    async def _each(
+        self, all_: list[Importer], step: Callable[[Importer], Awaitable[None]]
+    ) -> None:
+        async def one(importer: Importer) -> None:
+            async with self._room:
+                await step(importer)
+            self.steps += 1
+
+        await self.run_all(*(partial(one, importer) for importer in all_))
+
+    async def _list(self, importer: Importer) -> None:
+        await importer.list_items()
+        work = importer.work
+        shared = work.home.snapshot.name.name.casefold() == OWNERS_HOME
+        if shared or any(one.repo == work.repo for one in self.state.items):
+            await self.read_files(work.repo)
+
+    async def _resolve(self, importer: Importer) -> None:
+        repo = importer.work.repo
+        await importer.resolve()
+        if importer.lists.unread:
+            self.refused[repo] = min(importer.lists.unread)
+            return
+        await self.end(importer.entries, Instant(self._began(repo) - LATE))
+        await importer.end()
+
+    def _began(self, repo: RepoId) -> Instant:
+        return recorded_at(self.context.history, self.state.imports[repo])
+
+    def _complete(self, repo: RepoId) -> Instant:
+        """Since when to read. Not later than GitHub's time of the newest change, in case this clock is ahead."""
+        scan = SCANS.of(self.state).get(repo)
+        times = (one.updated_at + 1000 for one in self.state.items.values() if one.id.repo == repo)
+        return Instant(min(scan.complete if scan else 0, max(times, default=0)))

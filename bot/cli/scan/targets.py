@@ -1,0 +1,93 @@
+"""What to scan: an owner, a repository or an issue, as typed or from the remote of the git checkout."""
+
+import re
+from dataclasses import dataclass
+from ipaddress import ip_address
+from urllib.parse import urlsplit
+
+from bot.cli.formatting import bare
+from bot.config.programs import output_of
+from bot.config.values import quoted
+from bot.errors import Misconfigured
+from bot.vocabulary import RepoName
+
+FORMS = "write OWNER, OWNER/REPO, 'OWNER/REPO#12', or an address on GitHub"
+_OWNER, _REPO = r"(?P<owner>[A-Za-z0-9][\w-]{0,38})", r"(?P<repo>(?!\.\.?(?:[/#]|$))[\w.-]{1,100}?)"
+_NUMBER = r"(?P<number>[1-9][0-9]{0,9})"
+_NAME = re.compile(rf"@?{_OWNER}(?:/{_REPO}(?:\.git)?(?:#{_NUMBER})?)?/?", re.ASCII)
+_PATH = re.compile(
+    rf"(?:orgs/)?{_OWNER}(?:/{_REPO}(?:\.git)?(?:/(?:issues|pull)/{_NUMBER})?)?(?:[/?#].*)?",
+    re.ASCII,
+)
+_ADDRESS = re.compile(
+    r"(?:[a-z+]+://(?:[^/@]*@)?(?P<host>[^/]+)/|(?:[^/@]*@)?(?P<ssh>[\w.-]+):/?|(?P<bare>[\w-]+\.[\w.-]+)/)(?P<path>.+)",
+    re.IGNORECASE,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Target:
+    owner: str
+    repo: str | None = None
+    number: int | None = None
+
+    @property
+    def name(self) -> RepoName:
+        return RepoName(self.owner, self.repo or "")
+
+    def __str__(self) -> str:
+        name = str(self.name) if self.repo else self.owner
+        return f"{name}#{self.number}" if self.number else name
+
+
+def target_of(words: str, host: str) -> Target:
+    """``host``: that of the GitHub which is asked. An address only names things there. Raises Misconfigured."""
+    words = words if words.startswith(".") else bare(words)
+    address = _ADDRESS.fullmatch(words)
+    if address is not None:
+        _check_host(address["host"] or address["ssh"] or address["bare"], host)
+    found = _PATH.fullmatch(address["path"]) if address else _NAME.fullmatch(words)
+    if found is None:
+        raise Misconfigured(f"{quoted(words)} names no owner, repository or issue: {FORMS}")
+    return Target(found["owner"], found["repo"], int(found["number"] or 0) or None)
+
+
+def of_checkout(host: str) -> Target:
+    """The repository of ``upstream``, else of ``origin`` or the first remote: a fork has no issues of its own.
+
+    Raises Misconfigured.
+    """
+    lines = output_of("git", "config", "--get-regexp", r"^remote\..*\.url$") or ""
+    remotes = dict(line.partition(" ")[::2] for line in lines.splitlines())
+    usual = (remotes.get(f"remote.{name}.url") for name in ("upstream", "origin"))
+    url = next(filter(None, (*usual, *remotes.values())), "")
+    if not _ADDRESS.fullmatch(url):
+        raise Misconfigured(f"This folder is no git checkout with a remote on GitHub: {FORMS}")
+    return target_of(url, host)
+
+
+def _check_host(named: str, host: str) -> None:
+    """A name without a dot is an alias of ssh. A server on this machine stands in for github.com."""
+    theirs, ours = (
+        _hostname(one).removeprefix("www.").removeprefix("ssh.") for one in (named, host)
+    )
+    if theirs == ours or "." not in theirs or (theirs == "github.com" and _is_local(ours)):
+        return
+    raise Misconfigured(
+        f"That repository is on {quoted(theirs)}, and ecos asks {ours}: "
+        "if it is a GitHub server, set ECOS_GITHUB_API_URL to the address of its API"
+    )
+
+
+def _hostname(netloc: str) -> str:
+    try:
+        return urlsplit(f"//{netloc}").hostname or netloc
+    except ValueError:
+        return netloc
+
+
+def _is_local(host: str) -> bool:
+    try:
+        return host == "localhost" or ip_address(host).is_loopback
+    except ValueError:
+        return False

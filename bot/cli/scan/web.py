@@ -1,0 +1,61 @@
+"""``ecos scan --web``: the dashboard's pages of master issues, for the data folder of a scan, on loopback."""
+
+import asyncio
+import secrets
+import threading
+import webbrowser
+from dataclasses import dataclass
+from typing import Any, cast
+
+from bot.cli.formatting import show
+from bot.cli.opened import Opened
+from bot.cluster.history import Reading
+from bot.config.clock import wall_clock
+from bot.config.dashboard import PORT, DashboardSettings, Open
+from bot.dashboard.page import Parts
+from bot.dashboard.pages import masters
+from bot.dashboard.web import Dashboard
+from bot.state.model import State
+from bot.vocabulary import Instant
+from bot.webhooks.server import Server, listen, url_of
+
+LOOPBACK = "127.0.0.1"
+
+
+@dataclass(frozen=True, slots=True)
+class _Stored(Parts):
+    """No bot runs, and these pages need only the state and the ledger."""
+
+    found: Opened = cast("Any", None)
+
+    @property
+    def state(self) -> State:
+        return self.found.state
+
+    @property
+    def ledger(self) -> Reading:
+        return self.found.history
+
+    def now(self) -> Instant:
+        return wall_clock()
+
+
+async def serve(found: Opened, pages: str, port: int, path: str) -> None:
+    """Open ``path`` in the browser, and answer until Ctrl-C. Raises Misconfigured."""
+    absent: Any = None
+    parts = _Stored(absent, absent, absent, pages, found=found)
+    settings = DashboardSettings(port, LOOPBACK, open=Open.EVERYTHING)
+    dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
+    dashboard.pages = masters.PAGES
+    server = Server(dashboard)
+    with listen(LOOPBACK, port, PORT) as listening:
+        answering = asyncio.create_task(server.serve(sockets=[listening]))
+        address = url_of(listening) + path
+        show(f"\nDashboard: {address} (Ctrl-C ends it)", err=True)
+        threading.Thread(target=webbrowser.open, args=(address,), daemon=True).start()
+        try:
+            await asyncio.shield(answering)
+        finally:
+            dashboard.live.closed.set()
+            server.should_exit = True
+            await asyncio.wait({answering})

@@ -1,0 +1,88 @@
+"""The state as the views of a scan show it. Pure; no rule and no write sees it.
+
+A scan has no file that names master issues, so they are found here. And texts count although GitHub would not tell the
+rights of their writers: otherwise a scan of other people's repositories would show nothing.
+"""
+
+from collections.abc import Callable, Iterator
+from dataclasses import fields
+from itertools import product
+
+from bot.frozen import replace
+from bot.orchestrator.audience import Audience, other_end
+from bot.orchestrator.plan_work import listed_items
+from bot.orchestrator.repo_settings import masters
+from bot.record.link import Origin
+from bot.state.claims import marked
+from bot.state.imports import SCANS, scanned
+from bot.state.model import LinkRecord, Proof, State
+from bot.state.views import ref_of
+from bot.text.skills import digest
+from bot.vocabulary import IssueId, ItemKind, Permission, Relation, TextId
+
+LISTED = 3
+"""An issue that lists so many items is a plan."""
+_LABELS = frozenset(
+    digest(prefix + name)
+    for prefix, name in product(
+        ("", "c-", *map("".join, product(("type", "kind"), (":", ":-", "/")))),
+        ("epic", "tracking", "tracking-issue", "meta-issue", "master-issue", "umbrella", "roadmap"),
+    )
+)
+
+
+class _Counted(LinkRecord):
+    def _has_weight(self, proof: Proof) -> bool:
+        return proof.provenance.right is Permission.UNKNOWN or super()._has_weight(proof)
+
+
+def scan_view(state: State, words: Callable[[TextId], str | None]) -> State:
+    """``state`` itself, unless a scan filled it."""
+    if not scanned(state):
+        return state
+    view = counting_unknown(state)
+    found = sorted({*_plans(Audience(view, words, ""))} - masters(view))
+    refs = filter(None, (ref_of(view, one) for one in found))
+    view.policy = replace(view.policy, masters=(*view.policy.masters, *refs))
+    return view
+
+
+def counting_unknown(state: State) -> State:
+    """A copy in which a text counts if the rights of its writer are unknown."""
+    view = state.branch()
+    for link, record in state.links.items():
+        if any(one.provenance.right is Permission.UNKNOWN for one in record.proofs):
+            values = (getattr(record, one.name) for one in fields(record))
+            view.links = view.links.set(link, _Counted(*values))
+    return view
+
+
+def _plans(audience: Audience) -> Iterator[IssueId]:
+    """Issues with parts, with a label such as ``epic`` or with a list of items, and those that were scanned alone."""
+    state = audience.state
+    for repo, scan in SCANS.of(state).items():
+        yield from filter(state.items.__contains__, (IssueId(repo, one) for one in scan.plans))
+    for item, known in state.items.items():
+        if known.kind is ItemKind.ISSUE and (
+            not _LABELS.isdisjoint(marked(item, state).marks.labels)
+            or _has_parts(item, state)
+            or _has_list(item, audience)
+        ):
+            yield item
+
+
+def _has_parts(item: IssueId, state: State) -> bool:
+    """One sub-issue is enough. Texts call many an issue their parent, so of those it takes as many as of a list."""
+    links = state.links_of.get(item, ())
+    parts = [
+        state.links[one] for one in links if one.relation is Relation.PART_OF and one.target == item
+    ]
+    return any(one.native.theirs for one in parts) or sum(one.confirmed for one in parts) >= LISTED
+
+
+def _has_list(item: IssueId, audience: Audience) -> bool:
+    statement = audience.state.statements.get(Origin(item))
+    if statement is None or len(statement.evidence) < LISTED:
+        return False
+    counted = {other_end(link, item) for link in audience.shown(item)}
+    return len(listed_items(item, audience) & counted) >= LISTED
