@@ -31,6 +31,7 @@ from benchmarks import (
     performance,
     reading,
     reply,
+    scan,
     sessions,
     teams,
 )
@@ -54,8 +55,10 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "teams": teams.run,
     "dashboard": dashboard.run,
     "performance": performance.run,
+    "scan": scan.run,
 }
 SIZES = {
+    "scan": replace(FULL, repetitions=3),
     "dashboard": replace(FULL, repetitions=1, items=100_000, seconds=25),
     "performance": replace(FULL, repetitions=1),
     "sessions": replace(FULL, repetitions=3, commands=200),

@@ -19,7 +19,7 @@ ROOT = Path(__file__).parent.parent
 def run(name: str, revision: str, size: Size) -> dict[str, Any]:
     """``ratios``: this working tree divided by ``revision``, by row and measure, from runs made one after the other."""
     rows = Rows()
-    with _checked_out(revision) as before:
+    with checked_out(revision) as before:
         for _ in range(size.repetitions):
             for place, label in ((before, revision), (ROOT, "this tree")):
                 for row, measures in _once(place, name, size).items():
@@ -54,7 +54,7 @@ def _once(place: Path, name: str, size: Size) -> dict[str, dict[str, float]]:
 
 
 @contextmanager
-def _checked_out(revision: str) -> Iterator[Path]:
+def checked_out(revision: str) -> Iterator[Path]:
     with tempfile.TemporaryDirectory(prefix="revision-") as folder:
         place = Path(folder, "tree")
         git = ["git", "-C", str(ROOT), "worktree"]

@@ -26,6 +26,9 @@ class Size:
     kills: int = 20
     notes: int = 400
     """Of the smallest session. 100 times as many nearly fill one."""
+    scanned: int = 1_350
+    """Items in each of the two repositories of ``scan``."""
+    repositories: tuple[int, ...] = (50, 100, 200)
     folder: Path | None = None
 
 
@@ -47,4 +50,6 @@ TINY = Size(
     agents=(3,),
     kills=1,
     notes=2,
+    scanned=20,
+    repositories=(2, 4),
 )

@@ -68,6 +68,7 @@ ROWS = {
         for page in ("overview", "master issue")
         for viewer in ("", ", hidden repositories")
     },
+    "scan": {"first scan", "second scan", "scan with delay", "2 repositories", "4 repositories"},
     "footprint": {"ecos serve"},
     "reading": set(TEXTS),
     "checks": {"first checks of all", "the issue is closed: checks of its dependants"},
