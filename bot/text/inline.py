@@ -28,6 +28,9 @@ from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
 
 Rule = Callable[[StateInline, bool], bool]
 
+ENTITY = re.compile(r"&#?\w{1,32};")
+"""What ``html.unescape`` may get: it raises for a number of thousands of digits."""
+
 
 class Kind(Enum):
     TEXT = "text"
@@ -113,7 +116,7 @@ def _anchors(content: str, marks: list[Mark]) -> Iterator[Link]:
         if tag is None:
             continue
         if not tag["end"]:
-            opened = (mark, unescape(tag["href"] or ""))
+            opened = (mark, ENTITY.sub(lambda one: unescape(one[0]), tag["href"] or ""))
         elif opened is not None:
             yield Link(opened[0].start, mark.end, opened[0].end, mark.start, opened[1])
             opened = None

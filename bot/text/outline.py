@@ -12,7 +12,7 @@ from html import unescape
 
 from bot.text.address import is_addressed, whole_row
 from bot.text.document import Block, Document, Line, Piece
-from bot.text.inline import Kind
+from bot.text.inline import ENTITY, Kind
 from bot.text.mentions import Mention, sightings
 from bot.text.plain import plain
 from bot.text.relations import LONGEST_WORD, Grammar, folded
@@ -201,7 +201,7 @@ def _seen(piece: Piece, source: str) -> str:
             return written.strip("`").strip(" ")
         case Kind.BREAK if len(written) == 2 and written.startswith("\\"):
             return written[1]
-        case Kind.BREAK if written.startswith("&") and written.endswith(";"):
+        case Kind.BREAK if ENTITY.fullmatch(written):
             return unescape(written)
         case Kind.BREAK:
             return " "

@@ -1,0 +1,40 @@
+"""Inputs on which a reader raised, gave wrong offsets or was slow.
+
+Tests of slow inputs use sizes at which quadratic time takes many minutes; they do not measure time.
+"""
+
+import pytest
+
+from bot.config.document import Mistake, parse_document
+from bot.text.links import find_links
+from bot.text.outline import outline
+from bot.text.reader import read
+from bot.text.relations import grammar
+
+GRAMMAR = grammar(aliases=("wazaa",))
+
+HUGE_ENTITY = f"&#{'9' * 5_000};"
+"""Python refuses to parse a number of so many digits."""
+
+
+def planned(source: str) -> list[str]:
+    return [entry.words for entry in outline(read(source), GRAMMAR, 80)]
+
+
+def refusal(text: str) -> tuple[int, str]:
+    with pytest.raises(Mistake) as refused:
+        parse_document(text, "ecos.yml")
+    return refused.value.line, refused.value.words
+
+
+def test_a_false_entity_in_an_address_stays_as_it_is() -> None:
+    address = f"https://github.com/o/r/issues/&#51;?{HUGE_ENTITY}"
+
+    (claim,) = find_links(f'See <a href="{address}">this</a>', GRAMMAR)
+
+    assert claim.mention.folded() == ("o", "r", 3)
+
+
+@pytest.mark.parametrize("struck", [HUGE_ENTITY, "& not this;"], ids=["number", "words"])
+def test_a_false_entity_that_is_struck_is_no_part_of_a_plan(struck: str) -> None:
+    assert planned(f"- [ ] a &amp; b ~~{struck}~~") == ["a & b"]
