@@ -36,7 +36,7 @@ def cut(
         ]
         inside = link < len(links) and links[link].start < first
         here = [each for each in _until(links, link, last) if each.start >= first]
-        if pieces:
+        if pieces and first < last:
             begins = tuple(accumulate((len(piece.text) for piece in pieces[:-1]), initial=0))
             anchors = tuple(_anchor(each, shift, pieces, begins) for each in here)
             text = "".join(piece.text for piece in pieces)

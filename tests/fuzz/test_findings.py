@@ -38,3 +38,10 @@ def test_a_false_entity_in_an_address_stays_as_it_is() -> None:
 @pytest.mark.parametrize("struck", [HUGE_ENTITY, "& not this;"], ids=["number", "words"])
 def test_a_false_entity_that_is_struck_is_no_part_of_a_plan(struck: str) -> None:
     assert planned(f"- [ ] a &amp; b ~~{struck}~~") == ["a & b"]
+
+
+@pytest.mark.parametrize("source", ["<pre>\n\na", "<pre>\n  \na", "`a\n\u3000\nb`"])
+def test_a_blank_row_within_markup_is_no_line(source: str) -> None:
+    first, _, last = source.split("\n")
+
+    assert [source[line.start : line.end] for line in read(source).lines] == [first, last]
