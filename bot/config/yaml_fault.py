@@ -57,8 +57,8 @@ def _unclosed(text: str, end: int) -> int | None:
                 lines.append(token.start_mark.line)
             elif isinstance(token, yaml.FlowSequenceEndToken | yaml.FlowMappingEndToken) and lines:
                 lines.pop()
-    except yaml.YAMLError:
-        pass  # it is the error that is explained
+    except (yaml.YAMLError, ValueError, OverflowError):
+        pass  # the error that is explained, or chr() for an escape after it
     return lines[0] if lines else None
 
 

@@ -45,3 +45,11 @@ def test_a_blank_row_within_markup_is_no_line(source: str) -> None:
     first, _, last = source.split("\n")
 
     assert [source[line.start : line.end] for line in read(source).lines] == [first, last]
+
+
+@pytest.mark.parametrize("escape", [r"\U00110000", r"\UFFFFFFFF"])
+def test_a_wrong_escape_after_a_mistake_in_yaml_does_not_hide_it(escape: str) -> None:
+    line, words = refusal(f'a: [}}\n"{escape}"')
+
+    assert line == 1
+    assert words.startswith("expected the node content, but found '}'")
