@@ -12,7 +12,7 @@ _BREAK = re.compile("[\n\x85\u2028\u2029]")
 _LOST = re.compile(r"[ \t]+(#[1-9][0-9]*)\b")
 _LOST_IN_ROW = re.compile(
     r"""^(?:[^#"']|(?<![\s,[\]{}])(?<!^)#|"[^"]*"|'[^']*')*?"""
-    r"(?:^|(?<=[\s,[\]{}]))(#(?:[1-9][0-9]*\b|[\w-]+(?=.*[\]}])))"
+    r"(?:^|(?<=[\s,[\]{}]))(#(?:[1-9][0-9]*\b|[\w-]++(?=.*[\]}])))"
 )
 """A number in a comment between brackets, or a name in one that hides the closing bracket."""
 A_COMMENT = "in YAML # begins a comment here, so {} is not read: quote the whole name or text"

@@ -53,3 +53,10 @@ def test_a_wrong_escape_after_a_mistake_in_yaml_does_not_hide_it(escape: str) ->
 
     assert line == 1
     assert words.startswith("expected the node content, but found '}'")
+
+
+def test_a_long_comment_between_brackets_is_read_once() -> None:
+    line, words = refusal(f"a: [ #{'a' * 400_000}\n, ]")
+
+    assert line == 2
+    assert words.startswith("expected the node content, but found ','")
