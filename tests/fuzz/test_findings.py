@@ -6,6 +6,7 @@ Tests of slow inputs use sizes at which quadratic time takes many minutes; they 
 import pytest
 
 from bot.config.document import Mistake, parse_document
+from bot.features.checks import trailers
 from bot.text.links import find_links
 from bot.text.outline import outline
 from bot.text.reader import read
@@ -60,3 +61,7 @@ def test_a_long_comment_between_brackets_is_read_once() -> None:
 
     assert line == 2
     assert words.startswith("expected the node content, but found ','")
+
+
+def test_a_trailer_of_many_numbers_is_read_once() -> None:
+    assert trailers._bare("wazaa " + " ".join(map(str, range(7, 200_000))), GRAMMAR) == "wazaa#7"

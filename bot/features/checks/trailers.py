@@ -88,7 +88,7 @@ def _bare(rest: str, grammar: Grammar) -> str | None:
     parts = _PART.findall(rest)
     numbers = [part for part in parts if part.isdecimal()]
     names = [part for part in parts if part.casefold() in grammar.aliases]
-    others = [part for part in parts if part not in (*numbers, *names)]
+    others = {*parts}.difference(numbers, names)
     if not numbers or not all(part.casefold() in _KINDS for part in others):
         return None
     return f"{names[0] if names else ''}#{numbers[0]}"
