@@ -1,10 +1,10 @@
 """Papers, their ids, and the words of titles and names."""
 
 import re
-import unicodedata
 from urllib.parse import quote
 
 from bot.frozen import dataclass
+from bot.text.relations import unaccented
 
 ARXIV_ID = re.compile(r"[0-9]{2}(?:0[1-9]|1[0-2])\.[0-9]{4,5}|[a-z-]{2,10}/[0-9]{7}")
 DOI = re.compile(r"(?!\S*/\.\.?(?:/|$))10\.[0-9]{4,9}/[\w.;:()<>/+-]{1,150}", re.ASCII)
@@ -35,8 +35,7 @@ class Paper:
 
 def words(text: str) -> list[str]:
     """In lower case, without accents and punctuation."""
-    letters = unicodedata.normalize("NFKD", text).casefold().translate(_LETTERS)
-    return re.findall(r"[^\W_]+", "".join(one for one in letters if not unicodedata.combining(one)))
+    return re.findall(r"[^\W_]+", unaccented(text).casefold().translate(_LETTERS))
 
 
 def keywords(text: str) -> list[str]:

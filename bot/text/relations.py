@@ -70,11 +70,15 @@ _JOINTS = re.compile(r"[\s_\u00ad\u2010-\u2015-]+")
 
 def folded(word: str) -> str:
     """A word without case, accents and hyphens, so that ``DÉPEND-DE`` and ``dépend de`` are one key."""
-    bare = word.casefold().replace("œ", "oe")
-    if not bare.isascii():
-        spread = unicodedata.normalize("NFKD", bare)
-        bare = "".join(letter for letter in spread if not unicodedata.combining(letter))
-    return _JOINTS.sub(" ", bare).strip()
+    return _JOINTS.sub(" ", unaccented(word.casefold().replace("œ", "oe"))).strip()
+
+
+def unaccented(text: str) -> str:
+    """``text`` in NFKD without combining marks. Letter by letter, since NFKD sorts a run of marks in quadratic time."""
+    if text.isascii():
+        return text
+    spread = "".join(unicodedata.normalize("NFKD", letter) for letter in text)
+    return "".join(letter for letter in spread if not unicodedata.combining(letter))
 
 
 @cache

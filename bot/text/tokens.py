@@ -5,6 +5,8 @@ import unicodedata
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass
 
+from bot.text.relations import unaccented
+
 # Markers are white space, so no text can spell one: ``_TOKEN`` skips white space, and folding adds only blanks.
 ITEM = "\t"
 """The word that stands for a group of items."""
@@ -63,5 +65,4 @@ def _plain(word: str) -> str:
     """``word`` without accents; empty for an emoji."""
     if len(word) == 1 and unicodedata.category(word) in ("So", "Sk", "Mn", "Cf"):
         return "→" if word in "➡⇒" else ""
-    spread = unicodedata.normalize("NFKD", word.replace("œ", "oe").replace("Œ", "oe"))
-    return "".join(letter for letter in spread if not unicodedata.combining(letter))
+    return unaccented(word.replace("œ", "oe").replace("Œ", "oe"))

@@ -7,10 +7,11 @@ import pytest
 
 from bot.config.document import Mistake, parse_document
 from bot.features.checks import trailers
+from bot.research.papers import words
 from bot.text.links import find_links
 from bot.text.outline import outline
 from bot.text.reader import read
-from bot.text.relations import grammar
+from bot.text.relations import folded, grammar
 
 GRAMMAR = grammar(aliases=("wazaa",))
 
@@ -65,3 +66,10 @@ def test_a_long_comment_between_brackets_is_read_once() -> None:
 
 def test_a_trailer_of_many_numbers_is_read_once() -> None:
     assert trailers._bare("wazaa " + " ".join(map(str, range(7, 200_000))), GRAMMAR) == "wazaa#7"
+
+
+def test_a_long_run_of_accents_is_not_sorted() -> None:
+    """Unicode's normalization sorts such a run in quadratic time."""
+    name = "É" + "\u0301" * 200_000 + "\u0316" * 200_000
+
+    assert words(name) == [folded(name)] == ["e"]
