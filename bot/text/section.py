@@ -204,22 +204,17 @@ def _pair(marker: _Marker, following: _Marker | None) -> tuple[_Marker, _Marker]
 
 def _forward(body: str, at: int, count: int) -> int:
     """Where the ``count``-th line after that of ``at`` ends; -1 if there are fewer."""
-    for _ in range(count):
-        begin = body.find("\n", at)
-        if begin < 0:
-            return -1
-        stop = body.find("\n", begin + 1)
-        at = len(body) if stop < 0 else stop
+    lines = body[at:].split("\n", count + 1)[: count + 1]
+    if len(lines) <= count:
+        return -1
+    at += len("\n".join(lines))
     return at - 1 if body[:at].endswith("\r") and at < len(body) else at
 
 
 def _back(body: str, at: int, count: int) -> int:
     """Where the ``count``-th line before the one that begins at ``at`` begins; -1 if there are fewer."""
-    for _ in range(count):
-        if at <= 0:
-            return -1
-        at = body.rfind("\n", 0, at - 1) + 1
-    return at
+    lines = body[:at].rsplit("\n", count + 1)[-count - 1 :]
+    return at - len("\n".join(lines)) if len(lines) > count else -1
 
 
 def _cut(body: str, section: _Section) -> str:

@@ -3,6 +3,8 @@
 Tests of slow inputs use sizes at which quadratic time takes many minutes; they do not measure time.
 """
 
+from cProfile import Profile
+
 import pytest
 
 from bot.config.document import Mistake, parse_document
@@ -12,6 +14,7 @@ from bot.text.links import find_links
 from bot.text.outline import outline
 from bot.text.reader import read
 from bot.text.relations import folded, grammar
+from bot.text.section import without_sections
 
 GRAMMAR = grammar(aliases=("wazaa",))
 
@@ -73,3 +76,12 @@ def test_a_long_run_of_accents_is_not_sorted() -> None:
     name = "É" + "\u0301" * 200_000 + "\u0316" * 200_000
 
     assert words(name) == [folded(name)] == ["e"]
+
+
+@pytest.mark.parametrize("kind", ["section", "end"])
+def test_the_lines_of_a_false_section_are_not_counted_one_by_one(kind: str) -> None:
+    body = "\n" * 30_000 + f"<!-- ecos:{kind} plan 29000 {'0' * 20} -->\n" * 64 + "\n" * 30_000
+    profile = Profile()
+
+    assert profile.runcall(without_sections, body) == body
+    assert sum(function.callcount for function in profile.getstats()) < len(body)
