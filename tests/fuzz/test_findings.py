@@ -85,3 +85,14 @@ def test_the_lines_of_a_false_section_are_not_counted_one_by_one(kind: str) -> N
 
     assert profile.runcall(without_sections, body) == body
     assert sum(function.callcount for function in profile.getstats()) < len(body)
+
+
+@pytest.mark.parametrize(
+    ("number", "meant"), [("31", "#31"), ("9" * 60_000, None), ("٣", None)], ids=range(3)
+)
+def test_only_the_name_of_an_item_is_suggested_for_a_trailer(
+    number: str, meant: str | None
+) -> None:
+    (one,) = trailers.named(f"Depends-On: {number}", GRAMMAR)
+
+    assert (one.mention, one.meant) == (None, meant)

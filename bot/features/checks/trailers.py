@@ -70,7 +70,8 @@ def _named(line: Line, source: str, grammar: Grammar) -> Iterator[Named]:
         yield Named(number, *line.span(*word.span()), said.inverse, meant=meaning or None)
     bare = None if seen or wrong else _bare(found["rest"], grammar)
     if bare:
-        yield Named(number, *line.span(*found.span("rest")), said.inverse, meant=bare)
+        name = bare if read_reference(bare, 0, grammar) else None
+        yield Named(number, *line.span(*found.span("rest")), said.inverse, meant=name)
 
 
 def _misread(word: re.Match[str], line: Line, source: str, grammar: Grammar) -> str | None:
