@@ -11,6 +11,9 @@ CONFORMANCE := .conformance/github
 PEERS := .peers
 CLIENTS := .clients
 REDIS := .redis
+FUZZ := .fuzz
+SECONDS ?= 600
+READERS ?= links commands plans papers configuration updates
 CONDA := $(shell command -v micromamba || command -v mamba || command -v conda)
 # Each process begins with its own part of the files, in order, so that what a folder's tests share is made once.
 PYTEST := $(BIN)/pytest -q -n $(JOBS) --dist worksteal
@@ -20,7 +23,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-redis redis etcd links references coverage reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-redis redis etcd links references fuzz coverage reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -170,6 +173,15 @@ links: setup ## how many links of labelled texts are found: TEXTS=FILE for anoth
 references: setup ## how well labelled references are checked, with stand-ins for arXiv and Crossref
 	@$(BIN)/python -m tests.research.judge
 
+fuzz: setup $(FUZZ)/atheris/.installed ## fuzz each reader with atheris: SECONDS=600 for each; READERS=links for one
+	@set -e; for reader in $(READERS); do \
+	  PYTHONPATH=$(FUZZ)/atheris $(BIN)/python -m tests.fuzz.run $(FUZZ) $$reader -max_total_time=$(SECONDS) -timeout=10; \
+	done
+
+$(FUZZ)/atheris/.installed: | $(BIN)/python
+	@$(BIN)/python -m pip install --quiet --upgrade --target $(@D) atheris==3.0.0
+	@touch $@
+
 coverage: setup ## which lines of the packages without IO no test reaches
 	@$(PYTEST) --cov --cov-report=
 	@$(BIN)/coverage report --show-missing --skip-covered --fail-under=100 --include='$(PURE)' --omit=bot/orchestrator/shell.py
@@ -230,5 +242,5 @@ lock: | $(BIN)/python ## choose the newest allowed versions again and write requ
 	wc -l requirements/*.txt
 
 clean: ## remove .venv, .venv-crew and every cache
-	rm -rf $(VENV) $(CREW) $(REDIS) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis .coverage .coverage.*
+	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis .coverage .coverage.*
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +

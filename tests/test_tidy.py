@@ -51,6 +51,7 @@ GENERATED_OR_FOREIGN = {
     ".clients",
     ".redis",
     ".etcd",
+    ".fuzz",
     ".hypothesis",
     "node_modules",
     "__pycache__",

@@ -1,0 +1,63 @@
+"""Valid inputs for each target, and fragments to insert into them."""
+
+import re
+from pathlib import Path
+from random import Random
+
+import yaml
+
+from bot.commands.catalogue import catalogue
+from bot.config.settings import VARIABLES
+from bot.sessions.binary import pack
+from bot.text.section import with_section
+from tests.sessions.writers import Writer
+
+TESTS = Path(__file__).parent.parent
+
+FRAGMENTS = (
+    *"#*_~`[]()<>!\\|&-+.,:;=?@\"'{}\n\r\t \x00\x01\x02\x0b\x0c\x1c\x85§«»“…²½٣ßİ🚀",
+    *"\u00a0\u00ad\u0301\u200b\u2028\u202e\u3000\ufdfa\ufeff\ud800\udc00\U0010ffff",
+    *("#2", " WAZAA#3", "o/r#4", "GH-5", "https://github.com/o/r/issues/6", "9" * 12),
+    *("\n\n", "\r\n", "- [ ] ", "- [x] ", "1. ", "> ", "    ", "## ", "\n===\n", "\n|-|-|\n"),
+    *("**", "~~", "```", "![", "](x)", "[x]: /y\n", "[^1]: ", "&#35;", "&#xD800;", "&nbsp;"),
+    *("<!--", "-->", "<br>", "<details>", "<code>", "<blockquote>", "<ul>", '<a href="', "</a>"),
+    *("Depends-On: ", "blocked by ", "Fixes ", " this ", "\n/ecos ", "@ecos ", " --as=", " for 2d"),
+    *("\n# References\n- ", " et al. ", " (2020) ", "doi:10.5555/1", "arXiv:2001.00001"),
+    *("!!set ", "!!binary ", "!!omap ", "!!str ", "&a ", "*a", "<<: ", "? ", "\\U", "%YAML "),
+)
+
+
+def seeds(target: str) -> list[bytes]:
+    if target == "updates":
+        return [*map(_edits, range(30))]
+    return [text.encode(errors="surrogatepass") for text in _texts(target)]
+
+
+def _texts(target: str) -> list[str]:
+    if target == "commands":
+        return [example for row in catalogue() for example in row.examples]
+    if target == "configuration":
+        pages = "".join(page.read_text("utf-8") for page in sorted(TESTS.parent.glob("docs/*.md")))
+        needed = "ECOS_APP_ID=1\nECOS_PRIVATE_KEY=k\nECOS_WEBHOOK_SECRET=s\n"
+        settings = (f"{needed}{one.name}='{one.default}'" for one in VARIABLES[4:])
+        return [*re.findall(r"(?s)```ya?ml\n(.*?)```", pages), *settings]
+    if target == "papers":
+        labelled = yaml.safe_load((TESTS / "research/references.yml").read_text("utf-8"))
+        return [f"# References\n{one['line']}" for one in labelled["references"]]
+    files = sorted(TESTS.glob("scenarios/comments/*.txt"))
+    scenarios = "".join(file.read_text("utf-8") for file in files)
+    return [
+        *re.findall(r"(?ms)^=== [^\n]*\n(.*?)\n=>", scenarios),
+        with_section("# Plan\n- [ ] a #1\n  - [x] b\n\nDepends-On: #2, `#3`", "plan", "one\ntwo"),
+    ]
+
+
+def _edits(seed: int) -> bytes:
+    dice, writers, sent = Random(seed), [Writer("anna", client) for client in (1, 2, 3)], []
+    for _ in range(1 + seed // 3):
+        writer, other = dice.sample(writers, 2)
+        writer.doc.apply_update(other.doc.get_update())
+        before = writer.doc.get_state()
+        writer.edit(dice)
+        sent.append(writer.doc.get_update(before))
+    return pack(*sent)

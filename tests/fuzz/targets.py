@@ -1,0 +1,153 @@
+"""One function for each reader. It takes any bytes, and raises if the reader breaks a promise."""
+
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from bot.commands.catalogue import canonical
+from bot.commands.command import Mistake
+from bot.commands.parser import parse, parse_line
+from bot.config.document import parse_document
+from bot.config.folder import settings_in
+from bot.config.given import PATHS, as_given
+from bot.config.plain_text import NotText, decoded
+from bot.config.policy import doubts, policy_hash, policy_in
+from bot.config.repository_file import config_file
+from bot.config.saved import read_saved
+from bot.config.settings import read_settings
+from bot.errors import Misconfigured, UserMistake
+from bot.features.checks.trailers import named
+from bot.record import codec
+from bot.record.policy import FileKind
+from bot.research.matcher import nearest
+from bot.research.papers import Paper
+from bot.research.references import references, unread
+from bot.sessions.authorship import check
+from bot.sessions.binary import Reader
+from bot.sessions.document import Document
+from bot.sessions.edit import pieces
+from bot.sessions.update import decode, encode, units
+from bot.text.inline import Kind
+from bot.text.links import EVIDENCE_LIMIT, find_links, in_pull_request
+from bot.text.outline import EntryKind, outline
+from bot.text.plain import plain
+from bot.text.quotation import borrowed
+from bot.text.reader import read
+from bot.text.relations import grammar
+from bot.text.section import Unplaceable, section_in, with_section, without_sections
+from bot.text.skills import marks_from
+from bot.text.words import keys
+from bot.vocabulary import RepoName
+from tests.sessions.writers import NOW
+
+GRAMMAR = grammar(aliases=("wazaa", "fluence"))
+_CONTROLS = dict.fromkeys(range(3), "\ufffd")
+
+
+def _text(data: bytes) -> str:
+    """With lone surrogates, which GitHub's JSON may contain."""
+    try:
+        return data.decode(errors="surrogatepass")
+    except UnicodeDecodeError:
+        return data.decode(errors="ignore")
+
+
+def links(data: bytes) -> None:
+    document = read(text := _text(data))
+    for piece in (piece for line in document.lines for piece in line.pieces):
+        assert 0 <= piece.start < piece.end <= document.read_to <= len(text)
+        if piece.kind is Kind.TEXT:
+            assert piece.text == text[piece.start : piece.end].translate(_CONTROLS)
+    claims = find_links(document, GRAMMAR)
+    for claim in (*claims, *in_pull_request(claims)):
+        assert 0 <= claim.start < claim.end <= min(len(text), claim.start + EVIDENCE_LIMIT)
+        assert 0 <= claim.mention.start < claim.mention.end <= len(text)
+    for trailer in named(text, GRAMMAR):
+        assert 0 <= trailer.start < trailer.end <= len(text)
+    people = without_sections(text)
+    with suppress(Unplaceable):
+        placed = with_section(text, "plan", "words")
+        assert without_sections(placed) == people
+        assert section_in(placed, "plan") is not None
+    assert len(with_section(text, "plan", None)) <= len(text) + 200
+
+
+def commands(data: bytes) -> None:
+    for placed in parse(text := _text(data), GRAMMAR):
+        assert 0 <= placed.start < placed.end <= len(text)
+        if isinstance(placed.command, Mistake):
+            assert placed.start <= placed.command.start <= placed.command.end <= placed.end
+            codec.dump(placed.command)
+        else:
+            codec.dump(placed.key)
+    typed = parse_line(text.split(" ")[1:], GRAMMAR)
+    assert isinstance(typed, Mistake) or canonical(typed)
+
+
+def plans(data: bytes) -> None:
+    text = without_sections(_text(data))
+    entries = outline(read(text), GRAMMAR, 200)
+    for nth, entry in enumerate(entries):
+        assert entry.words == plain(entry.words, 200) != ""
+        assert 0 <= entry.start < entry.end <= len(text)
+        assert (entry.ticked is not None) == (entry.kind is EntryKind.TASK)
+        assert entry.under is None or entry.under < nth
+        assert all(entry.start <= one.start < one.end <= len(text) for one in entry.mentions)
+        assert borrowed(quotation := borrowed(entry.words)) == quotation
+        assert all(keys(entry.words))
+    codec.dump(marks_from((), text.split("\n")[:5], None))
+
+
+def papers(data: bytes) -> None:
+    text = _text(data)
+    for one in references(text):
+        assert one.id or one.title
+        assert not one.id or Paper(one.id, "").link
+        codec.dump(nearest(one, [Paper("10.5555/1", one.title, one.authors)]))
+    codec.dump(unread(text))
+
+
+def configuration(data: bytes) -> None:
+    for kind in (FileKind.OWNER, FileKind.REPOSITORY):
+        codec.dump(config_file(data, kind, RepoName("octo", "docs"), None))
+    with suppress(NotText, Misconfigured):
+        policy = policy_in(parse_document(decoded(data), "ecosystem.yml"))
+        codec.dump([policy_hash(policy), *doubts(policy)])
+    if b"=" in data:
+        with TemporaryDirectory() as folder, suppress(Misconfigured):
+            settings_in(Path(folder)).touch(0o600)
+            settings_in(Path(folder)).write_bytes(data)
+            saved = read_saved(Path(folder))
+            # without paths, so that no input opens a file of this machine
+            read_settings(as_given({name: saved[name] for name in saved.keys() - PATHS}))
+
+
+def updates(data: bytes) -> None:
+    """``data``: updates by one agent, each after its length. Pads are not compared: see docs/sessions.md."""
+    document, reader = Document(), Reader(data)
+    accepted: list[bytes] = []
+    with suppress(UserMistake):
+        while True:
+            checked = check(decode(reader.block()), document, "anna", (1, 2, 3), NOW)
+            accepted += (parts := [*map(encode, pieces(checked.accepted))])
+            _add(document, parts)
+    _add(replica := Document(), accepted[::-1])
+    assert (replica.notes, replica.clocks) == (document.notes, document.clocks)
+    assert units(document.pad) <= sum(document.clocks.values())
+    with suppress(UserMistake):
+        document.beyond(b"\0")
+        document.beyond(data[-3:])
+
+
+def _add(document: Document, accepted: list[bytes]) -> None:
+    try:
+        for update in accepted:
+            document.add(update)
+    except UserMistake as mistake:
+        raise AssertionError("an accepted update is refused") from mistake
+
+
+TARGETS: dict[str, Callable[[bytes], None]] = {
+    one.__name__: one for one in (links, commands, plans, papers, configuration, updates)
+}

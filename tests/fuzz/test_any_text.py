@@ -1,0 +1,36 @@
+"""The fuzz targets, for a few seconds: any characters and fragments, inserted into valid inputs."""
+
+from functools import cache
+from itertools import product
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from tests.fuzz.seeds import FRAGMENTS, seeds
+from tests.fuzz.targets import TARGETS
+
+PLACES = (b"%s", b"See %s of #2", b"| a |\n|---|\n| %s |", b"- [ ] %s", b"/ecos link %s")
+
+parts = st.sampled_from(FRAGMENTS) | st.characters(exclude_categories=())
+texts = st.lists(parts, min_size=3, max_size=12).map("".join)
+valid = cache(seeds)
+
+
+@pytest.mark.parametrize("target", TARGETS)
+@settings(max_examples=2 * settings().max_examples)
+@given(text=texts, data=st.data())
+def test_no_text_breaks_a_reader(target: str, text: str, data: st.DataObject) -> None:
+    inserted = text.encode(errors="surrogatepass")
+    seed = data.draw(st.sampled_from(valid(target)))
+    at = data.draw(st.integers(0, len(seed)))
+
+    for one in (seed[:at] + inserted + seed[at:], *(place % inserted for place in PLACES)):
+        TARGETS[target](one)
+
+
+@pytest.mark.parametrize("target", ["links", "commands", "plans", "papers"])
+def test_no_fragment_breaks_a_reader_of_markdown(target: str) -> None:
+    """So few random examples leave out many fragments."""
+    for place, fragment in product(PLACES, FRAGMENTS):
+        TARGETS[target](place % fragment.encode(errors="surrogatepass"))
