@@ -102,12 +102,16 @@ class _Reader:
         if self.quotes or not content or token.map is None:
             return True
         block = _BLOCK_OF.get(opener.type, Block.PARAGRAPH)
-        row = token.map[0]
+        row, end = token.map
         if block is Block.CELL:
             content = content.replace("|", "\\|")
             starts = [self._cell(content, row, begins)]
         else:
             tails = content.split("\n")
+            # markdown-it strips rows of blanks such as U+00A0 from both ends, so count from the last words
+            while not self.rows[end - 1].strip():
+                end -= 1
+            row = end - len(tails)
             starts = [
                 self.starts[row + nth] + _column(self.rows[row + nth], tail, block)
                 for nth, tail in enumerate(tails)

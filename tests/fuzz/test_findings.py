@@ -96,3 +96,21 @@ def test_only_the_name_of_an_item_is_suggested_for_a_trailer(
     (one,) = trailers.named(f"Depends-On: {number}", GRAMMAR)
 
     assert (one.mention, one.meant) == (None, meant)
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        "\u00a0\n{}",
+        "\f\r\n\u3000\r\n{}\r\n\u00a0",
+        "- \u00a0\n  {}",
+        "- [x] \u00a0\n{}",
+        "\f\n{}\n===",
+    ],
+)
+def test_a_paragraph_may_begin_with_a_row_of_unusual_blanks(form: str) -> None:
+    source = form.format("Depends on #1")
+
+    (claim,) = find_links(source, GRAMMAR)
+
+    assert source[claim.start : claim.end] == "Depends on #1"
