@@ -88,7 +88,7 @@ class Rehearsal:
         ):
             return
         if source.installation not in self.state.installations:
-            for found in _at_once(survey(lambda: self.state, self.send)):
+            for found in at_once(survey(lambda: self.state, self.send)):
                 for piece in news(found, self.state):
                     self.decide(f"survey:{found.installation.id}", piece, ())
 
@@ -98,7 +98,7 @@ class Rehearsal:
         around = GatherDependencies(
             lambda: self.state, lambda: os.urandom(SALT_BYTES), self.host, self.app
         )
-        gathered = _at_once(gather(inbound, around, self))
+        gathered = at_once(gather(inbound, around, self))
         self.app = gathered.app
         self.new |= {text.id: text.content for text in gathered.texts}
         observed = gathered.observed(self.now)
@@ -135,7 +135,7 @@ class Rehearsal:
         return read(look, self.text)
 
 
-def _at_once(work: Coroutine[None, None, Result]) -> Result:
+def at_once(work: Coroutine[None, None, Result]) -> Result:
     """Run a coroutine that never waits: everything that it awaits is answered at once."""
     try:
         work.send(None)

@@ -5,11 +5,10 @@ The App knows all repositories of the ecosystem from the start. Here, one is loo
 
 import os
 import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
 
-from bot.cli.dry_run import Rehearsal
+from bot.cli.dry_run import Rehearsal, at_once
 from bot.config.repository_file import config_file
 from bot.github import listing, reader
 from bot.github.contents import contents_call, read_contents
@@ -58,8 +57,6 @@ _NAMED = re.compile(
 )
 _BARE = re.compile(r":[ \t]*()([\w.-]{1,100})[ \t]+[1-9][0-9]*[ \t]*\r?$", re.MULTILINE)
 """``Depends-On: WAZAA 31`` names nothing, and the check says so if there is such a repository."""
-
-Listed = TypeVar("Listed")
 
 
 @dataclass(slots=True)
@@ -116,7 +113,7 @@ class ThreadReader:
         item = self._item(home, found)
         if item.kind is ItemKind.ISSUE:
             self._relations(home, item)
-        for comment in self._comments(home, found):
+        for comment in at_once(listing.thread(self.rehearsal.send, _installation(home), found)):
             if not comment.author.bot and comment.body is not None:
                 self._comment(home, item, comment, comment.body)
         return item
@@ -154,7 +151,7 @@ class ThreadReader:
             _installation(home), IssueRef(home.name, item.id.number), Relation.DEPENDS_ON
         )
         try:
-            blockers = self._pages(first, listing.read_items)
+            blockers = at_once(listing.whole(self.rehearsal.send, first, listing.read_items))
         except NotOffered:
             return  # an older GitHub Enterprise Server has none
         for found in blockers:
@@ -178,25 +175,6 @@ class ThreadReader:
         written = CommentWritten(_source(home, found.author), item, comment)
         self.rehearsal.decide(f"comment:{home.id}/{found.id}", written, texts.all)
 
-    def _comments(self, home: RepositorySnapshot, item: ItemRead) -> list[CommentRead]:
-        """Oldest first, those on lines of a diff included."""
-        path = reader.repository_path(home.name)
-        first = Call(_installation(home), "GET", f"{path}/issues/{item.number}/comments", _PAGE)
-        found = self._pages(first, listing.read_comments)
-        if item.kind is ItemKind.PULL_REQUEST:
-            first = Call(_installation(home), "GET", f"{path}/pulls/{item.number}/comments", _PAGE)
-            found += self._pages(first, listing.read_review_comments)
-        return sorted(found, key=lambda one: one.created_at)
-
-    def _pages(self, first: Call, read: Callable[[Outcome], Iterable[Listed]]) -> list[Listed]:
-        found: list[Listed] = []
-        call: Call | None = first
-        while call is not None:
-            outcome = self._ask(call)
-            found += read(outcome)
-            call = reader.next_page(call, outcome)
-        return found
-
     def _look_up(self, home: RepositorySnapshot, words: str) -> None:
         """Look up the repositories that ``words`` may name, as far as they belong to the ecosystem."""
         state = self.rehearsal.state
@@ -216,7 +194,6 @@ class ThreadReader:
 _DELIVERY = DeliveryId("read")
 _NOBODYS = InstallationId(0)
 """The token is the same for all."""
-_PAGE = (("per_page", "100"),)
 
 
 def _installation(home: RepositorySnapshot) -> InstallationId:
