@@ -119,15 +119,20 @@ class Entries:
         await work.say_page("heads", Batch(step=step))
 
     async def unknown_rights(self) -> None:
-        """Read again the texts of whose writers a scan could not learn the rights, if they can be asked for now."""
+        """Read again the texts of whose writers a scan could not learn the rights, if they can be asked for now.
+
+        A server also reads those that may name a repository which it removed: it may be public.
+        """
         work = self.work
         if work.repo not in SCANS.of(work.state):
             return
+        removed = set[str]() if work.scans else _without_the_app(work.state)
         due = [
             ListedText(origin, one.text, Actor(one.provenance.by, one.provenance.login), one.at)
             for origin, one in work.state.statements.items()
-            if one.provenance.right is Permission.UNKNOWN and origin.item.repo == work.repo
-            if one.text is not None
+            if origin.item.repo == work.repo and one.text is not None
+            if one.provenance.right is Permission.UNKNOWN
+            or (removed and _contains(work.context.words(one.text) or "", removed))
         ]
         if due and (await self.rights(due[0].by)).others is not Permission.UNKNOWN:
             due.sort(key=lambda one: one.origin)
@@ -196,6 +201,17 @@ class Entries:
     def _is_news(self, found: ItemRead) -> bool:
         item = IssueId(self.work.repo, found.number)
         return item not in self.work.gone and _is_news(found, item, self.work.state)
+
+
+def _without_the_app(state: State) -> set[str]:
+    """The folded names of the repositories that were removed, or of which only single items are known."""
+    installed = {repo for repo, one in state.repositories.items() if one.installation is not None}
+    names = (*state.former.items(), *state.names.items())
+    return {name.name for name, repo in names if repo not in installed}
+
+
+def _contains(text: str, names: Iterable[str]) -> bool:
+    return any(map(text.casefold().__contains__, names))
 
 
 def _batches(due: Iterable[_Due], step: ImportStep | None) -> Iterator[Batch]:

@@ -32,7 +32,7 @@ from bot.record.listed import ImportStep
 from bot.state import imports
 from bot.state.imports import ITEMS
 from bot.text.mentions import most_mentions
-from bot.vocabulary import IssueId, ItemKind, RepoId
+from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
 BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
 
@@ -207,7 +207,9 @@ class Importer:
                     await work.way.turn()
                     continue
                 if due.origin.item.repo not in rights:
-                    rights[due.origin.item.repo] = Rights()
+                    owner = work.state.repositories[due.origin.item.repo].snapshot.owner
+                    known = {owner: Permission.ADMIN} if work.scans else {}
+                    rights[due.origin.item.repo] = Rights(known)
                     borrowed.add(due.origin.item.repo)
                 await work.say(Piece(f"again/{due.text}", due))
         finally:

@@ -18,6 +18,7 @@ from bot.record.inbound import RelationChanged, RepositorySnapshot
 from bot.record.link import Link
 from bot.record.listed import ListedRelation, Relatives
 from bot.record.text import Place
+from bot.state.imports import SCANS
 from bot.state.native import NOT_NATIVE, Native
 from bot.state.views import ref_of
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation
@@ -88,7 +89,10 @@ class Relations:
         self, link: Link, other: IssueId, there: RepositorySnapshot, found: ItemRead | None
     ) -> None:
         work, away = self.work, self.work.state.away.get(link)
-        if self._in_hand(link) or (away is not None and (away.native.ours or away.native.theirs)):
+        # A server removes what a scan read without the App; nothing else would bring this end back.
+        lost = work.repo in SCANS.of(work.state) and other not in work.state.items
+        kept = away is not None and (away.native.ours or (away.native.theirs and not lost))
+        if self._in_hand(link) or kept:
             return
         if self._native(link).heard_at:  # a webhook said that it was removed, maybe after the list
             await self._check(link, present=True)

@@ -105,12 +105,14 @@ def begin(branch: State, fact: ImportBegun, index: Index, now: Instant) -> None:
 def start(branch: State, repo: RepoId, index: Index) -> None:
     """Begin the import of ``repo``, which has a new installation. After a scan, only what changed since is read."""
     known, scan = branch.repositories.get(repo), SCANS.of(branch).get(repo)
-    after_scan = known is not None and is_scan(known.installation) and scan is not None
+    after_scan = known is not None and is_scan(known.installation)
     complete = repo not in branch.imports or repo in branch.changed
     earlier = branch.changed.get(repo, FOREVER)
     end(branch, repo)
     branch.imports = branch.imports.set(repo, index)
-    if after_scan and complete and scan is not None:
+    if after_scan and scan is None:  # it was interrupted, and its texts must be read again
+        SCANS.put(branch, repo, Scan(Instant(0), Instant(0)), None)
+    elif after_scan and complete and scan is not None:
         branch.changed = branch.changed.set(repo, min(scan.complete, earlier))
 
 
