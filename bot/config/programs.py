@@ -31,12 +31,16 @@ def output_of(program: str, *arguments: str, folder: Path | None = None) -> str 
 
 def refuse_tracked(folder: Path) -> None:
     """Raise Misconfigured if git tracks a file in the data folder: it came with the checkout, or will leave with it."""
-    path = folder.absolute()
-    if not folder.exists() or not any((one / ".git").exists() for one in path.parents):
-        return
-    listing = ("-c", "core.fsmonitor=false", "--literal-pathspecs", "ls-files", "--", path.name)
-    if output_of("git", *listing, folder=path.parent):
+    if folder.exists() and any(map(_is_tracked, {folder.absolute(), folder.resolve()})):
         raise Misconfigured(
             f"git tracks the data folder {folder}, so anybody may have written it: name another one in "
             f"ECOS_DATA_DIR, or if it is yours, run `git rm -r --cached {folder}`"
         )
+
+
+def _is_tracked(path: Path) -> bool:
+    """Without regard to case, which some file systems ignore."""
+    if not any((one / ".git").exists() for one in path.parents):
+        return False
+    listing = ("-c", "core.fsmonitor=false", "ls-files", "--", f":(literal,icase){path.name}")
+    return bool(output_of("git", *listing, folder=path.parent))

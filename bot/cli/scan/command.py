@@ -148,7 +148,7 @@ def _notes(data: Data, session: Session) -> list[str]:
         )
     if stuck := data["counts"]["parked"]:
         notes.append(f"{counted(stuck, 'event')} could not be handled: `ecos parked` lists them.")
-    if not session.repos:
+    if not session.repos and data["partial"]:
         notes.append("Only what this needs was read, so the data folder is partial.")
     return notes
 

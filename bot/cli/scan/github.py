@@ -109,6 +109,10 @@ class ReadOnly:
         self.resume = max(self.resume, until)
 
     def _accepted(self, answer: Answer) -> Answer:
+        if answer.status == 200 and answer.body is None:
+            raise Interrupted(
+                "The answer is not from GitHub's API: check ECOS_GITHUB_API_URL (it ends in /api/v3 for a server)"
+            )
         if answer.status == 401 and not self.source:
             raise Interrupted(f"{self._host} shows nothing without a token: {SIGN_IN}")
         if answer.status == 401:

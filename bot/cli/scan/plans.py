@@ -27,8 +27,9 @@ from bot.orchestrator.import_relations import Relations
 from bot.orchestrator.plan_work import plan_work
 from bot.orchestrator.scan_view import counting_unknown
 from bot.record.inbound import RepositorySnapshot
+from bot.state.model import State
 from bot.state.views import ref_of
-from bot.text.links import find_links
+from bot.text.links import Claim, find_links
 from bot.text.mentions import most_mentions
 from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
 
@@ -45,6 +46,8 @@ class PlanReader:
         self._found: dict[IssueId, ItemRead] = {}
         self._asked: set[IssueId] = set()
         self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
+        # Two items may have the same neighbours, and two entries with the same cause must not wait together.
+        self._logging = asyncio.Lock()
         self._answers: dict[tuple[object, ...], Outcome] = {}
         self._send = scanner.github
 
@@ -110,24 +113,26 @@ class PlanReader:
         naming = await _around(work, found)
         for one in naming:
             await self._add(IssueRef(one.repository, one.number), one)
-        await Relations(work).compare([found], Instant(0))
-        await entries.bodies([item.number])
-        await entries.comments(comments)
-        await deleted_comments(work, found, comments)
         near = self._among((*named, *(IssueRef(one.repository, one.number) for one in naming)))
-        for repo, theirs in [*self._entries.items()]:
-            await theirs.bodies(one.number for one in near if one.repo == repo)
-        if is_plan:  # the timeline does not say that it was a comment which named it
-            links = work.state.links_at(item)
-            stating = {one.origin.item for link in links for one in work.state.links[link].proofs}
-            silent = self._among(IssueRef(one.repository, one.number) for one in naming) - stating
-            native = {other_end(one, item) for one in links if work.state.links[one].native.theirs}
-            await work.way.run_all(*(partial(self._comments, one) for one in silent - native))
+        async with self._logging:
+            await Relations(work).compare([found], Instant(0))
+            await entries.bodies([item.number])
+            await entries.comments(comments)
+            await deleted_comments(work, found, comments)
+            for repo, theirs in [*self._entries.items()]:
+                await theirs.bodies(one.number for one in near if one.repo == repo)
+        # The timeline does not say that it was a comment which named it.
+        others = self._among(IssueRef(one.repository, one.number) for one in naming)
+        unexplained = others - _related(item, work.state)
+        await work.way.run_all(*(partial(self._comments, one) for one in unexplained))
 
     async def _comments(self, item: IssueId) -> None:
         entries = self._entries[item.repo]
-        work = entries.work
-        await entries.comments(await listing.thread(work.ask, work.access, self._found[item]))
+        work, found = entries.work, self._found[item]
+        comments = await listing.thread(work.ask, work.access, found)
+        async with self._logging:
+            await entries.comments(comments)
+            await deleted_comments(work, found, comments)
 
     def _among(self, refs: Iterable[IssueRef]) -> set[IssueId]:
         """The items of ``refs`` that were read."""
@@ -142,7 +147,10 @@ class PlanReader:
         await scanner.prepare(home, texts)
         assert scanner.around.app is not None
         grammar = name_lookup.grammar_of(scanner.state, scanner.around.app, home)
-        claims = (claim for text in texts for claim in find_links(text, grammar))
+        claims: list[Claim] = []
+        for text in texts:
+            with suppress(Exception):  # the decision about this text parks it
+                claims += find_links(text, grammar)
         wanted = (one for one in claims if plain or one.keyword or one.relation != Relation.RELATES)
         refs = (name_lookup.resolve(one.mention, home, scanner.state) for one in wanted)
         return [*dict.fromkeys(filter(None, refs))]
@@ -186,6 +194,17 @@ async def _around(work: Import, item: ItemRead) -> list[ItemRead]:
         blockers = standing_call(work.access, ref, Relation.DEPENDS_ON)
         found += await listing.whole(work.ask, blockers, read_related)
     return found
+
+
+def _related(item: IssueId, state: State) -> set[IssueId]:
+    """The items to which a body, or GitHub itself, gives ``item`` more than a mention."""
+    records = ((one, state.links[one]) for one in state.links_at(item))
+    return {
+        other_end(link, item)
+        for link, record in records
+        if link.relation is not Relation.RELATES
+        if record.native.theirs or any(not one.origin.comment for one in record.proofs)
+    }
 
 
 def _bodies(comments: Iterable[CommentRead]) -> list[str]:

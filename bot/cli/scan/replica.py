@@ -138,8 +138,9 @@ async def scanning(
 def _opened(folder: Path) -> Ledger:
     make_folder(folder)
     refuse_emptied(folder)
-    if not any(folder.iterdir()):  # in a folder with other files, it would hide those too
-        write_private(folder / ".gitignore", "*\n")
+    if not (ignored := folder / ".gitignore").exists():
+        own = f"/.gitignore\n/{ledger_in(folder).name}*\n/replica.id\n"  # other files stay visible
+        write_private(ignored, own if any(folder.iterdir()) else "*\n")
     return Ledger(ledger_in(folder), ONCE_KINDS, erases=codec.erased_by)
 
 

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from itertools import count
 from urllib.parse import urlsplit
 
-from bot.cli.scan.github import SIGN_IN, Interrupted, ReadOnly, message_of
+from bot.cli.scan.github import SIGN_IN, ReadOnly, message_of
 from bot.cli.scan.targets import Target
 from bot.errors import UserMistake
 from bot.github import reader
@@ -92,10 +92,6 @@ class Repositories:
         return user.login.casefold() if user else None
 
     def _shown(self, answer: Answer, what: str) -> object:
-        if answer.status == 200 and answer.body is None:
-            raise Interrupted(
-                "The answer is not from GitHub's API: check ECOS_GITHUB_API_URL (it ends in /api/v3 for a server)"
-            )
         if answer.status == 200:
             return answer.body
         if answer.status != 404:

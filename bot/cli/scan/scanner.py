@@ -4,7 +4,8 @@ import asyncio
 import re
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
+from itertools import permutations
 
 from bot.cli.scan.github import ReadOnly
 from bot.cli.scan.repositories import Found, Repositories
@@ -13,17 +14,25 @@ from bot.config.salts import salt
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.github.contents import contents_call, read_contents
 from bot.github.port import Call, Outcome
-from bot.github.reader import InstallationRead, NotOffered
+from bot.github.reader import GHOST, InstallationRead, NotOffered
 from bot.orchestrator import survey
+from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_differences import look_for
 from bot.orchestrator.import_entries import Entries
 from bot.orchestrator.import_pages import Importer, Lists
-from bot.orchestrator.import_piece import Import, Job
+from bot.orchestrator.import_piece import Import, Job, source_at
+from bot.orchestrator.plan_work import listed_items
 from bot.orchestrator.recovery import recorded_at
 from bot.orchestrator.repo_settings import all_aliases
-from bot.record.inbound import Actor, Inbound, RepositorySnapshot
+from bot.record.inbound import (
+    Actor,
+    Inbound,
+    RepositoryChange,
+    RepositoryChanged,
+    RepositorySnapshot,
+)
 from bot.record.payload import FilesRead, ParkedChoice, Received, Unparked
 from bot.record.policy import OWNERS_HOME, FileKind, FilePlace
 from bot.state.deliveries import LATE
@@ -112,7 +121,8 @@ class Scanner:
             repo
             for repo, known in sorted(self.state.repositories.items())
             if known.snapshot.name.owner.casefold() in logins and repo not in listed
-            if await self.repositories.named(known.snapshot.name) is None
+            if not (found := await self.repositories.named(known.snapshot.name))
+            or found.snapshot.id != repo
         ]
 
     async def install(self, found: Iterable[Found], gone: Collection[RepoId] = ()) -> None:
@@ -129,7 +139,7 @@ class Scanner:
 
     async def import_all(self, repos: Sequence[RepoId]) -> None:
         """Import each, or what changed in it. What the last scan did not finish comes first."""
-        outside = self._outside({*repos})
+        known = {*self.state.items}
         begun = {repo: self._began(repo) for repo in repos if repo in self.state.imports}
         whole = [self._importer(repo) for repo in begun]
         await self._each(whole, self._list)
@@ -142,7 +152,9 @@ class Scanner:
         changed = [self._importer(repo) for repo in again if repo not in self.refused]
         await self._each(changed, self._list)
         await self._each(changed, self._resolve)
-        await self.run_all(*(partial(self._refresh, one) for one in outside))
+        outside = sorted(self._outside({*repos}) & known)
+        shown = {repo for repo in sorted({one.repo for one in outside}) if await self._shown(repo)}
+        await self.run_all(*(partial(self._refresh, one) for one in outside if one.repo in shown))
 
     def work(self, repo: RepoId) -> Import:
         since = self.state.imports.get(repo, self.state.applied)
@@ -186,19 +198,33 @@ class Scanner:
         )
         await self.say(ScanEnded(IssueId(repo, 0), scan))
 
-    def _outside(self, repos: Collection[RepoId]) -> list[IssueId]:
-        """The items elsewhere that those in ``repos`` have more to do with than a mention."""
-        links = (one for one in self.state.links if one.relation is not Relation.RELATES)
-        ends = ((one.source, one.target) for one in links)
-        near = (pair for pair in ends if any(end.repo in repos for end in pair))
-        return sorted({end for pair in near for end in pair if end.repo not in repos})
+    def _outside(self, repos: Collection[RepoId]) -> set[IssueId]:
+        """The items elsewhere that those in ``repos`` list, or have more to do with than a mention."""
+        audience = Audience(self.state, self.context.words, "")
+        listed = cache(partial(listed_items, audience=audience))
+        return {
+            far
+            for link in self.state.links
+            for near, far in permutations((link.source, link.target))
+            if near.repo in repos and far.repo not in repos
+            if link.relation is not Relation.RELATES or far in listed(near)
+        }
+
+    async def _shown(self, repo: RepoId) -> bool:
+        """Whether GitHub still shows ``repo``; else its items stay as they were. A new name is logged."""
+        known = self.state.repositories[repo]
+        found = await self.repositories.named(former := known.snapshot.name)
+        if found is None or found.snapshot.id != repo:
+            return False
+        if found.snapshot.name != former:
+            source = source_at(replace(known, snapshot=found.snapshot), GHOST)
+            await self.say(RepositoryChanged(source, RepositoryChange.CHANGED, former))
+        return True
 
     async def _refresh(self, item: IssueId) -> None:
-        """Its state may have changed since the last scan. If GitHub hides its repository now, it stays as it was."""
+        """Its state may have changed since the last scan."""
         work = self.work(item.repo)
-        if await self.repositories.named(work.home.snapshot.name) and (
-            found := await look_for(work, item)
-        ):
+        if found := await look_for(work, item):
             await Entries(work).items([found if work.scans else replace(found, body=None)])
 
     def _importer(self, repo: RepoId) -> Importer:

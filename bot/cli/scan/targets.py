@@ -16,7 +16,7 @@ _OWNER, _REPO = r"(?P<owner>[A-Za-z0-9][\w-]{0,38})", r"(?P<repo>(?!\.\.?(?:[/#]
 _NUMBER = r"(?P<number>[1-9][0-9]{0,9})"
 _NAME = re.compile(rf"@?{_OWNER}(?:/{_REPO}(?:\.git)?(?:#{_NUMBER})?)?/?", re.ASCII)
 _PATH = re.compile(
-    rf"(?:orgs/)?{_OWNER}(?:/{_REPO}(?:\.git)?(?:/(?:issues|pull)/{_NUMBER})?)?(?:[/?#].*)?",
+    rf"(?P<orgs>orgs/)?{_OWNER}(?(orgs)|(?:/{_REPO}(?:\.git)?(?:(?:/issues/|/pull/|#){_NUMBER})?)?)(?:[/?#].*)?",
     re.ASCII,
 )
 _ADDRESS = re.compile(
@@ -45,10 +45,12 @@ def target_of(words: str, host: str) -> Target:
     words = words if words.startswith(".") else bare(words)
     address = _ADDRESS.fullmatch(words)
     if address is not None:
-        _check_host(address["host"] or address["ssh"] or address["bare"], host)
+        over_ssh = bool(address["ssh"]) or "ssh" in words.partition(":")[0]
+        _check_host(address["host"] or address["ssh"] or address["bare"], host, over_ssh=over_ssh)
     found = _PATH.fullmatch(address["path"]) if address else _NAME.fullmatch(words)
     if found is None:
-        raise Misconfigured(f"{quoted(words)} names no owner, repository or issue: {FORMS}")
+        typed = "That address" if address or ":" in words else quoted(words)  # it may hold a token
+        raise Misconfigured(f"{typed} names no owner, repository or issue: {FORMS}")
     return Target(found["owner"], found["repo"], int(found["number"] or 0) or None)
 
 
@@ -66,16 +68,20 @@ def of_checkout(host: str) -> Target:
     return target_of(url, host)
 
 
-def _check_host(named: str, host: str) -> None:
-    """A name without a dot is an alias of ssh. A server on this machine stands in for github.com."""
+def _check_host(named: str, host: str, *, over_ssh: bool) -> None:
+    """For ssh, a name without a dot is an alias. A server on this machine stands in for github.com."""
     theirs, ours = (
         _hostname(one).removeprefix("www.").removeprefix("ssh.") for one in (named, host)
     )
-    if theirs == ours or "." not in theirs or (theirs == "github.com" and _is_local(ours)):
+    if (
+        theirs == ours
+        or (over_ssh and "." not in theirs)
+        or (theirs == "github.com" and _is_local(ours))
+    ):
         return
     raise Misconfigured(
-        f"That repository is on {quoted(theirs)}, and ecos asks {ours}: "
-        "if it is a GitHub server, set ECOS_GITHUB_API_URL to the address of its API"
+        f"That repository is not on {ours}: "
+        "if it is on another GitHub server, set ECOS_GITHUB_API_URL to the address of its API"
     )
 
 

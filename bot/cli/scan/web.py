@@ -4,7 +4,7 @@ import asyncio
 import secrets
 import threading
 import webbrowser
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from bot.cli.formatting import show
@@ -13,7 +13,7 @@ from bot.cluster.history import Reading
 from bot.config.clock import wall_clock
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
-from bot.dashboard.pages import masters
+from bot.dashboard.pages import agents, masters
 from bot.dashboard.web import Dashboard
 from bot.state.model import State
 from bot.vocabulary import Instant
@@ -46,7 +46,7 @@ async def serve(found: Opened, pages: str, port: int, path: str) -> None:
     parts = _Stored(absent, absent, absent, pages, found=found)
     settings = DashboardSettings(port, LOOPBACK, open=Open.EVERYTHING)
     dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
-    dashboard.pages = masters.PAGES
+    dashboard.pages = (*masters.PAGES, replace(agents.PAGES[0], menu=None))  # a plan links to it
     server = Server(dashboard)
     with listen(LOOPBACK, port, PORT) as listening:
         answering = asyncio.create_task(server.serve(sockets=[listening]))
