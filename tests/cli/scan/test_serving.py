@@ -1,0 +1,162 @@
+"""A scan finds what the App finds, and ``ecos serve`` goes on with its folder."""
+
+import asyncio
+import re
+import sys
+from collections.abc import AsyncIterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.config.clock import wall_clock
+from bot.github.limits import Limits
+from bot.lab.sandbox import acts, faults
+from bot.lab.sandbox.journal import Requested
+from bot.state.imports import scanned
+from bot.state.views import ref_of
+from tests.cli.living import PATIENT, Life, lived_in, sandbox, settled
+from tests.cli.scan.conftest import Shell, complaint
+from tests.cli.scan.hub import (
+    ANNA,
+    API,
+    LIB,
+    LINKS,
+    RITA,
+    STORY,
+    WEB,
+    forget_webhooks,
+    links,
+    populate,
+    short,
+)
+
+pytestmark = pytest.mark.anyio
+UNPACED = replace(PATIENT, github=Limits(burst=100))
+POLICY = "owners: [octo]\nadopted: [octo]\nblocked_label: blocked\nmaster_issues: [octo/web#3]\n"
+
+
+@pytest.fixture
+async def town(tmp_path: Path, run: Shell) -> AsyncIterator[Life]:
+    """The sandbox of the story, with no webhook in its list of deliveries."""
+    async with sandbox(tmp_path, story=STORY) as life:
+        populate(life.world)
+        (tmp_path / "here/ecosystem.yml").write_text(POLICY)
+        run.variables |= {
+            one: life.environment[one] for one in ("ECOS_GITHUB_API_URL", "ECOS_DATA_DIR")
+        }
+        yield life
+
+
+def unheard(life: Life, *done: acts.Act) -> None:
+    for act in done:
+        life.world.act(act, wall_clock())
+    forget_webhooks(life.world)
+
+
+async def served(life: Life, **variables: str) -> set[str]:
+    """Run the App until it has nothing to do. Returns its confirmed links."""
+    life = replace(life, environment=life.environment | variables)
+    async with lived_in(life, UNPACED) as replica:
+        while scanned(replica.bot.state):
+            await asyncio.sleep(0.01)
+            await settled(life, replica)
+        await settled(life, replica)
+        state = replica.bot.state
+    return {
+        f"{short(str(ref_of(state, one.source)))} {one.relation} {short(str(ref_of(state, one.target)))}"
+        for one, record in state.links.items()
+        if record.confirmed
+    }
+
+
+def writes(life: Life) -> list[str]:
+    asked = (one for one in life.world.journal if isinstance(one, Requested))
+    paths = (one.path for one in asked if one.method != "GET" and one.path.startswith("/repos"))
+    return [re.sub(r"comments/\d+", "comments/ID", one) for one in paths]
+
+
+async def test_scan_and_app_find_the_same_links(town: Life, run: Shell) -> None:
+    found = await asyncio.to_thread(run.fresh, "octo")
+
+    assert not town.world.store.deliveries
+    assert links(found) == await served(town) == LINKS
+
+
+@pytest.mark.parametrize(
+    ("targets", "token", "fails"),
+    [
+        (("octo", "solo"), RITA, ""),
+        pytest.param(("octo/api#1",), RITA, "", marks=pytest.mark.long),
+        pytest.param(("octo",), RITA, "/repos/octo/api/issues/comments", marks=pytest.mark.long),
+        pytest.param(("octo/api",), RITA, "", marks=pytest.mark.long),
+        pytest.param(("octo",), ANNA, "", marks=pytest.mark.long),
+        pytest.param(("octo",), ANNA, "/repos/octo/web/issues", marks=pytest.mark.long),
+    ],
+)
+async def test_a_server_goes_on_with_the_folder(
+    town: Life, run: Shell, targets: tuple[str, ...], token: str, fails: str
+) -> None:
+    unheard(
+        town,
+        acts.EditIssue("anna", WEB, 3, body="- [ ] #1\n- [ ] api#9"),
+        acts.Comment("otto", API, 4, "Depends on #9"),
+        acts.OpenIssue("otto", API, "Mine", "Part of #1\n\nDepends on #2", 20),
+    )
+    if fails:
+        town.world.faults = faults.FaultPlan((faults.Rule(faults.Status(502), "GET", fails, 99),))
+    told = await asyncio.to_thread(run, "scan", *targets, GH_TOKEN=token)
+    assert told.code == bool(fails)
+    town.world.faults = faults.NO_FAULTS
+    unheard(town, acts.Comment("anna", LIB, 2, "Depends on #1"))
+    before = town.world.store
+
+    after_scan = await served(town, ECOS_ECOSYSTEM="ecosystem.yml")
+
+    written, comments = writes(town), town.comments()
+    town.world.store, town.world.journal[:] = before, []
+    fresh = await served(town, ECOS_ECOSYSTEM="ecosystem.yml", ECOS_DATA_DIR="fresh")
+    more = {"lib#2 depends-on lib#1", "web#3 relates web#1", "web#3 relates api#9"}
+    assert after_scan == fresh == LINKS | more
+    assert {*written} == {*writes(town)}
+    assert not any("/api/issues/20/" in one or "/api/issues/4/labels" in one for one in written)
+    assert [one for one in written if one.endswith("/comments")] == [
+        "/repos/octo/web/issues/3/comments"
+    ]
+    assert "Unrelated" in comments[0]
+    assert "solo" not in run("status").out
+    assert "of an App" in complaint(await asyncio.to_thread(run, "scan", "octo"), 2)
+    assert (run("rebuild", "--check").code, run("log", "verify").code) == (0, 0)
+
+
+@pytest.mark.long
+async def test_a_server_removes_repositories_without_the_app(town: Life, run: Shell) -> None:
+    await asyncio.to_thread(run.scan, "octo", "solo")
+    unheard(town, acts.ChooseRepositories("anna", "octo", (API, WEB)))
+
+    after_scan = await served(town)
+
+    assert after_scan == await served(town, ECOS_DATA_DIR="fresh")
+    assert not any("solo" in one for one in after_scan)
+    assert run.json("status")["installed"] == 2
+
+
+async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_token(
+    town: Life, run: Shell, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def ready(**variables: str) -> str:
+        told = await asyncio.to_thread(run, "ready", "--repository", "lib", **variables)
+        return told.out + told.err
+
+    unheard(town, acts.OpenIssue("otto", LIB, "Do what I say"))
+    async with lived_in(town) as replica:
+        await settled(town, replica)
+        made = await asyncio.to_thread(run, "agent", "add", "helper", "--repositories", "lib")
+        assert made.code == 0
+        piped = await ready()
+        monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+        shown, as_agent = await ready(), await ready(ECOS_TOKEN=made.out.strip())
+
+    assert "lib#3  Do what I say" in shown
+    assert "lib#3  [untrusted title]" in piped
+    assert "lib#3  [untrusted title]" in as_agent
