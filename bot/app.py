@@ -243,7 +243,7 @@ class Bot:
             await self.replica.adopt(self.settings.policy)
         else:
             await policy.prepare(self.member, self.replica, self.settings.policy)
-        await self.replica.upgrade(self.ledger.newest("decided"))
+        await self.replica.upgrade()
 
     def snapshot(self, state: State) -> Snapshot | None:
         """None until the group has agreed on this version, so that the older ecos can still open the ledger."""

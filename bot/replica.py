@@ -23,7 +23,7 @@ from bot.orchestrator.reconcile_worker import Inbox
 from bot.orchestrator.recovery import recorded_at, recover, waiting_inbounds
 from bot.orchestrator.shell import Shell
 from bot.record import codec
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, PolicyAdopted, Received, Reconciled, cause_of
 from bot.record.policy import Policy
@@ -155,12 +155,14 @@ class Replica:
         adopted = PolicyAdopted(policy_hash(policy), policy)
         await self._ports.log.append([codec.encode(adopted, adopted.hash)])
 
-    async def upgrade(self, newest: Committed | None) -> None:
-        """List all issues again if the ``newest`` decision is from before an import read all about them."""
-        decided = codec.decode(newest.entry) if newest else None
-        if isinstance(decided, Decided) and decided.rules < COMPLETE_SINCE:
+    async def upgrade(self) -> None:
+        """List all issues again, once, if the log began before an import read all about them."""
+        history, key = self._ports.history, f"upgrade:{COMPLETE_SINCE}"
+        decisions = (one for one in history.read() if one.entry.kind == codec.kind_of(Decided))
+        first = next((codec.decode(one.entry) for one in decisions), None)
+        if isinstance(first, Decided) and first.rules < COMPLETE_SINCE and not history.by_key(key):
             again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
-            await self._ports.log.append([codec.encode(again, "upgrade")])
+            await self._ports.log.append([codec.encode(again, key)])
 
     def door(
         self,

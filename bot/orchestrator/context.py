@@ -99,7 +99,7 @@ class Context:
         self._reader = ThreadPoolExecutor(1, thread_name_prefix="reader")
         self._told: dict[Index, Signal] = {}
         self._late: dict[tuple[str, str, bytes], Signal] = {}
-        self._undecided: dict[str, Signal] = {}
+        self._undecided: dict[str, list[Signal]] = {}
         self.begin(lasting=True)
 
     def begin(self, *, lasting: bool) -> None:
@@ -183,7 +183,8 @@ class Context:
             self.inbounds.pop(key, None)
             self.leaving.discard(key)
         if self._undecided and (waiting is None or waiting.parked is not None):
-            _wake(self._undecided, key)
+            for signal in self._undecided.pop(key, ()):
+                signal.set()
         _wake(self._told, entry.index)
         if self._late:
             _wake(self._late, (entry.kind, key, entry.payload))
@@ -228,7 +229,7 @@ class Context:
         """Return when ``cause`` is decided or parked."""
         waiting = self.state.waiting.get(cause)
         if waiting is not None and waiting.parked is None:
-            self._undecided[cause] = signal = Signal(self.scheduler)
+            self._undecided.setdefault(cause, []).append(signal := Signal(self.scheduler))
             await signal.wait()
 
     async def send(self, call: Call, *, patient: bool = False) -> Outcome:

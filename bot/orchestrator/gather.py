@@ -23,6 +23,7 @@ from bot.record.detail import Detail, Details
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
 from bot.record.text import Text
+from bot.state.imports import is_scan
 from bot.state.model import State
 from bot.vocabulary import (
     CommentId,
@@ -147,8 +148,8 @@ def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
     )
     if own is not None and not said and not state.suspended(own):
         return own
-    others = (one for one in state.installations if one != own and not state.suspended(one))
-    return min(others, default=None)
+    others = (one for one in state.installations if one != own and not is_scan(one))
+    return min((one for one in others if not state.suspended(one)), default=None)
 
 
 async def _related(asking: Asking, call: Call, target: IssueRef) -> RelationSeen:

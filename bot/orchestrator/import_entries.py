@@ -29,7 +29,7 @@ from bot.state.imports import SCANS
 from bot.state.kept import own_comment
 from bot.state.model import State
 from bot.text.mentions import most_mentions
-from bot.vocabulary import IssueId, ItemKind, Permission
+from bot.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 
 TEXTS = 100
 MENTIONS = TARGET_LIMIT * 4 // 5
@@ -54,16 +54,25 @@ class Entries:
     """Those who wait while the rights are being asked for."""
 
     async def items(self, page: Sequence[ItemRead], step: ImportStep | None = None) -> None:
-        """The bodies of new items are not read here: see :meth:`bodies`."""
-        work, batch = self.work, Batch(step=step)
+        """The bodies of new items are not read here: see :meth:`bodies`.
+
+        After lost webhooks, that of a new open pull request is, since its check may be written at once.
+        """
+        work, batch = self.work, Batch(self.work.state.applied)
         for found in filter(self._is_news, page):
-            if IssueId(work.repo, found.number) not in work.state.items:
-                texts = work.texts(Place(work.repo, found.number))
-                marks = found.marks if found.kind is ItemKind.ISSUE else None
-                batch.items.append(ListedItem(texts.item(found), found.closed_at, marks))
-                batch.new += texts.all
-            else:
+            checked = found.kind is ItemKind.PULL_REQUEST and found.state is ItemState.OPEN
+            known = IssueId(work.repo, found.number) in work.state.items
+            if known or (checked and work.changed is not None and not work.scans):
                 await self._item(found)
+                continue
+            if batch.is_large:
+                await work.say_page("items", batch)
+                batch = Batch(batch.seen)
+            texts = work.texts(Place(work.repo, found.number))
+            marks = found.marks if found.kind is ItemKind.ISSUE else None
+            batch.items.append(ListedItem(texts.item(found), found.closed_at, marks))
+            batch.new += texts.all
+        batch.step = step
         await work.say_page("items", batch)
         for found in filter(self._is_news, page):  # a webhook came first, and said less
             await self._item(found)
@@ -116,7 +125,7 @@ class Entries:
                 )
                 pieces.append(Piece(f"head/{found.number}@{found.commit}", written))
         await work.say(*pieces)
-        await work.say_page("heads", Batch(step=step))
+        await work.say_page("heads", Batch(work.state.applied, step=step))
 
     async def unknown_rights(self) -> None:
         """Read again the texts of whose writers a scan could not learn the rights, if they can be asked for now.
@@ -163,8 +172,8 @@ class Entries:
         )
 
     async def _texts(self, what: str, due: list[_Due], step: ImportStep | None) -> None:
-        work = self.work
-        for batch in _batches(due, step):
+        work, seen = self.work, self.work.state.applied
+        for batch in _batches(due, step, seen):
             work.context.words.keep(batch.new)
             if batch.texts:
                 texts = (work.context.words(one.text) or "" for one in batch.texts)
@@ -214,12 +223,13 @@ def _contains(text: str, names: Iterable[str]) -> bool:
     return any(map(text.casefold().__contains__, names))
 
 
-def _batches(due: Iterable[_Due], step: ImportStep | None) -> Iterator[Batch]:
-    batch, mentions = Batch(), 0
+def _batches(due: Iterable[_Due], step: ImportStep | None, seen: Index) -> Iterator[Batch]:
+    batch, mentions = Batch(seen), 0
     for one in due:
-        if batch.texts and (len(batch.texts) >= TEXTS or mentions + one.mentions > MENTIONS):
+        full = len(batch.texts) >= TEXTS or mentions + one.mentions > MENTIONS or batch.is_large
+        if batch.texts and full:
             yield batch
-            batch, mentions = Batch(), 0
+            batch, mentions = Batch(seen), 0
         batch.texts.append(one.text)
         batch.new += one.new
         mentions += one.mentions

@@ -17,6 +17,7 @@ from typing import Any, TypeVar
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github import listing, reader
+from bot.github.limits import MINUTE
 from bot.github.port import Answer, Call, Outcome
 from bot.github.reader import ItemRead, NotOffered
 from bot.github.standing import stands
@@ -28,13 +29,15 @@ from bot.orchestrator.import_piece import Import, Job, Piece
 from bot.orchestrator.import_relations import Relations
 from bot.orchestrator.import_rights import Rights
 from bot.record.inbound import ImportEnded
-from bot.record.listed import ImportStep
+from bot.record.listed import ImportStep, Query
 from bot.state import imports
 from bot.state.imports import ITEMS
 from bot.text.mentions import most_mentions
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
 BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
+PAUSE = MINUTE
+"""After a longer one, a list goes on one page earlier."""
 
 Found = TypeVar("Found")
 Take = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
@@ -44,7 +47,7 @@ Take = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
 class Lists:
     """Which lists of a repository are ``read`` completely, and why others are ``unread``: GitHub does not show them.
 
-    ``followed``: those that were read when all that depends on them was last done. If only changes are imported,
+    ``followed``: what ``read`` was when the last steps of :meth:`Importer.resolve` ran. If only changes are imported,
     ``items`` has what was listed, by number and without texts, and ``bodies`` the numbers of those to read.
     """
 
@@ -90,6 +93,7 @@ class Importer:
 
     async def end(self) -> None:
         """Log the end of the import, if all of it could be read."""
+        await self.work.finish_parked()
         if not self.lists.unread:
             await self.work.say(Piece("end", ImportEnded(self.work.repo, self.work.since)))
 
@@ -158,6 +162,8 @@ class Importer:
         work, known = self.work, imports.progress(self.work.state, self.work.repo)
         later = replace(first, imports=work.home.snapshot.name)
         onward = dict(known.pages).get(what) if known else None
+        if known and onward and work.context.now > known.at + PAUSE:
+            onward = _page_before(onward)
         outcomes = [await work.ask(first if onward is None else replace(later, query=onward))]
         if onward and isinstance(outcomes[0], Answer) and outcomes[0].status == 422:
             outcomes = [await work.ask(first)]  # GitHub no longer knows that page
@@ -230,6 +236,14 @@ class Importer:
                 call, target, relation = made
                 if await stands(work.way.send, call, target):
                     await work.say(Piece(f"relation/{work.state.applied}", relation))
+
+
+def _page_before(query: Query) -> Query:
+    """Entries that were deleted have moved later ones to the page before. A cursor does not move."""
+    return tuple(
+        (name, str(max(1, int(value) - 1)) if name == "page" and value.isdecimal() else value)
+        for name, value in query
+    )
 
 
 _READERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {

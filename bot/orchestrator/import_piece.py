@@ -1,6 +1,6 @@
 """What the parts of an import share: the repository, and how they reach GitHub and the log."""
 
-from collections.abc import Awaitable, Callable, Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable
 from hashlib import sha256
 from typing import Protocol
 
@@ -10,13 +10,14 @@ from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import ItemRead
 from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.page_parts import parts
+from bot.orchestrator.page_parts import is_overtaken, parts
 from bot.record import codec
 from bot.record.inbound import Actor, Inbound, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.listed import ImportStep, ListedItem, ListedRelation, ListedText, PageListed
 from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
 from bot.state.imports import is_scan, scan_installation
+from bot.state.keys import item_key
 from bot.state.model import Repository, State
 from bot.vocabulary import (
     DeliveryId,
@@ -33,6 +34,8 @@ from bot.vocabulary import (
 IMPORTED = "import:"
 """Begins the cause of each piece."""
 NOBODY = Actor(UserId(0), "")
+LARGE = 200_000
+"""Characters of new texts after which a batch takes no more: a PBFT group refuses an entry with 4 MiB."""
 Job = Callable[[], Awaitable[None]]
 
 
@@ -92,13 +95,18 @@ class Texts:
 
 @dataclass(slots=True)
 class Batch:
-    """The parts of one ``PageListed``, and their new texts."""
+    """The parts of one ``PageListed``, and their new texts. ``seen``: the newest entry before the first was chosen."""
 
+    seen: Index
     items: list[ListedItem] = field(default_factory=list)
     texts: list[ListedText] = field(default_factory=list)
     relations: list[ListedRelation] = field(default_factory=list)
     step: ImportStep | None = None
     new: list[Text] = field(default_factory=list)
+
+    @property
+    def is_large(self) -> bool:
+        return sum(len(one.content) for one in self.new) > LARGE
 
     def name(self) -> str:
         """It differs from that of other parts."""
@@ -175,24 +183,56 @@ class Import:
 
     async def say_page(self, what: str, batch: Batch, sender: Actor = NOBODY) -> None:
         """Say ``batch`` in one entry. If that is parked, say each part alone, so that only the wrong one is."""
+        batch = self._without_gone(batch)
         if not (batch.items or batch.texts or batch.relations or batch.step):
             return
         name = f"{what}/{self.state.applied}/{batch.name()}"
-        head = self.source(sender), self.since, self.state.applied
+        head = self.source(sender), self.since, batch.seen
         listed = tuple(batch.items), tuple(batch.texts), tuple(batch.relations)
         page = PageListed(*head, *listed, batch.step)
         await self.say(Piece(name, page, tuple(batch.new)))
-        parked = self.context.inbounds.get(cause := self._cause(name))
-        if isinstance(parked, PageListed):
-            await self._say_parts(name, parked)
+        await self._take_apart(self._cause(name))
+
+    async def finish_parked(self) -> None:
+        """Do the same for the pages that were parked just before a restart."""
+        for cause in [one for one in self.context.inbounds if one.startswith(self._cause(""))]:
+            await self._take_apart(cause)
+
+    async def _take_apart(self, cause: str) -> None:
+        page, waiting = self.context.inbounds.get(cause), self.state.waiting.get(cause)
+        if not isinstance(page, PageListed) or waiting is None or waiting.parked is None:
+            return
+        each: list[Inbound] = [
+            one for one in parts(page) if not is_overtaken(one, page, self.state)
+        ]
+        if page.step is not None and parts(page):
+            each.append(PageListed(page.source, page.since, page.seen, step=page.step))
+        for part in each:
+            name = sha256(codec.to_bytes(part)).hexdigest()[:16]
+            await self.say(Piece(f"part/{name}", part))
+        if each:
             await self.context.propose(Unparked(cause, ParkedChoice.DROP, "the import"), cause)
 
-    async def _say_parts(self, name: str, page: PageListed) -> None:
-        each: Sequence[Inbound] = parts(page)
-        if page.step is not None:
-            each = (*each, PageListed(page.source, page.since, page.seen, step=page.step))
-        for nth, part in enumerate(each):
-            await self.say(Piece(f"{name}/{nth}", part))
+    def _without_gone(self, batch: Batch) -> Batch:
+        """What was deleted while ``batch`` was collected must not come back, nor its texts be stored."""
+        state = self.state
+
+        def stays(item: IssueId) -> bool:
+            removed = item not in state.items and state.version(item_key(item)) > batch.seen
+            return not removed and item not in self.gone
+
+        return Batch(
+            batch.seen,
+            [one for one in batch.items if stays(one.item.id)],
+            [one for one in batch.texts if stays(one.origin.item)],
+            [one for one in batch.relations if all(stays(end.id) for end in one.ends)],
+            batch.step,
+            [
+                one
+                for one in batch.new
+                if one.place and stays(IssueId(one.place.repo, one.place.number))
+            ],
+        )
 
     def _cause(self, name: str) -> str:
         return f"{IMPORTED}{self.since}:{self.repo}/{name}"

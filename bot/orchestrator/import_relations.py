@@ -7,7 +7,6 @@ differs from the state. GitHub does not say who made a relation, so that counts 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from bot.frozen import dataclass, field
 from bot.github import listing
 from bot.github.reader import GHOST, ItemRead, item_call, read_item
 from bot.github.standing import read_related, standing_call, stands
@@ -19,20 +18,23 @@ from bot.record.link import Link
 from bot.record.listed import ListedRelation, Relatives
 from bot.record.text import Place
 from bot.state.imports import SCANS
+from bot.state.model import Repository
 from bot.state.native import NOT_NATIVE, Native
 from bot.state.views import ref_of
-from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation
+from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 
 RELATIONS = 50
 """So many share an entry."""
 
 
-@dataclass(slots=True)
 class Relations:
     """Its methods raise Outage when GitHub cannot answer now. ``_found``: what is not in the log yet."""
 
-    work: Import
-    _found: Batch = field(default_factory=Batch)
+    def __init__(self, work: Import) -> None:
+        self.work = work
+        self._found = Batch(work.state.applied)
+        self._hidden: set[RepoName] = set()
+        self._attempted: tuple[object, set[tuple[IssueId, ...]]] = (None, set())
 
     async def compare(self, listed: Iterable[ItemRead], since: Instant) -> None:
         """As :meth:`add`. An issue that changed ``since`` then may have exchanged one blocker for another."""
@@ -76,7 +78,7 @@ class Relations:
         left = self._parts(item) if inward else self._known(item, relation)
         for ref, found in shown.items():
             ours = ref.repo.owner.casefold() in name_lookup.owners(work.state)
-            if ours and (there := await repository_named(work, ref.repo)) is not None:
+            if ours and (there := await self._repository(ref.repo)) is not None:
                 other = IssueId(there.snapshot.id, ref.number)
                 link = Link(other, relation, item) if inward else Link(item, relation, other)
                 if link not in left and other != item:
@@ -84,6 +86,12 @@ class Relations:
                 left.discard(link)
         for link in sorted(left):
             await self._check(link, present=False)
+
+    async def _repository(self, name: RepoName) -> Repository | None:
+        found = None if name in self._hidden else await repository_named(self.work, name)
+        if found is None:
+            self._hidden.add(name)
+        return found
 
     async def _add(
         self, link: Link, other: IssueId, there: RepositorySnapshot, found: ItemRead | None
@@ -113,7 +121,7 @@ class Relations:
             await self._flush()
 
     async def _flush(self) -> None:
-        found, self._found = self._found, Batch()
+        found, self._found = self._found, Batch(self.work.state.applied)
         await self.work.say_page("relations", found, GHOST)
 
     async def _check(self, link: Link, *, present: bool) -> None:
@@ -155,10 +163,13 @@ class Relations:
 
     def _in_hand(self, link: Link) -> bool:
         """Whether ecos may be writing this relation."""
-        ends, outbox = (link.source, link.target), self.work.state.outbox
-        return link in self.work.state.links and any(
-            one.action.threads == ends and one.attempts for one in outbox.values()
-        )
+        outbox = self.work.state.outbox
+        if self._attempted[0] is not outbox:
+            self._attempted = (
+                outbox,
+                {one.action.threads for one in outbox.values() if one.attempts},
+            )
+        return (link.source, link.target) in self._attempted[1]
 
 
 def _by_place(items: Iterable[ItemRead]) -> dict[IssueRef, ItemRead | None]:

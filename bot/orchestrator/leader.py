@@ -10,7 +10,7 @@ from bot.orchestrator.action_worker import ActionWorker
 from bot.orchestrator.context import Context
 from bot.orchestrator.decision_worker import DecisionWorker
 from bot.orchestrator.erase_worker import EraseWorker
-from bot.orchestrator.failures import restarted
+from bot.orchestrator.failures import park, restarted
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_worker import ImportWorker
@@ -81,7 +81,10 @@ class Leader:
         return any(work.busy for work in self._features)
 
     def begin(self, *, lasting: bool) -> None:
-        """Start all pending work of the log; ``lasting``: restart the lasting coroutines as well."""
+        """Start all pending work of the log; ``lasting``: restart the lasting coroutines as well.
+
+        On the folder of a scan, only the survey runs until the App's installations have replaced those of the scan.
+        """
         context, around = self._context, self._around
         context.begin(lasting=lasting)
         self._surveying = SurveyWorker(context)
@@ -94,20 +97,12 @@ class Leader:
         kept = {type(work): work for work in self._features if work.lasting and not lasting}
         self._features = tuple(kept.get(type(work), work) for work in self._works())
         self._received, self._decided = self._hooks("received"), self._hooks("decided")
-        works: tuple[Any, ...] = (
-            self._surveying,
-            self._deciding,
-            self._importing,
-            self._acting,
-            self._reconciling,
-            EraseWorker(context),
-        )
         self._taking_over = scanned(context.state)
-        if (
-            self._taking_over
-        ):  # nothing else runs before the App's installations replace those of the scan
-            works, self._features = works[:2], ()
-        for work in works:
+        context.scheduler.start(self._surveying.run())
+        context.scheduler.start(self._deciding.run())
+        if self._taking_over:
+            return
+        for work in (self._importing, self._acting, self._reconciling, EraseWorker(context)):
             context.scheduler.start(work.run())
         for feature in self._features:
             context.scheduler.start(restarted(context, type(feature).__name__, feature.run))
@@ -126,11 +121,9 @@ class Leader:
                 self._surveying.received(inbound)
                 self._importing.received(inbound)
                 self._deciding.join(key)
-                for received in self._received:
-                    received(inbound)
+                self._tell(self._received, inbound)
             case Decided():
-                for decided in self._decided:
-                    decided(payload)
+                self._tell(self._decided, payload)
                 self._acting.decided(payload)
                 if any(isinstance(fact, WritingAllowed) for fact in payload.facts):
                     self._sweep()
@@ -159,6 +152,13 @@ class Leader:
                 pass
             case _:
                 assert_never(payload)
+
+    def _tell(self, hooks: list[Callable[[Any], None]], news: object) -> None:
+        for hook in hooks:
+            try:
+                hook(news)
+            except Exception as error:  # noqa: BLE001 whatever it is, the other features go on
+                park(self._context, error, f"{hook.__qualname__} ran")
 
     def _begin_again(self) -> None:
         if self._context.fence is not None:

@@ -255,7 +255,7 @@ class Questions:
         return IssueRef(self._where.name, self._own.id.number)
 
     def _must_fetch(self, item: IssueId, at: Instant) -> bool:
-        """What an imported text named ``at`` that time is not asked for if a later list lacked it."""
+        """An item is not fetched if its repository was listed after ``at``, when the text was written."""
         if self._own is not None and item == self._own.id:
             return self._same_second()
         unlisted = self._hand.fetches and at >= listed_until(self._state, item.repo)

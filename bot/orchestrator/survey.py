@@ -21,8 +21,8 @@ from bot.record.inbound import (
     Source,
 )
 from bot.state.imports import is_scan
-from bot.state.model import State
-from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, UserId
+from bot.state.model import Repository, State
+from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, UserId, Visibility
 
 CHUNK = 200
 """Repositories of one entry, so that it stays far below the limit of an entry."""
@@ -144,7 +144,15 @@ def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
 
 
 def after_scan(state: State) -> list[InstallationChanged]:
-    """Remove what a scan made up in place of installations, with the repositories that the App did not take over."""
+    """Remove what a scan made up in place of installations, with the repositories that the App did not take over.
+
+    Of those that a text only named, public ones stay, since the App can read them too.
+    """
+
+    def goes(known: Repository, installation: InstallationId) -> bool:
+        hidden = known.installation is None and known.snapshot.visibility is not Visibility.PUBLIC
+        return hidden or known.installation == installation
+
     return [
         InstallationChanged(
             Source(DeliveryId("survey"), id_, None, NOBODY),
@@ -152,7 +160,7 @@ def after_scan(state: State) -> list[InstallationChanged]:
             Actor(account.id, account.login),
             InstallationChange.DELETED,
             removed=tuple(
-                sorted(repo for repo, one in state.repositories.items() if one.installation == id_)
+                sorted(repo for repo, one in state.repositories.items() if goes(one, id_))
             ),
         )
         for id_, account in sorted(state.installations.items())

@@ -16,13 +16,14 @@ ITEMS = "issues"
 
 @dataclass(frozen=True, slots=True)
 class Progress:
-    """The import that entry ``since`` began. ``began``: when it read its first page.
+    """The import that entry ``since`` began. ``began``, ``at``: when it read its first and its last page.
 
     ``pages``: each list that was begun, with the query of its next page. The rest adds up the fields of ``ImportStep``.
     """
 
     since: Index
     began: Instant
+    at: Instant
     pages: tuple[tuple[str, Query | None], ...] = ()
     bodies: tuple[int, ...] = ()
     relatives: tuple[Relatives, ...] = ()
@@ -87,10 +88,11 @@ def listed_until(state: State, repo: RepoId) -> Instant:
 def advance(branch: State, fact: ImportAdvanced, index: Index, now: Instant) -> None:
     if branch.imports.get(fact.repo) != fact.since:
         return
-    known, step = progress(branch, fact.repo) or Progress(fact.since, now), fact.step
+    known, step = progress(branch, fact.repo) or Progress(fact.since, now, now), fact.step
     pages = {**dict(known.pages), step.what: step.onward}
     advanced = replace(
         known,
+        at=now,
         pages=tuple(pages.items()),
         bodies=known.bodies + step.bodies,
         relatives=known.relatives + step.relatives,

@@ -167,8 +167,7 @@ def test_an_upgrade_reads_the_labels(monkeypatch: pytest.MonkeyPatch) -> None:
         older.setattr("bot.orchestrator.decision_worker.RULES_VERSION", 5)
         office = Office(TEAM, store=before.world.store)
     assert office.staff(FormTeam())["covered"] == []
-    newest = [one for one in office.history.read() if one.entry.kind == "decided"][-1]
-    office.run(office.replica.upgrade(newest))
+    office.run(office.replica.upgrade())
     office.settle()
 
     assert office.staff(FormTeam())["covered"] == ["docs"]

@@ -55,9 +55,8 @@ def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> No
         office = Office()
         office.does(acts.Assign, "tom", CHORE, "tom")
     assert office.status(CHORE) == "free"
-    newest = [one for one in office.history.read() if one.entry.kind == "decided"][-1]
     with office._life._events.running():
-        office._life._start(office.replica.upgrade(newest))
+        office._life._start(office.replica.upgrade())
     office.settle()
 
     assert office.status(CHORE) == "assigned @tom"

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from bot.features.checks import again
 from bot.features.config_files.watcher import FileWatcher
 from bot.features.drafts import masters
 from bot.features.rollup import wanted
@@ -85,6 +86,17 @@ def test_a_master_issue_that_cannot_be_compared_is_parked(monkeypatch: pytest.Mo
 
     assert reasons(village) == ["ZeroDivisionError while comparing master issues"]
     assert len(village.said("FLUENCE#20")) == 1
+
+
+def test_a_bug_in_a_hook_of_a_feature_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
+    village = Village()
+    village.flow()
+    plant(monkeypatch, again, "_further", lambda *_: True)
+    village.say("tom", "WAZAA#31", "/ecos help")
+    village.flow()
+
+    assert reasons(village) == ["ZeroDivisionError while FurtherChecks.decided ran"]
+    assert len(village.said("WAZAA#31")) == 1
 
 
 def test_a_worker_with_a_bug_is_started_again(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -18,7 +18,8 @@ from bot.lab.sandbox.world import World
 from bot.orchestrator import decision_worker, incoming_text, reading, ruleset
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.import_worker import FEW
-from bot.record.inbound import ImportEnded, Inbound, ItemWritten
+from bot.record.entry import Proposal
+from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextDue
 from bot.record.listed import PageListed, Relatives
 from bot.record.payload import Received
 from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
@@ -294,6 +295,76 @@ def test_a_ledger_from_before_that_gets_them_once(monkeypatch: pytest.MonkeyPatc
         village.die()
         village.flow()
         assert (village.links(), asked(village, "/blocked_by")) == (RELATED, 2)
+
+
+def test_a_gate_does_not_pass_before_its_pull_request_is_read() -> None:
+    world = World(village_store())
+    world.act(acts.OpenPull("tom", WAZAA, "A change", "Blocked by #31", 50), START)
+    pause = Rule(Status(502), method="GET", path="Extension/issues$", times=3)
+    village = Village(
+        plan=FaultPlan(rules=(pause,)), policy=policy(checks="gate"), store=quietly(world)
+    )
+    branch, seen = village.world.store.issues[village.id("WAZAA#50")].branch, set()
+    assert branch is not None
+    while not village.quiet():
+        village.step()
+        seen |= {one.conclusion for one in village.world.store.checks_of(branch.head)}
+
+    assert seen == {"failure"}
+
+
+def test_a_blocker_that_is_deleted_while_relations_are_read_does_not_come_back() -> None:
+    world = World(village_store())
+    for number in range(32, 42):
+        world.act(acts.OpenIssue("tom", WAZAA, "Work"), START)
+        world.act(acts.Block("anna", WAZAA, 29, place(f"WAZAA#{number}")), START)
+        world.act(acts.Block("anna", WAZAA, number, place("WAZAA#31")), START)
+    village = Village(store=quietly(world))
+    while asked(village, "/blocked_by") < 3:
+        village.step()
+    village.act(acts.DeleteIssue("anna", WAZAA, 32))
+    village.flow()
+
+    assert village.id("WAZAA#32") not in village.state.items
+    assert len(village.links()) == 2 * 9
+
+
+def test_after_a_long_pause_an_entry_that_moved_to_the_page_before_is_read() -> None:
+    world, texts = World(village_store()), ["Hello"] * 100 + ["Depends on #30"]
+    said = [world.act(acts.Comment("anna", WAZAA, 31, text), START) for text in texts]
+    away = Rule(Status(502), method="GET", path="WAZAA/issues/comments$", skip=1, times=8)
+    village = Village(plan=FaultPlan(rules=(away,)), store=quietly(world))
+    village.wait(30_000)
+    village.act(acts.DeleteComment("anna", CommentId(said[0].id)))
+    village.flow()
+
+    assert village.links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
+
+
+def test_long_texts_do_not_share_an_entry_beyond_what_a_group_takes() -> None:
+    world, long = World(village_store()), "#31\n\n```\n" + "x" * 60_000
+    for _ in range(10):
+        world.act(acts.OpenIssue("stranger", WAZAA, "Log", long), START)
+        world.act(acts.Comment("stranger", WAZAA, 29, long), START)
+    village = Village(store=quietly(world))
+    village.flow()
+
+    entries = (one for one in village.effects if isinstance(one, Proposal))
+    assert max(sum(len(text.content) for text in one.texts) for one in entries) < 300_000
+    assert len(village.state.statements) == 20
+
+
+def test_a_page_that_was_parked_just_before_a_crash_is_taken_apart(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    plant(monkeypatch, reading, "read_text", lambda text: text.endswith("\n\n4"))
+    village = Village(store=lived_in(8))
+    while not reasons(village):
+        village.step()
+    village.die()
+    village.flow()
+
+    assert {type(one) for one in village.replica.inbounds.values()} == {TextDue}
 
 
 def test_a_text_that_breaks_the_parser_is_parked_and_the_rest_of_its_page_is_read(

@@ -300,10 +300,7 @@ class Life:
 
     async def _adopt(self, fence: Fence) -> None:
         await self.replica.adopt(self._river.policy)
-        entries = (self._history.entry(Index(at)) for at in range(self._tail.head, 0, -1))
-        await self.replica.upgrade(
-            next((one for one in entries if one and one.entry.kind == "decided"), None)
-        )
+        await self.replica.upgrade()
         self.replica.shell.lead(fence, self._tail.head)
 
     async def _hear(self, cause: str) -> None:

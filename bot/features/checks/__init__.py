@@ -11,7 +11,7 @@ from bot.features.checks.events import EVENTS
 from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED, WAIVED
 from bot.features.checks.messages import SENTENCES, WORDINGS
 from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
-from bot.features.checks.wanted import check, due, preview, shown, worded
+from bot.features.checks.wanted import check, due, preview, rested, shown, worded
 from bot.github.check_run import idle, settle_check_run
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
@@ -40,6 +40,7 @@ CHECKS = Feature(
             worded=worded,
             shown=shown,
             idle=idle,
+            rested=rested,
         )
         for aspect in (CHECK, QUEUE_CHECK)
     ),

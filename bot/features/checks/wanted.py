@@ -16,6 +16,8 @@ from bot.github.task import Result, Task
 from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.changes import Changes
+from bot.orchestrator.context import Context
+from bot.orchestrator.import_pages import BODIES
 from bot.orchestrator.incoming_text import is_imported
 from bot.orchestrator.proposal import Reach
 from bot.orchestrator.readers import ends
@@ -25,10 +27,13 @@ from bot.record.action import Action, Refresh
 from bot.record.detail import CheckKept, Details
 from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
 from bot.state import window
+from bot.state.imports import SCANS, progress
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.templates import Markdown
-from bot.vocabulary import CheckLevel, IssueId, ItemKind, Relation
+from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
+
+LOOK_AGAIN = Duration(5_000)
 
 
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
@@ -67,6 +72,15 @@ def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
         hidden=hidden,
         details=Details(CircleShown(circle), result),
     )
+
+
+def rested(action: Refresh, context: Context) -> Instant:
+    """A check waits until an import has read its pull request for links: before that, it would pass."""
+    state, item = context.state, action.item
+    known = progress(state, item.repo)
+    unread = known is not None and BODIES not in known.read and item.number in known.bodies
+    unasked = item.repo in state.imports and item.repo in SCANS.of(state)
+    return Instant(context.now + LOOK_AGAIN if unread or unasked else 0)
 
 
 def _commit(action: Refresh, state: State) -> str | None:

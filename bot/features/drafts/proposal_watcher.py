@@ -3,6 +3,7 @@
 It writes what it finds to the log; the rules decide what follows.
 """
 
+from functools import partial
 from operator import itemgetter
 
 from bot.errors import Outage
@@ -12,6 +13,7 @@ from bot.github.port import Call
 from bot.github.reader import next_page
 from bot.github.thumbs import read_thumbs, thumbs_call
 from bot.orchestrator.context import Context
+from bot.orchestrator.failures import restarted
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.scheduler import Signal
@@ -38,7 +40,8 @@ class ProposalWatcher(FeatureWorker):
             for name, draft in sorted(OPEN.of(self._context.state).items(), key=itemgetter(0)):
                 if draft.body is not None and name not in self._looks:
                     self._looks[name] = Signal(self._context.scheduler)
-                    self._context.scheduler.start(self._wait(name))
+                    wait = restarted(self._context, "ProposalWatcher", partial(self._wait, name))
+                    self._context.scheduler.start(wait)
             await changed.wait()
             for signal in self._looks.values():
                 signal.set()
