@@ -13,6 +13,7 @@ from functools import cache
 from itertools import accumulate
 
 from markdown_it import MarkdownIt
+from markdown_it.common.utils import mdTrim
 from markdown_it.rules_block import StateBlock, reference, table
 from markdown_it.token import Token
 
@@ -109,7 +110,7 @@ class _Reader:
         else:
             tails = content.split("\n")
             # markdown-it strips rows of blanks such as U+00A0 from both ends, so count from the last words
-            while not self.rows[end - 1].strip():
+            while not mdTrim(self.rows[end - 1]):
                 end -= 1
             row = end - len(tails)
             starts = [

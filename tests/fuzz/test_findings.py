@@ -114,3 +114,8 @@ def test_a_paragraph_may_begin_with_a_row_of_unusual_blanks(form: str) -> None:
     (claim,) = find_links(source, GRAMMAR)
 
     assert source[claim.start : claim.end] == "Depends on #1"
+
+
+@pytest.mark.parametrize(("source", "lines"), [("\x1e", []), ("a\n\nb\n\x85", ["a", "b"])])
+def test_a_row_that_only_python_calls_blank_is_counted(source: str, lines: list[str]) -> None:
+    assert [source[line.start : line.end] for line in read(source).lines] == lines
