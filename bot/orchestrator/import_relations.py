@@ -102,7 +102,7 @@ class Relations:
         kept = away is not None and (away.native.ours or (away.native.theirs and not lost))
         if self._in_hand(link) or kept:
             return
-        if self._native(link).heard_at:  # a webhook said that it was removed, maybe after the list
+        if self._may_be_removed(link, other):
             await self._check(link, present=True)
             return
         ends = {end: work.state.items.get(end) for end in (link.source, link.target)}
@@ -119,6 +119,19 @@ class Relations:
             self._found.relations.append(ListedRelation(link, bare, there))
         if len(self._found.relations) >= RELATIONS or other not in work.state.items:
             await self._flush()
+
+    def _may_be_removed(self, link: Link, other: IssueId) -> bool:
+        """Whether the relation may have gone after GitHub listed it: a webhook said so, or it was ecos's own.
+
+        Removing its own leaves no record of the link. But ecos makes one only after it has read a text.
+        """
+        work, state = self.work, self.work.state
+        read = work.changed is not None or any(
+            map(state.origins_of.get, (link.source, link.target))
+        )
+        return bool(self._native(link).heard_at) or (
+            read and other in state.items and not work.scans
+        )
 
     async def _flush(self) -> None:
         found, self._found = self._found, Batch(self.work.state.applied)
