@@ -84,10 +84,20 @@ def _shown(inbound: Inbound, source: Source | None, situation: Situation) -> Ite
             yield from _where(source, situation, told=False, former=None)
     item = item_of(inbound)
     if item is not None and not _is_echo(inbound, source, situation):
-        at = inbound.since if isinstance(inbound, ItemWritten) else None
-        yield from _item(_as_fetched(item, situation), situation, at)
+        item = _as_fetched(item, situation)
+        yield from _item(item, situation, _since(inbound, item, situation))
     if isinstance(inbound, ItemWritten):
         yield from _head(inbound, situation)
+
+
+def _since(inbound: Inbound, item: ItemSnapshot, situation: Situation) -> Instant | None:
+    """When ``item`` got its state, if no change of state shows it: a reopening may arrive before the closing."""
+    if not isinstance(inbound, ItemWritten):
+        return None
+    known = situation.known.items.get(item.id)
+    still_open = item.state is ItemState.OPEN and (known is None or known.state is ItemState.OPEN)
+    reopened = inbound.change is ItemChange.REOPENED and still_open
+    return inbound.item.updated_at if reopened else inbound.since
 
 
 def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> bool:
