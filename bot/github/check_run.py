@@ -30,6 +30,8 @@ MOST_ANNOTATIONS = 50
 """In one request."""
 MOST_TEXT = 65_535
 MOST_TITLE = 255
+MOST_MESSAGE = 16_000
+"""Characters of an annotation: GitHub takes 64 KB."""
 MOST_OLDER = 50
 """Former runs that are remembered."""
 
@@ -217,7 +219,7 @@ def _annotation(note: Annotation) -> dict[str, Any]:
         "end_line": note.line,
         "annotation_level": note.level,
         "title": note.title[:MOST_TITLE],
-        "message": note.message,
+        "message": note.message[:MOST_MESSAGE],
     }
 
 
