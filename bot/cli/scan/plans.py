@@ -46,7 +46,7 @@ class PlanReader:
         self._found: dict[IssueId, ItemRead] = {}
         self._asked: set[IssueId] = set()
         self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
-        # Two items may have the same neighbours, and two entries with the same cause must not wait together.
+        # Two items may have the same neighbours; one at a time, each text is logged once.
         self._logging = asyncio.Lock()
         self._answers: dict[tuple[object, ...], Outcome] = {}
         self._send = scanner.github

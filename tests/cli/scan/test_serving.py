@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from immutables import Map
 
 from bot.config.clock import wall_clock
 from bot.github.limits import Limits
@@ -15,6 +16,7 @@ from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
 from bot.state.imports import scanned
 from bot.state.views import ref_of
+from bot.vocabulary import Visibility
 from tests.cli.living import PATIENT, Life, lived_in, sandbox, settled
 from tests.cli.scan.conftest import Shell, complaint
 from tests.cli.scan.hub import (
@@ -139,6 +141,41 @@ async def test_a_server_removes_repositories_without_the_app(town: Life, run: Sh
     assert after_scan == await served(town, ECOS_DATA_DIR="fresh")
     assert not any("solo" in one for one in after_scan)
     assert run.json("status")["installed"] == 2
+
+
+@pytest.mark.long
+async def test_a_server_removes_private_items_that_a_scan_only_looked_up(
+    town: Life, run: Shell, tmp_path: Path
+) -> None:
+    (tmp_path / "here/ecosystem.yml").write_text(POLICY.replace("web#3", "api#3"))
+    store = town.world.store
+    private = {
+        one.id: replace(one, visibility=Visibility.PRIVATE)
+        for one in map(store.repository_named, (API, LIB))
+    }
+    town.world.store = replace(store, repositories=store.repositories.update(private))
+    unheard(town, acts.ChooseRepositories("anna", "octo", (API, WEB)))
+    found = await asyncio.to_thread(run.scan, "octo/api", GH_TOKEN=ANNA)
+    assert any("lib" in one for one in links(found))
+
+    after_scan = await served(town, ECOS_ECOSYSTEM="ecosystem.yml")
+
+    assert not any("lib" in one for one in after_scan)
+
+
+@pytest.mark.long
+async def test_a_server_whose_app_is_not_installed_yet_has_nothing_waiting(
+    town: Life, run: Shell
+) -> None:
+    await asyncio.to_thread(run.scan, "octo", "solo")
+    town.world.store = replace(town.world.store, installations=Map())
+
+    async with lived_in(town, UNPACED) as replica:
+        for _ in range(6_000):
+            if not (scanned(replica.bot.state) or replica.bot.state.waiting):
+                break
+            await asyncio.sleep(0.01)
+        assert (scanned(replica.bot.state), dict(replica.bot.state.waiting)) == (False, {})
 
 
 async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_token(
