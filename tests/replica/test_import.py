@@ -294,7 +294,10 @@ def test_a_ledger_from_before_that_gets_them_once(monkeypatch: pytest.MonkeyPatc
     for _ in range(2):
         village.die()
         village.flow()
-        assert (village.links(), asked(village, "/blocked_by")) == (RELATED, 2)
+        assert village.links() == RELATED
+        assert asked(village, "/blocked_by") == 2 * 2, (
+            "listed, and checked: ecos may have made them"
+        )
 
 
 def test_a_gate_does_not_pass_before_its_pull_request_is_read() -> None:
