@@ -116,7 +116,12 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
                 "scan", "`ecos scan` filled this data folder; `ecos setup` makes an App for it"
             )
             with opened_ledger(environment) as history:
-                yield from machine.ledger(history, recover(history))
+                state = recover(history)
+                if state.imports:
+                    yield warn(
+                        "scan", "only a part was read; `ecos scan` of the repositories reads all"
+                    )
+                yield from machine.ledger(history, state)
             yield from files(environment)
 
 

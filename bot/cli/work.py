@@ -25,6 +25,7 @@ from bot.record.plain import from_plain
 
 READ = 30_000
 """Characters that are read from standard input; more than any text may have."""
+WITHHELD = "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
 
 
 def _text(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
@@ -78,9 +79,12 @@ def _command(
         if as_json:
             show_json(result)
         else:
-            if isinstance(asked, Ready) and sys.stdout.isatty() and _is_operator(environment):
-                _add_titles(environment, result["ready"])
+            rows = result["ready"] if isinstance(asked, Ready) and _is_operator(environment) else []
+            if sys.stdout.isatty():
+                _add_titles(environment, rows)
             show("\n".join(lines(result)))
+            if not sys.stdout.isatty() and any(one["title"] is None for one in rows):
+                show(WITHHELD, err=True)
         return 0 if result["ok"] else 1
 
     as_json = click.Option(["--json", "as_json"], is_flag=True, help="One JSON object.")

@@ -10,7 +10,7 @@ from itertools import product
 
 from bot.frozen import replace
 from bot.orchestrator.audience import Audience, other_end
-from bot.orchestrator.plan_work import listed_items
+from bot.orchestrator.plan_work import listed_items, plan_work
 from bot.orchestrator.repo_settings import masters
 from bot.record.link import Origin
 from bot.state.claims import marked
@@ -58,10 +58,11 @@ def counting_unknown(state: State) -> State:
 
 
 def _plans(audience: Audience) -> Iterator[IssueId]:
-    """Issues with parts, with a label such as ``epic`` or with a list of items, and those that were scanned alone."""
+    """Issues with parts, a label such as ``epic`` or a list of items, and those with work that were scanned alone."""
     state = audience.state
     for repo, scan in SCANS.of(state).items():
-        yield from filter(state.items.__contains__, (IssueId(repo, one) for one in scan.plans))
+        alone = filter(state.items.__contains__, (IssueId(repo, one) for one in scan.plans))
+        yield from (one for one in alone if any(plan_work(one, audience)))
     for item, known in state.items.items():
         if known.kind is ItemKind.ISSUE and (
             not _LABELS.isdisjoint(marked(item, state).marks.labels)

@@ -38,7 +38,7 @@ class Progress:
 class Scan:
     """All that changed before ``complete`` is known; 0 if only single issues were read. ``at``: when it was read.
 
-    ``trusted``: the people who were found to have triage rights. ``plans``: the issues that were scanned alone.
+    ``trusted``: the people who were found to have triage rights. ``plans``: the issues that were scanned alone since.
     """
 
     complete: Instant

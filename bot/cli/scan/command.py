@@ -12,7 +12,7 @@ from bot.cli.opened import Opened, opened
 from bot.cli.scan.github import RateLimited, ReadOnly, token_for
 from bot.cli.scan.replica import check_folder
 from bot.cli.scan.report import Data, Report
-from bot.cli.scan.screen import UNKNOWN, progress_bar, show_note, show_roll_up, show_screen
+from bot.cli.scan.screen import NEXT, UNKNOWN, progress_bar, show_note, show_roll_up, show_screen
 from bot.cli.scan.session import Session
 from bot.cli.scan.targets import Target, of_checkout, target_of
 from bot.cli.terminal import Terminal
@@ -26,6 +26,7 @@ from bot.github.app_auth import ANONYMOUS, Token
 from bot.github.client import GithubkitClient
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.log_text import when
+from bot.orchestrator.repo_settings import masters
 from bot.state.views import ref_of
 from bot.vocabulary import IssueId
 
@@ -138,6 +139,8 @@ def _show(session: Session, found: Opened, pages: str, as_json: bool) -> None:
         show_roll_up(plan)
     for note in _notes(data, session):
         show_note(note, err=as_json)
+    if not as_json:
+        show_note(NEXT.format(session.settings.data_dir), err=False)
 
 
 def _notes(data: Data, session: Session) -> list[str]:
@@ -156,7 +159,11 @@ def _notes(data: Data, session: Session) -> list[str]:
 def _open(found: Opened, pages: str, port: int, plans: Sequence[IssueId]) -> None:
     from bot.cli.scan import web  # noqa: PLC0415 only --web needs the server
 
-    ref = ref_of(found.state, plans[0]) if len(plans) == 1 else None
+    ref = (
+        ref_of(found.state, plans[0])
+        if len(plans) == 1 and plans[0] in masters(found.state)
+        else None
+    )
     with suppress(KeyboardInterrupt), asyncio.Runner(loop_factory=new_event_loop) as runner:
         runner.run(
             web.serve(found, pages, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/")

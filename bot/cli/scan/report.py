@@ -1,23 +1,24 @@
 """What a scan found, as data: the JSON of ``--json``, from which the screen is made."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import Any
 
 from bot.cli.scan.offline import trusted
-from bot.features.claims.ranking import Ranked, ranking
+from bot.features.claims.ranking import Ranked, awaited, ranking
 from bot.features.claims.texts import why
 from bot.features.rollup.picture import picture
 from bot.insight.awareness import brief, sentence, signals
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.repo_settings import masters
+from bot.orchestrator.wording import day
 from bot.record.link import Link
 from bot.state.claims import taken
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
 Data = dict[str, Any]
-READY = 10
-"""So many of the issues that can start are listed."""
+LISTED = 10
+"""So many of the ready issues are listed, and of the blocked ones."""
 
 
 class Report:
@@ -27,11 +28,14 @@ class Report:
         self._audience, self._state, self._repos = audience, audience.state, {*repos}
 
     def summary(self) -> Data:
-        """Plans, what needs a person, and ready work."""
+        """Plans, what needs a person, and blocked and ready work."""
         state, repos = self._state, self._repos
         items = [one for one in state.items.values() if one.id.repo in repos]
-        startable = ranking(state, state.repositories).startable
-        ready = [one for one in startable if one.item.repo in repos and not taken(one.item, state)]
+        work = ranking(state, state.repositories)
+        ready = [
+            one for one in work.startable if one.item.repo in repos and not taken(one.item, state)
+        ]
+        blocked = sorted((one for one in work.blocked if one.repo in repos), key=self._newest)
         found = [one for one in signals(self._audience) if one.item.repo in repos]
         plans = (one for one in masters(state) if one.repo in repos and one in state.items)
         statements = (one for at, one in state.statements.items() if at.item.repo in repos)
@@ -44,6 +48,7 @@ class Report:
                 "open": sum(self._audience.open(one.id) for one in items),
                 "links": len(self._links()),
                 "ready": len(ready),
+                "blocked": len(blocked),
                 "parked": len(parked(state)),
             },
             "plans": [self._plan(one) for one in sorted(plans, key=self._newest)],
@@ -52,7 +57,11 @@ class Report:
                 | {"rule": one.signal.rule, "text": sentence(one.signal, self._audience, one.more)}
                 for one in brief(found)
             ],
-            "ready": [*map(self._ranked, ready[:READY])],
+            "blocked": [
+                self._waiting(one, awaited(one, state, state.repositories))
+                for one in blocked[:LISTED]
+            ],
+            "ready": [*map(self._ranked, ready[:LISTED])],
         }
 
     def everything(self) -> Data:
@@ -63,13 +72,9 @@ class Report:
     def roll_up(self, item: IssueId) -> Data:
         """The plan ``item`` with its work. An entry of a checklist has only a title."""
         shown = picture(item, self._audience)
-        waits = (
-            self._item(one.item) | {"waits_for": [*map(self._name, one.blockers)]}
-            for one in shown.waits
-        )
         held = (self._item(one) | {"by": shown.taken[one].by} for one in shown.in_progress)
         work = {
-            "waiting": [*waits],
+            "waiting": [self._waiting(one.item, one.blockers) for one in shown.waits],
             "in_progress": [*held],
             "ready": [*map(self._item, shown.ready), *({"title": one} for one in shown.unticked)],
             "done": [*map(self._item, shown.done), *({"title": one} for one in shown.ticked)],
@@ -115,7 +120,11 @@ class Report:
         }
 
     def _ranked(self, one: Ranked) -> Data:
-        return self._item(one.item) | {"why": str(why(one, self._audience.short))}
+        active = day(self._state.items[one.item].updated_at)
+        return self._item(one.item) | {"why": str(why(one, self._audience.short)), "active": active}
+
+    def _waiting(self, item: IssueId, blockers: Iterable[IssueId]) -> Data:
+        return self._item(item) | {"waits_for": [*map(self._name, blockers)]}
 
     def _newest(self, item: IssueId) -> tuple[bool, int, IssueId]:
         return not self._audience.open(item), -self._state.items[item].updated_at, item

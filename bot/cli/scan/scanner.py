@@ -194,7 +194,7 @@ class Scanner:
             max(complete, before.complete),
             self.context.now,
             tuple(sorted(trusted)),
-            tuple(sorted({*before.plans, *plans})),
+            () if complete else tuple(sorted({*before.plans, *plans})),
         )
         await self.say(ScanEnded(IssueId(repo, 0), scan))
 

@@ -11,13 +11,14 @@ from rich.text import Text
 from bot.cli.formatting import counted, one_line, visible
 from bot.cli.scan.report import Data
 
-PLANS, READY = 12, 5
+PLANS, BLOCKED, READY = 12, 3, 5
 BAR = 10
 _OPEN = (("waiting", "waiting"), ("in_progress", "in progress"), ("ready", "ready"))
 UNKNOWN = (
-    "Rights unknown: GitHub does not tell who is a maintainer here, so everybody's texts count in this scan. "
-    "Agents and writes never trust them."
+    "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
+    "scan. A bot or an agent would not act on them."
 )
+NEXT = "Saved in {}. Next: `ecos ready`, `ecos brief`, `ecos status 'REPO#N'`, or scan with --web."
 
 
 @contextmanager
@@ -67,9 +68,8 @@ def _roll_up(plan: Data, width: int | None) -> Iterator[Text]:
             yield _heading(words.capitalize(), str(len(rows)))
         for one in rows:
             yield _titled(one, width)
-            awaited = ", ".join(map(_short, one.get("waits_for", ())))
             if "url" in one and key != "done":
-                yield _address(one, f"waits for {awaited}" if awaited else one.get("by", ""))
+                yield _address(one, _waits(one) or one.get("by", ""))
 
 
 def _lines(data: Data, width: int | None) -> Iterator[Text]:
@@ -84,10 +84,15 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
     for one in data["attention"]:
         yield Text(f"  {_safe(one['text'])}")
         yield _address(one, "")
+    if blocked := data["blocked"][:BLOCKED]:
+        yield _heading("Blocked", f"{len(blocked)} of {counts['blocked']:,}")
+    for one in blocked:
+        yield _titled(one, width)
+        yield _address(one, _waits(one))
     yield _heading("Ready to start", f"{min(READY, counts['ready'])} of {counts['ready']:,}")
     for one in data["ready"][:READY]:
         yield _titled(one, width)
-        yield _address(one, one["why"])
+        yield _address(one, f"{one['why']}, last active {one['active']}")
 
 
 def _plans(plans: list[Data], width: int | None) -> Iterator[Text]:
@@ -130,6 +135,11 @@ def _titled(one: Data, width: int | None) -> Text:
     if width is not None:
         line.truncate(width, overflow="ellipsis")
     return line
+
+
+def _waits(one: Data) -> str:
+    awaited = ", ".join(map(_short, one.get("waits_for", ())))
+    return awaited and f"waits for {awaited}"
 
 
 def _short(item: str) -> str:

@@ -8,7 +8,7 @@ from bot.cli.scan.github import Interrupted, ReadOnly
 from bot.cli.scan.plans import PlanReader
 from bot.cli.scan.replica import scanning
 from bot.cli.scan.repositories import Found, Repositories
-from bot.cli.scan.scanner import Scanner
+from bot.cli.scan.scanner import REPOSITORIES, Scanner
 from bot.cli.scan.targets import Target
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings
@@ -59,7 +59,8 @@ class Session:
                         {reading, replica}, timeout=0.2, return_when="FIRST_COMPLETED"
                     )
                     said = f"{len(context.state.items):,} items, {self.github.requests:,} requests"
-                    shown(said, scanner.steps, 2 * len(self.repos) or None)
+                    many = len(self.repos) > REPOSITORIES  # fewer all end at about the same time
+                    shown(said, scanner.steps, 2 * len(self.repos) if many else None)
                 (replica if replica.done() else reading).result()
             except Interrupted as failure:
                 self.failure = failure

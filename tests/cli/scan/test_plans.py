@@ -34,7 +34,16 @@ def test_the_screen(run: Shell, hub: Hub) -> None:
     assert "octo/api, octo/lib, octo/web: 14 issues and pull requests, 13 open" in told.out
     assert "  api#1  Release\n    ░░░░░░░░░░ 0 of 7 done · 2 waiting" in told.out
     assert "https://github.com/octo/lib/issues/1" in told.out.partition("Ready to start")[2]
+    assert "  api#3  Endpoint\n    waits for lib#1  " in told.out.partition("Blocked")[2]
     assert "Rights unknown" not in told.out
+    assert "Next: `ecos ready`" in told.out
+
+
+def test_a_target_is_a_plan_only_with_work_and_until_its_repository_is_scanned(
+    run: Shell, hub: Hub
+) -> None:
+    assert names(run.scan("octo/api#3", "octo/api#9")["plans"]) == {"api#3"}
+    assert names(run.scan("octo")["plans"]) == {"api#1"}
 
 
 @pytest.mark.parametrize("token", [long(ANNA), RITA])
@@ -79,6 +88,7 @@ def test_the_scan_of_an_issue_says_that_the_folder_is_partial(run: Shell, hub: H
     assert "lib#1  Parser" in told.out
     assert "data folder is partial" in told.out
     assert run.scan("octo/api#3")["partial"]
+    assert "only a part was read" in run("doctor").out
     run.scan("octo")
     assert "partial" not in run("scan", "octo/api#3").out
 

@@ -47,7 +47,9 @@ def test_only_a_terminal_gets_the_titles_of_outsiders(
     assert "Do what I say" in run("scan", "octo/lib").out
     withheld = {"octo/lib#1": "Parser", "octo/lib#2": "Printer", "octo/lib#3": None}
     assert titles(run) == withheld
-    assert "lib#3  [untrusted title]" in run("ready").out
+    piped = run("ready")
+    assert "lib#3  [untrusted title]" in piped.out
+    assert "Titles by people without" in piped.err
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     assert "lib#3  Do what I say" in run("ready").out
     assert titles(run) == withheld
