@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from bot.github.marker import text_of as without_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
-from bot.vocabulary import CommentId, Permission, RepoName, Visibility
+from bot.vocabulary import ROLES, CommentId, Permission, RepoName, Visibility
 from tests.properties.lattice import (
     BOT,
     DEPENDS,
@@ -203,7 +203,7 @@ RELATIONS = (DEPENDS, PART, USES, SEE)
 claims = st.dictionaries(
     st.integers(0, len(ITEMS) - 1), st.sampled_from(RELATIONS), max_size=2
 ).map(lambda found: tuple((relation, other) for other, relation in found.items()))
-RISING = tuple(Permission)
+RISING = tuple(ROLES.values())
 """One right for each of the people, in their order; the bot may write."""
 roles = st.one_of(
     st.just((RISING,) * 3),
@@ -233,7 +233,7 @@ def steps(one: int, relations: tuple[str, str]) -> st.SearchStrategy[Step]:
             other=st.just(pair[1]),
             says=says,
             instead=says,
-            right=st.sampled_from(Permission),
+            right=st.sampled_from(RISING),
         )
     )
 
