@@ -124,14 +124,15 @@ def _states(view: _View) -> Iterator[str]:
 
 
 def _concerned(view: _View) -> Iterator[Place]:
-    """Items that are linked or had an event. One that a text named for a moment may be known in one run only."""
+    """Items that are linked, listed or had an event. One that a text named for a moment may be known in one run."""
     standing = view.evidence.standing
     for link in [*standing.declared, *(link for one in standing.proofs.values() for link in one)]:
         yield from (link.source, link.target)
     for inbound in view.evidence.book.received.values():
-        item = inbound["data"].get("item")
-        if item and "id" in item:
-            yield place_of(item["id"])
+        listed = inbound["data"]["items"] if inbound["kind"] == "page-listed" else [inbound["data"]]
+        for item in (one.get("item") for one in listed):
+            if item and "id" in item:
+                yield place_of(item["id"])
 
 
 def _labels(view: _View) -> Iterator[str]:
