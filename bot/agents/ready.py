@@ -11,11 +11,10 @@ from bot.vocabulary import IssueId, RepoId
 
 async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.Result:
     plan, repos = await scope(caller, asked)
-    found, state = backlog.ranking(caller, plan), caller.state
-    startable = [one for one in found.startable if one.item.repo in repos]
-    blocked = [one for one in found.blocked if one.repo in repos]
+    found, state = backlog.ranking(caller, plan).within(repos), caller.state
+    startable, blocked = found.startable, found.blocked
     held = {one for one in (*(one.item for one in startable), *blocked) if taken(one, state)}
-    free = [one for one in startable if one.item not in held]
+    free = found.ready(state)
     if own := {*caller.offers()}:
         free.sort(key=lambda one: one.item not in own)
     return {

@@ -12,7 +12,6 @@ from bot.orchestrator.audience import Audience
 from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.wording import day
 from bot.record.link import Link
-from bot.state.claims import taken
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
@@ -31,11 +30,8 @@ class Report:
         """Plans, what needs a person, and blocked and ready work."""
         state, repos = self._state, self._repos
         items = [one for one in state.items.values() if one.id.repo in repos]
-        work = ranking(state, state.repositories)
-        ready = [
-            one for one in work.startable if one.item.repo in repos and not taken(one.item, state)
-        ]
-        blocked = sorted((one for one in work.blocked if one.repo in repos), key=self._newest)
+        work = ranking(state, state.repositories).within(repos)
+        ready, blocked = work.ready(state), sorted(work.blocked, key=self._newest)
         found = [one for one in signals(self._audience) if one.item.repo in repos]
         plans = (one for one in masters(state) if one.repo in repos and one in state.items)
         statements = (one for at, one in state.statements.items() if at.item.repo in repos)

@@ -7,7 +7,7 @@ from itertools import islice
 from bot.frozen import dataclass
 from bot.orchestrator.repo_settings import masters
 from bot.record.link import Link
-from bot.state.claims import marked
+from bot.state.claims import marked, taken
 from bot.state.events import state_of
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
@@ -49,6 +49,16 @@ class Ranking:
 
     startable: Sequence[Ranked]
     blocked: Sequence[IssueId]
+
+    def within(self, repos: Collection[RepoId]) -> "Ranking":
+        return Ranking(
+            [one for one in self.startable if one.item.repo in repos],
+            [one for one in self.blocked if one.repo in repos],
+        )
+
+    def ready(self, state: State) -> list[Ranked]:
+        """What can start and nobody has taken."""
+        return [one for one in self.startable if taken(one.item, state) is None]
 
 
 def is_work(item: IssueId, state: State) -> bool:

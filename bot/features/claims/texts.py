@@ -12,7 +12,6 @@ from bot.features.claims.ranking import COUNTED, Ranked, ranking
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.log_text import LogText, Sentence
 from bot.orchestrator.wording import day, taken_words
-from bot.state.claims import taken
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 
@@ -48,7 +47,7 @@ def _ready(plan: IssueId | None, audience: Audience) -> tuple[list[Ranked], int,
     """What is ready, how many issues are taken, and how many blocked."""
     state = audience.state
     found = ranking(state, {*filter(audience.may_name, state.repositories)}, plan)
-    ready = [one for one in found.startable if taken(one.item, state) is None]
+    ready = found.ready(state)
     return ready, len(found.startable) - len(ready), len(found.blocked)
 
 
