@@ -10,14 +10,13 @@ from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import ItemRead
 from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.page_parts import is_overtaken, parts
+from bot.orchestrator.page_parts import is_overtaken, parts, removed_after
 from bot.record import codec
 from bot.record.inbound import Actor, Inbound, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.listed import ImportStep, ListedItem, ListedRelation, ListedText, PageListed
 from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
 from bot.state.imports import is_scan, scan_installation
-from bot.state.keys import item_key
 from bot.state.model import Repository, State
 from bot.vocabulary import (
     DeliveryId,
@@ -218,8 +217,7 @@ class Import:
         state = self.state
 
         def stays(item: IssueId) -> bool:
-            removed = item not in state.items and state.version(item_key(item)) > batch.seen
-            return not removed and item not in self.gone
+            return not removed_after(batch.seen, item, state) and item not in self.gone
 
         return Batch(
             batch.seen,

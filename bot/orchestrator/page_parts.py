@@ -4,6 +4,7 @@ from bot.record.inbound import ItemChange, ItemWritten, RelationChanged, TextDue
 from bot.record.listed import PageListed
 from bot.state import keys
 from bot.state.model import State
+from bot.vocabulary import Index, IssueId
 
 Part = ItemWritten | TextDue | RelationChanged
 
@@ -28,16 +29,17 @@ def texts(page: PageListed) -> list[TextDue]:
     return [TextDue(source, one.origin, one.text, one.by, one.at, home) for one in page.texts]
 
 
+def removed_after(seen: Index, item: IssueId, known: State) -> bool:
+    return item not in known.items and known.version(keys.item_key(item)) > seen
+
+
 def is_overtaken(part: Part, page: PageListed, known: State) -> bool:
     """Whether a webhook about ``part`` was decided first. A page does not wait in the order of each of its items."""
     match part:
         case ItemWritten(item=item):
             return item.id in known.items or known.version(keys.item_key(item.id)) > page.seen
         case RelationChanged(link=link, ends=ends):
-            gone = (
-                one.id not in known.items and known.version(keys.item_key(one.id)) > page.seen
-                for one in ends
-            )
-            return any(gone) or (link in known.links and bool(known.links[link].native.heard_at))
+            gone = any(removed_after(page.seen, one.id, known) for one in ends)
+            return gone or (link in known.links and bool(known.links[link].native.heard_at))
         case TextDue():
             return False  # a text that is no longer in its place is not read
