@@ -36,13 +36,12 @@ class Progress:
 
 @dataclass(frozen=True, slots=True)
 class Scan:
-    """All that changed before ``complete`` is known; 0 if only single issues were read. ``at``: when it was read.
+    """All that changed before ``complete`` is known; 0 if only single issues were read.
 
     ``trusted``: the people who were found to have triage rights. ``plans``: the issues that were scanned alone since.
     """
 
     complete: Instant
-    at: Instant
     trusted: tuple[UserId, ...] = ()
     plans: tuple[int, ...] = ()
 
@@ -113,7 +112,7 @@ def start(branch: State, repo: RepoId, index: Index) -> None:
     end(branch, repo)
     branch.imports = branch.imports.set(repo, index)
     if after_scan and scan is None:  # it was interrupted, and its texts must be read again
-        SCANS.put(branch, repo, Scan(Instant(0), Instant(0)), None)
+        SCANS.put(branch, repo, Scan(Instant(0)), None)
     elif after_scan and complete and scan is not None:
         branch.changed = branch.changed.set(repo, min(scan.complete, earlier))
 

@@ -189,10 +189,9 @@ class Scanner:
         rights = await entries.rights(others[0]) if others else self.around.rights.get(repo)
         known = rights.known.items() if rights else ()
         trusted = {owner, *(user for user, right in known if right.covers(Permission.TRIAGE))}
-        before = SCANS.of(self.state).get(repo, Scan(Instant(0), Instant(0)))
+        before = SCANS.of(self.state).get(repo, Scan(Instant(0)))
         scan = Scan(
             max(complete, before.complete),
-            self.context.now,
             tuple(sorted(trusted)),
             () if complete else tuple(sorted({*before.plans, *plans})),
         )
