@@ -73,8 +73,8 @@ def _findings(
 
     ``member``: its name in a PBFT group.
     """
-    if not environment.get("ECOS_APP_ID") and (scan := [*_of_scan(environment)]):
-        yield from scan
+    if _needs_no_app(environment):
+        yield from _of_scan(environment)
         return
     keyless = member not in (None, EXECUTOR_NAME)
     replica = list(machine.replica(environment))
@@ -108,21 +108,25 @@ def _findings(
     yield from crews(environment, state, wall_clock())
 
 
-def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
-    """Nothing unless a scan filled the data folder. It needs no App."""
+def _needs_no_app(environment: Mapping[str, str]) -> bool:
     with suppress(Misconfigured, Outage):  # the usual checks say what is wrong
-        if is_scanned(environment):
-            yield ok(
-                "scan", "`ecos scan` filled this data folder; `ecos setup` makes an App for it"
-            )
-            with opened_ledger(environment) as history:
-                state = recover(history)
-                if state.imports:
-                    yield warn(
-                        "scan", "only a part was read; `ecos scan` of the repositories reads all"
-                    )
-                yield from machine.ledger(history, state)
-            yield from files(environment)
+        return not environment.get("ECOS_APP_ID") and is_scanned(environment)
+    return False
+
+
+def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
+    yield ok("scan", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
+    try:
+        with opened_ledger(environment) as history:
+            state = recover(history)
+            if state.imports:
+                yield warn(
+                    "scan", "only a part was read; `ecos scan` of the repositories reads all"
+                )
+            yield from machine.ledger(history, state)
+    except (Misconfigured, Outage) as error:
+        yield wrong("log", str(error))
+    yield from files(environment)
 
 
 def _service(state: State, history: Reading, told: Mapping[str, Any]) -> Iterator[Finding]:

@@ -5,6 +5,7 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.errors import Outage
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import Hub
 
@@ -60,6 +61,21 @@ def test_a_scan_of_another_host_is_refused(run: Shell, hub: Hub) -> None:
     assert "has a scan of github.com" in complaint(told, 2)
 
 
+def test_doctor_says_that_the_ledger_of_a_scan_cannot_be_read(
+    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def damaged(*_: object) -> None:
+        raise Outage("the ledger is damaged")
+
+    run.scan("octo/lib")
+    monkeypatch.setattr("bot.cli.doctor.recover", damaged)
+
+    told = run("doctor")
+
+    assert told.code == 1
+    assert "log: the ledger is damaged" in told.out
+
+
 def test_commands_answer_from_the_folder_without_a_request(run: Shell, hub: Hub) -> None:
     run.scan("octo")
     hub.take()
@@ -70,7 +86,7 @@ def test_commands_answer_from_the_folder_without_a_request(run: Shell, hub: Hub)
         ("ready",): "Parser",
         ("ready", "api#1"): "Migration",
         ("ready", "--repository", "web"): "Icons",
-        ("brief",): "",
+        ("brief",): "needs a person",
         ("graph", "api#1"): "Endpoint",
         ("plan", "api#1"): "Add the schema",
         ("why", "api#3"): "lib#1",
