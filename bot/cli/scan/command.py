@@ -49,9 +49,8 @@ def scan_command(terminal: Terminal, targets: Sequence[str], as_json: bool, web:
     Afterwards `ecos status`, `ready`, `brief`, `graph` and `plan` answer from the data folder. The next scan reads only
     what changed. docs/scan.md has more.
     """
-    environment = (
-        terminal.environment
-    )  # never the settings file: it must not say where the token goes
+    # Never the settings file: it must not say where the token goes.
+    environment = terminal.environment
     settings = read_settings(environment, complete=False)
     port = whole_number(PORT, texts_of(environment)[PORT] or "0", 0, 65_535) if web else 0
     host = settings.github_host
@@ -152,7 +151,9 @@ def _notes(data: Data, session: Session) -> list[str]:
     if stuck := data["counts"]["parked"]:
         notes.append(f"{counted(stuck, 'event')} could not be handled: `ecos parked` lists them.")
     if not session.repos and data["partial"]:
-        notes.append("Only what this needs was read, so the data folder is partial.")
+        notes.append(
+            "Only these issues and their related items were read, so the data folder is partial."
+        )
     return notes
 
 
