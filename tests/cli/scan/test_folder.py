@@ -86,7 +86,7 @@ def test_commands_answer_from_the_folder_without_a_request(run: Shell, hub: Hub)
         ("ready",): "Parser",
         ("ready", "api#1"): "Migration",
         ("ready", "--repository", "web"): "Icons",
-        ("brief",): "needs a person",
+        ("brief",): "lib#1 `Parser` is first on the critical path",
         ("graph", "api#1"): "Endpoint",
         ("plan", "api#1"): "Add the schema",
         ("why", "api#3"): "lib#1",
