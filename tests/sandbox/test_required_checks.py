@@ -8,8 +8,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName
-from tests.sandbox.client import APP_ID, START, Client
-from tests.sandbox.test_issue_calls import person
+from tests.sandbox.client import APP_ID, START, Client, person
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 REPO = "/repos/gerivdb/WAZAA"

@@ -152,6 +152,7 @@ async def test_a_server_removes_private_items_that_a_scan_only_looked_up(
     private = {
         one.id: replace(one, visibility=Visibility.PRIVATE)
         for one in map(store.repository_named, (API, LIB))
+        if one is not None
     }
     town.world.store = replace(store, repositories=store.repositories.update(private))
     unheard(town, acts.ChooseRepositories("anna", "octo", (API, WEB)))
