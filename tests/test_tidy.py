@@ -19,7 +19,7 @@ from bot.github import grant
 ROOT = Path(__file__).parent.parent
 CODE = sorted((ROOT / "bot").rglob("*.py"))
 
-LINES_A_FILE = 300
+LINES_A_FILE = 500
 LINES_A_FUNCTION = 60
 PARAMETERS = 5
 

@@ -16,9 +16,9 @@ from bot.github.listing import CommentRead
 from bot.github.port import Call
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.audience import other_end
-from bot.orchestrator.repo_settings import masters
 from bot.record.session import TASK_KINDS, Note, NoteKind
 from bot.sessions.service import Sessions
+from bot.state.repo_settings import masters
 from bot.state.sessions import SESSIONS, board, sessions_at
 from bot.vocabulary import IssueId, ItemKind, Relation
 

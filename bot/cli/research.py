@@ -11,12 +11,12 @@ from bot.cli.loopback import ready, speak
 from bot.cli.opened import opened, opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.errors import Outage, UserMistake
-from bot.orchestrator.repo_settings import masters
 from bot.record import codec
 from bot.record.payload import Received
 from bot.record.research import PapersChecked
 from bot.research.bibliography import TEXTS
 from bot.research.references import references, unread
+from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.text.section import without_sections
 from bot.vocabulary import Language

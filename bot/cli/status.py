@@ -14,11 +14,11 @@ from bot.orchestrator import replies
 from bot.orchestrator.incoming_text import lane_of
 from bot.orchestrator.log_text import when
 from bot.orchestrator.recovery import received
-from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.waits import waits
 from bot.record.message import StatusShown, WhyShown
 from bot.state.imports import scanned
+from bot.state.repo_settings import masters
 from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
 from bot.vocabulary import IssueId, RepoId
 

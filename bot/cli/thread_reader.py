@@ -18,7 +18,6 @@ from bot.github.reader import ItemRead, NotOffered
 from bot.github.standing import standing_call
 from bot.orchestrator import name_lookup
 from bot.orchestrator.import_piece import Texts
-from bot.orchestrator.repo_settings import settings_for
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,
@@ -36,6 +35,7 @@ from bot.record.link import Link
 from bot.record.payload import FilesRead
 from bot.record.policy import OWNERS_HOME, PATHS, ConfigFile, FileKind, FilePlace, Levels
 from bot.record.text import SALT_BYTES, Place
+from bot.state.repo_settings import settings_for
 from bot.vocabulary import (
     CheckLevel,
     DeliveryId,

@@ -16,8 +16,8 @@ from bot.features.rollup.runs import RUNS, failing
 from bot.insight.awareness import sentence, silenced_in, silencing
 from bot.insight.forecast import forecast, trend
 from bot.insight.signal import Signal
-from bot.orchestrator.repo_settings import level_of, masters
 from bot.state.claims import not_planned, taken
+from bot.state.repo_settings import level_of, masters
 from bot.vocabulary import FOREVER, IssueId
 
 ROWS = 25

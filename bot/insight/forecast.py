@@ -26,9 +26,9 @@ from bot.insight.bootstrap import (
 from bot.insight.open_work import prerequisites
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.plan_work import plan_work
-from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.wording import day
 from bot.state.claims import not_planned
+from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
 
 Waits = dict[IssueId, dict[IssueId, bool]]

@@ -6,9 +6,9 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Audience, other_end
 from bot.orchestrator.plan_work import is_work, plan_work
-from bot.orchestrator.repo_settings import masters
 from bot.record.link import Link
 from bot.state.claims import CLAIMS, marked, not_planned
+from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 
 Steps = Callable[[IssueId], Iterable[IssueId]]

@@ -6,8 +6,8 @@ do, and it does nothing else. Updates of what is kept on GitHub are decided ther
 
 from functools import cache
 
-from bot.orchestrator import repo_settings
 from bot.record.features import with_features
+from bot.state import repo_settings
 from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, IssueId, RepoId

@@ -8,13 +8,13 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
-from bot.orchestrator.repo_settings import settings_for
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.session import SessionId
 from bot.state.circles import Onward, onward
 from bot.state.model import State
+from bot.state.repo_settings import settings_for
 from bot.state.sessions import Contents
 from bot.state.silence import silent_until
 from bot.state.visibility import may_name

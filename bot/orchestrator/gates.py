@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator
 
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.command_answer import Answer, Speaker, right_in
-from bot.orchestrator.repo_settings import level_of
 from bot.orchestrator.situation import Situation
 from bot.orchestrator.wording import TEXTS, sentence
 from bot.record.link import Link, LinkDeclined, Origin
 from bot.record.message import DependencyKept
 from bot.state import keys
 from bot.state.model import State
+from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 

@@ -10,12 +10,12 @@ from dataclasses import replace
 from operator import is_
 
 from bot.frozen import dataclass
-from bot.orchestrator.repo_settings import settings_for
 from bot.record.inbound import RepositorySnapshot
 from bot.record.observed import AppSeen
 from bot.record.policy import Alias, Policy
 from bot.state.imports import is_scan
 from bot.state.model import Repository, State
+from bot.state.repo_settings import settings_for
 from bot.state.table import Table
 from bot.state.visibility import may_name
 from bot.text.mentions import Mention

@@ -8,7 +8,7 @@ import re
 from bot.commands.arguments import likeness
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.name_lookup import names_in
-from bot.orchestrator.repo_settings import settings_for
+from bot.state.repo_settings import settings_for
 from bot.vocabulary import RepoName
 
 _REFERENCE = re.compile(r"`?(?:([\w.-]+)/)?([\w.-]+)`?\s?(#[1-9][0-9]{0,9})[`>,;]*", re.ASCII)

@@ -10,7 +10,7 @@ from functools import cache, partial
 from typing import Any
 
 from bot.commands.catalogue import catalogue, row_named
-from bot.orchestrator import adoption, gates, mermaid, repo_settings
+from bot.orchestrator import adoption, gates, mermaid
 from bot.orchestrator.audience import Audience, Wording, other_end
 from bot.orchestrator.name_suggestion import nearest
 from bot.orchestrator.reply_limit import REPLY_BUDGET
@@ -31,6 +31,7 @@ from bot.record.message import (
 )
 from bot.record.mistake import MistakeKind
 from bot.record.observed import Lacks
+from bot.state import repo_settings
 from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words

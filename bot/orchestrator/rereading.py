@@ -11,12 +11,12 @@ from bot.cluster.history import Reading
 from bot.github.port import Call
 from bot.github.standing import standing_call
 from bot.orchestrator.incoming_text import brought, spoken_in
-from bot.orchestrator.repo_settings import all_aliases
 from bot.record import codec
 from bot.record.inbound import Actor, RelationChanged, Source, SweepDue, TextDue
 from bot.record.link import Link
 from bot.record.payload import Received
 from bot.state.model import State
+from bot.state.repo_settings import all_aliases
 from bot.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId, UserId
 
 WINDOW = 1_000

@@ -11,11 +11,11 @@ from itertools import product
 from bot.frozen import replace
 from bot.orchestrator.audience import Audience, other_end
 from bot.orchestrator.plan_work import listed_items, plan_work
-from bot.orchestrator.repo_settings import masters
 from bot.record.link import Origin
 from bot.state.claims import marked
 from bot.state.imports import SCANS, scanned
 from bot.state.model import LinkRecord, Proof, State
+from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.text.skills import digest
 from bot.vocabulary import IssueId, ItemKind, Permission, Relation, TextId

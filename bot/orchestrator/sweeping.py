@@ -6,14 +6,14 @@ it is proposed. It is proposed at the start of each term, since the last leader 
 
 from collections.abc import Iterator
 
-from bot.orchestrator import adoption, repo_settings
-from bot.orchestrator.repo_settings import level_of
+from bot.orchestrator import adoption
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record.inbound import SweepDue
-from bot.state import keys
+from bot.state import keys, repo_settings
 from bot.state.claims import CLAIMS
 from bot.state.model import State
 from bot.state.native import MIRRORED
+from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel, IssueId
 
 CHUNK = 200

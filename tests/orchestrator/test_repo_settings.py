@@ -6,11 +6,11 @@ from bot.config.document import parse_document
 from bot.config.policy import policy_hash, policy_in
 from bot.config.repository_file import read_file
 from bot.orchestrator.name_lookup import names_in
-from bot.orchestrator.repo_settings import label_of, level_of, masters, settings_for
 from bot.record.fact import InstallationObserved, RepositoryObserved, RepositoryRemoved
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import FilesRead, PolicyAdopted
 from bot.record.policy import ConfigFile, FileKind, FilePlace
+from bot.state.repo_settings import label_of, level_of, masters, settings_for
 from bot.vocabulary import (
     CheckLevel,
     InstallationId,

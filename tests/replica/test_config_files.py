@@ -10,8 +10,8 @@ from bot.lab.sandbox.check_records import CheckRun
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.records import Permissions
-from bot.orchestrator.repo_settings import level_of
 from bot.record.policy import PATHS, FileKind, FilePlace
+from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel, RepoName
 from tests.replica.village import Village, village_store
 

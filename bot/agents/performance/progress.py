@@ -6,7 +6,6 @@ from typing import Any, Self
 
 from bot.features.claims.ranking import ends, is_work
 from bot.frozen import dataclass
-from bot.orchestrator.repo_settings import masters
 from bot.record.entry import Committed
 from bot.record.link import Link
 from bot.record.payload import Payload
@@ -14,6 +13,7 @@ from bot.state import evolve, keys
 from bot.state.claims import CLAIMS, HOLDING, Stage, marked, not_planned, taken
 from bot.state.events import confirmed, state_of
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.state.table import Transient
 from bot.vocabulary import IssueId, ItemState, Relation
 

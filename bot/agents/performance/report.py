@@ -9,7 +9,7 @@ from bot.agents.performance.samples import Sample, Samples
 from bot.errors import UserMistake
 from bot.features.claims.ranking import ends, reached
 from bot.frozen import dataclass
-from bot.orchestrator.repo_settings import masters
+from bot.state.repo_settings import masters
 from bot.vocabulary import HOUR, IssueId
 
 AIM = 0.8

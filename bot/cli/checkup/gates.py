@@ -9,8 +9,8 @@ from bot.errors import Outage
 from bot.github.check_run import DEPENDENCIES
 from bot.github.fields import Fields, objects
 from bot.orchestrator.adoption import adopted
-from bot.orchestrator.repo_settings import level_of
 from bot.state.model import State
+from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel, InstallationId, RepoName
 
 

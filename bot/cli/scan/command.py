@@ -26,7 +26,7 @@ from bot.github.app_auth import ANONYMOUS, Token
 from bot.github.client import GithubkitClient
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.log_text import when
-from bot.orchestrator.repo_settings import masters
+from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.vocabulary import IssueId
 

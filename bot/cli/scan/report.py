@@ -9,9 +9,9 @@ from bot.features.claims.texts import why
 from bot.features.rollup.picture import picture
 from bot.insight.awareness import brief, sentence, signals
 from bot.orchestrator.audience import Audience
-from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.wording import day
 from bot.record.link import Link
+from bot.state.repo_settings import masters
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 

@@ -25,7 +25,6 @@ from bot.orchestrator.import_pages import Importer, Lists
 from bot.orchestrator.import_piece import Import, Job, source_at
 from bot.orchestrator.plan_work import listed_items
 from bot.orchestrator.recovery import recorded_at
-from bot.orchestrator.repo_settings import all_aliases
 from bot.record.inbound import (
     Actor,
     Inbound,
@@ -38,6 +37,7 @@ from bot.record.policy import OWNERS_HOME, FileKind, FilePlace
 from bot.state.deliveries import LATE
 from bot.state.imports import SCANS, Scan, scan_installation
 from bot.state.model import State
+from bot.state.repo_settings import all_aliases
 from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 
 REPOSITORIES = 8

@@ -13,8 +13,8 @@ from bot.dashboard.plan import ROWS, STATUSES, Plan, drafts, signal_row
 from bot.errors import UserMistake
 from bot.insight.awareness import brief, signals, signals_of
 from bot.orchestrator.recovery import recorded_at
-from bot.orchestrator.repo_settings import masters, masters_in_order
 from bot.orchestrator.wording import day
+from bot.state.repo_settings import masters, masters_in_order
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 LISTED = 100

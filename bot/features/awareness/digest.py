@@ -13,12 +13,12 @@ from bot.orchestrator.audience import Audience
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.failures import park
 from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.situation import Situation
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
 from bot.state.events import state_of
+from bot.state.repo_settings import masters
 from bot.state.silence import silent_until
 from bot.state.visibility import may_know
 from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemState

@@ -7,10 +7,10 @@ from bot.insight.signal import Concern, Line
 from bot.orchestrator.adoption import adopted
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.log_text import LogText, Sentence, when, who
-from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.wording import day, end_of, listed, minute
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.state.repo_settings import masters
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import FOREVER, Instant, IssueId
 

@@ -21,7 +21,6 @@ from bot.orchestrator.import_pages import BODIES
 from bot.orchestrator.incoming_text import is_imported
 from bot.orchestrator.proposal import Reach
 from bot.orchestrator.readers import ends
-from bot.orchestrator.repo_settings import level_of
 from bot.orchestrator.situation import Situation
 from bot.record.action import Action, Refresh
 from bot.record.detail import CheckKept, Details
@@ -29,6 +28,7 @@ from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, Re
 from bot.state import window
 from bot.state.imports import SCANS, progress
 from bot.state.model import State
+from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation

@@ -19,13 +19,13 @@ from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.ranking import is_work
 from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.repo_settings import masters
 from bot.orchestrator.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Provenance
 from bot.state.claims import CLAIMS, LAPSES, TERMINAL, Claim, Stage, taken
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, HOUR, Duration, Instant, Permission, Relation
 
 FOR_AGENTS, FOR_PEOPLE, LONGEST = HOUR, Duration(7 * DAY), Duration(30 * DAY)

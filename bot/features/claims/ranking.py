@@ -5,11 +5,11 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from itertools import islice
 
 from bot.frozen import dataclass
-from bot.orchestrator.repo_settings import masters
 from bot.record.link import Link
 from bot.state.claims import marked, taken
 from bot.state.events import state_of
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 
 COUNTED = 100

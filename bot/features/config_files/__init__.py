@@ -2,7 +2,7 @@
 
 ``ecosystem.yml`` in an owner's ``.github`` repository is for all repositories of that owner, ``.github/ecos.yml`` for
 the repository that it is in. A pull request that changes one gets a check.
-``bot/orchestrator/repo_settings.py`` says which settings apply where.
+``bot/state/repo_settings.py`` says which settings apply where.
 """
 
 from bot.features.config_files.check import CHECK, check, due, idle, settle, worded

@@ -27,7 +27,6 @@ from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.changes import Changes
 from bot.orchestrator.incoming_text import is_imported
-from bot.orchestrator.repo_settings import aliases_before
 from bot.orchestrator.situation import Situation
 from bot.record.action import Action, Aspect, Refresh
 from bot.record.detail import CheckKept
@@ -35,6 +34,7 @@ from bot.record.inbound import CheckAsked, Inbound
 from bot.record.policy import OWNERS_HOME, PATHS, Alias, FileKind
 from bot.state import window
 from bot.state.model import State
+from bot.state.repo_settings import aliases_before
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language
 

@@ -5,10 +5,11 @@ from collections.abc import Iterable, Iterator
 from bot.features.drafts.facts import Mark, Status
 from bot.features.drafts.table import seen_at
 from bot.frozen import dataclass
-from bot.orchestrator import adoption, repo_settings
+from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience, other_end
 from bot.orchestrator.plan_work import plan_work
 from bot.record.link import Link
+from bot.state import repo_settings
 from bot.state.claims import not_planned
 from bot.vocabulary import IssueId, ItemKind, ItemState
 

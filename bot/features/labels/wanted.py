@@ -10,12 +10,12 @@ from bot.orchestrator.audience import Audience
 from bot.orchestrator.changes import Changes
 from bot.orchestrator.proposal import Reach
 from bot.orchestrator.readers import ends
-from bot.orchestrator.repo_settings import label_of, settings_for
 from bot.orchestrator.situation import Situation
 from bot.record.action import Action, Aspect, Refresh
 from bot.record.inbound import Inbound
 from bot.state import window
 from bot.state.model import State
+from bot.state.repo_settings import label_of, settings_for
 from bot.state.visibility import may_know
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Relation

@@ -5,7 +5,7 @@ from operator import itemgetter
 
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.runs import RUNS, failing, shown_at
-from bot.orchestrator import adoption, repo_settings
+from bot.orchestrator import adoption
 from bot.orchestrator.changes import Changes
 from bot.orchestrator.situation import Situation
 from bot.record.action import Action, Refresh
@@ -17,6 +17,7 @@ from bot.record.inbound import (
     RepositoryChanged,
 )
 from bot.record.link import Link
+from bot.state import repo_settings
 from bot.state.claims import HOLDING, closed_by, taken
 from bot.state.model import State
 from bot.state.visibility import may_know

@@ -5,9 +5,9 @@ from collections.abc import Container, Iterator
 
 from bot.orchestrator.audience import other_end
 from bot.orchestrator.plan_work import is_work
-from bot.orchestrator.repo_settings import masters
 from bot.state.events import Change, EventSource, Transition, confirmed, state_of
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.vocabulary import IssueId, ItemState, RepoId
 
 PROGRESSED = "plan.progressed"

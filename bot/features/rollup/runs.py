@@ -6,7 +6,6 @@ Runs may arrive in any order, so those that passed are kept, too: an older one t
 from collections.abc import Iterator
 
 from bot.frozen import dataclass
-from bot.orchestrator import repo_settings
 from bot.orchestrator.audience import other_end
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.incoming_text import lane_of
@@ -15,7 +14,7 @@ from bot.orchestrator.situation import Situation
 from bot.record.fact import Fact, HeadObserved
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, RunSnapshot, WorkflowRan
 from bot.record.kind import kind
-from bot.state import keys
+from bot.state import keys, repo_settings
 from bot.state.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable

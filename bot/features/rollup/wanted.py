@@ -8,11 +8,12 @@ from bot.features.rollup.pin import Pin, PinEnded
 from bot.features.rollup.texts import TEXTS
 from bot.github.marker import digest
 from bot.github.task import Task
-from bot.orchestrator import adoption, repo_settings
+from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
 from bot.orchestrator.proposal import Reach, proposal
 from bot.record.action import Refresh
+from bot.state import repo_settings
 from bot.state.clock import is_ahead
 from bot.state.model import State
 from bot.text.templates import Markdown

@@ -4,10 +4,10 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from bot.insight.architecture.model import START_THE_BOT, Finding, Level, Setup, unchecked
-from bot.orchestrator.repo_settings import masters
 from bot.record.session import SessionId, Strategy
 from bot.state.circles import circles
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.state.sessions import MOST_LOGGED, SESSIONS, WARNING_SHARE, Session
 from bot.vocabulary import IssueId, ItemState, Relation
 
