@@ -20,8 +20,9 @@ from bot.app import open_ledger
 from bot.cluster.collector import resting_collector
 from bot.config.folder import token_in
 from bot.config.settings import read_settings
-from bot.features.claims.ranking import ranking
 from bot.orchestrator.recovery import recover
+from bot.work.order import open_items, sort_out
+from bot.work.status import for_readers
 
 PACES = {"one a second": 1, "no pause": 0}
 AIMED = 100
@@ -127,6 +128,7 @@ def _ranking(path: Path) -> dict[str, float]:
         state, spent = recover(ledger), []
         for _ in range(5):
             start = process_time()
-            ranking(state, frozenset(state.repositories))
+            work = for_readers(state, None)
+            sort_out(open_items(work), work)
             spent.append((process_time() - start) * 1e6 / len(state.items))
     return spread(spent)

@@ -13,6 +13,7 @@ from bot.config.policy import check_change, losses, policy_hash
 from bot.github.pacer import Pacer
 from bot.orchestrator.admission import admitted
 from bot.orchestrator.context import GOING, Context
+from bot.orchestrator.earlier_entries import began_before
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.leader import Leader
 from bot.orchestrator.limits import Limits
@@ -25,7 +26,7 @@ from bot.orchestrator.shell import Shell
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
-from bot.record.payload import Decided, PolicyAdopted, Received, Reconciled, cause_of
+from bot.record.payload import PolicyAdopted, Received, Reconciled, cause_of
 from bot.record.policy import Policy
 from bot.record.text import Place
 from bot.state.agents import bot_works_in
@@ -158,9 +159,7 @@ class Replica:
     async def upgrade(self) -> None:
         """List all issues again, once, if the log began before an import read all about them."""
         history, key = self._ports.history, f"upgrade:{COMPLETE_SINCE}"
-        decisions = (one for one in history.read() if one.entry.kind == codec.kind_of(Decided))
-        first = next((codec.decode(one.entry) for one in decisions), None)
-        if isinstance(first, Decided) and first.rules < COMPLETE_SINCE and not history.by_key(key):
+        if began_before(COMPLETE_SINCE, history) and not history.by_key(key):
             again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode(again, key)])
 

@@ -8,7 +8,6 @@ from immutables import Map
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.features.claims.offers import OFFERS, obstacle
-from bot.features.claims.ranking import Ranked, awaited
 from bot.features.claims.texts import why
 from bot.messaging.access import Access
 from bot.messaging.events.formats import timestamp
@@ -24,6 +23,9 @@ from bot.state.views import ref_of
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Permission, RepoId, TextId
+from bot.work.order import Ranked
+from bot.work.status import Standing, Status, Work
+from bot.work.texts import as_data
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +42,9 @@ class Caller:
     @property
     def state(self) -> State:
         return self.access.state()
+
+    def work(self) -> Work:
+        return Work(self.state, self.sees.__contains__, self.ports.now())
 
     def item(self, words: str) -> IssueId:
         """Raises UserMistake, the same for a hidden item as for one that does not exist."""
@@ -101,9 +106,8 @@ class Caller:
         return {"item": str(self.name(item)), "title": self.words(title)}
 
     async def ranked(self, one: Ranked) -> dict[str, Any]:
-        return (
-            await self.titled(one.item) | self.offer(one.item) | {"why": str(why(one, self.name))}
-        )
+        said = {"why": str(why(one, self.name))} | as_data(Standing(Status.READY), self.name)
+        return await self.titled(one.item) | self.offer(one.item) | said
 
     def offer(self, item: IssueId) -> dict[str, str]:
         one = OFFERS.of(self.state).get(item)
@@ -111,16 +115,16 @@ class Caller:
 
     def offers(self) -> list[IssueId]:
         """Those to this caller that it can take now."""
-        state = self.state
+        state, work = self.state, self.work()
         return sorted(
             item
             for item, one in OFFERS.of(state).items()
             if one.worker == str(self.holder) and item.repo in self.works
-            if not (obstacle(item, state) or awaited(item, state, self.sees))
+            if work.status(item) is Status.READY and not obstacle(item, state)
         )
 
     def status(self, item: IssueId) -> dict[str, Any]:
-        """Who has ``item``; without the token."""
+        """Who has ``item``, without the token. ``status`` is the stage of that; ``work_status`` that of the item."""
         known, claim = taken(item, self.state), CLAIMS.of(self.state).get(item)
         pull = known.pull if known and known.pull and known.pull.repo in self.sees else None
         return {
@@ -130,6 +134,7 @@ class Caller:
             **({"last_seen": timestamp(claim.seen)} if claim else {}),
             **({"until": timestamp(claim.until)} if claim and claim.until else {}),
             **({"pull_request": str(self.name(pull))} if pull else {}),
+            **as_data(self.work().standing(item), self.name, "work_status"),
         }
 
 

@@ -10,7 +10,6 @@ from bot.agents.caller import Caller
 from bot.agents.fitting import Entry, fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
-from bot.features.claims.ranking import awaited, reached, served
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
 from bot.github.port import Call
@@ -18,9 +17,9 @@ from bot.messaging.events.formats import timestamp
 from bot.orchestrator.audience import other_end
 from bot.record.session import TASK_KINDS, Note, NoteKind
 from bot.sessions.service import Sessions
-from bot.state.repo_settings import masters
 from bot.state.sessions import SESSIONS, board, sessions_at
-from bot.vocabulary import IssueId, ItemKind, Relation
+from bot.vocabulary import IssueId, ItemKind
+from bot.work.graph import reached
 
 MOST = 20
 """Items of each list."""
@@ -131,21 +130,17 @@ async def context(sessions: Sessions, caller: Caller, asked: tools.Context) -> t
         if state.links[link].confirmed
     )
     near = [(link, end) for link, end in ends if end.repo in caller.sees and end in state.items]
-    needed = (
-        end for link, end in near if link.relation is Relation.DEPENDS_ON and end == link.target
-    )
+    work = caller.work()
+    needed = (one.item for one in (*work.blockers(item), *work.dependencies(item)))
     pulls = (end for _, end in near if state.items[end].kind is ItemKind.PULL_REQUEST)
-    above = [*islice(reached(item, lambda one: served(one, state, caller.sees)), 1_000)]
-    plans = [*filter(masters(state).__contains__, above)]
-    parents = [
-        end for link, end in near if link.relation is Relation.PART_OF and end == link.target
-    ]
+    above = [*islice(reached(item, lambda one: (*work.served(one), *work.dependents(one))), 1_000)]
+    plans, parents = [*filter(work.masters.__contains__, above)], sorted(work.parents(item))
     result = {"ok": True} | await collect.item(item, text=True) | caller.status(item)
     result |= {
         "plan": [
             await collect.item(one, text=True) for one in [*dict.fromkeys(parents + plans)][:PLANS]
         ],
-        "blockers": await collect.items("blockers", (*awaited(item, state, caller.sees), *needed)),
+        "blockers": await collect.items("blockers", (*work.awaited(item), *needed)),
         "pull_requests": await collect.items("pull_requests", pulls),
         "decisions": await collect.decisions(item),
         "notes": [

@@ -17,11 +17,10 @@ from bot.agents.session_desk import SessionDesk
 from bot.agents.session_tools import LOCAL
 from bot.agents.tools import Result
 from bot.errors import Outage, UserMistake
-from bot.features.claims.acts import act
+from bot.features.claims.acts import act, forbidden, hindrances
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.ranking import awaited
 from bot.features.claims.texts import refusal
 from bot.frozen import replace
 from bot.messaging.access import Access
@@ -32,9 +31,11 @@ from bot.messaging.rpc.server import Handler, Who
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.sessions.service import Sessions
-from bot.state.claims import TERMINAL, Claim, deciding_pull, taken
+from bot.state.claims import TERMINAL, Claim, deciding_pull
 from bot.tasks import wait_for
 from bot.vocabulary import Duration, Index, IssueId
+from bot.work.order import Selection
+from bot.work.texts import reasons_words
 
 MOST_CLAIMS = 20
 """That one agent works on at a time; those in review do not count."""
@@ -93,15 +94,14 @@ class Desk:
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
 
     async def _next(self, caller: Caller, asked: tools.Next) -> Result:
-        (plan, repos), lasting = await scope(caller, asked), lasting_of(asked.lasting)
-        while (best := self._backlog.best(caller, plan, repos)) is not None:
+        (plan, wanted), lasting = await scope(caller, asked), lasting_of(asked.lasting)
+        while (best := self._backlog.best(caller, plan, wanted)) is not None:
             with self._backlog.asking(best.item):
                 described = await caller.ranked(best)  # first, so that GitHub delays no token
                 result = await self._take(caller, best.item, lasting)
             if not isinstance(result, WorkRefused):
-                return result | described
-        first = tools.Ready(asked.plan, asked.repository, 1)
-        counts = (await ready(self._backlog, caller, first))["counts"]
+                return described | result
+        counts = self._backlog.sorted(caller, plan, wanted).counts()
         held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
         message = (
             f"Nothing is ready for {caller.holder}: {held} taken or given back, {blocked} blocked."
@@ -127,13 +127,8 @@ class Desk:
         self, caller: Caller, item: IssueId, lasting: Duration | None
     ) -> Result | WorkRefused:
         others = [one for one, claim in caller.claims().items() if claim.until]
-        if caller.holder != TERMINAL:
-            if len(others) >= MOST_CLAIMS:
-                raise UserMistake(
-                    f"you hold {MOST_CLAIMS} claims: release some; `inbox` lists them"
-                )
-            if awaited(item, caller.state, caller.sees) and not taken(item, caller.state):
-                return WorkRefused(item, Reason.BLOCKED)
+        if caller.holder != TERMINAL and len(others) >= MOST_CLAIMS:
+            raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; `inbox` lists them")
         cause = await self._decide(
             caller, WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
         )
@@ -143,6 +138,8 @@ class Desk:
         also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
         if notes := NOTES.of(caller.state).get(item):
             also += f" Notes from earlier work: {len(notes)}; `context` has them."
+        if caller.holder == TERMINAL and (reasons := hindrances(item, caller.work())):
+            also += f" It is not ready: {reasons_words(reasons, caller.name)}."
         message = f"You hold {caller.name(item)} with token {token}.{also}"
         return {"ok": True, "message": message, "token": token} | caller.status(item)
 
@@ -208,7 +205,7 @@ class Desk:
                 call.item
             )
         result = await self._refused(caller, done)
-        if note and done.reason is Reason.NOT_HOLDER:
+        if note and done.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
         return result
 
@@ -219,7 +216,7 @@ class Desk:
         body, head = (self._calls.text(one, call.item) if one else None for one in (text, title))
         call = replace(call, text=body.id if body else None, title=head.id if head else None)
         tried = act(call, caller.state, caller.ports.now(), maintainer=call.by == TERMINAL)
-        refused = tried if isinstance(tried, WorkRefused) else None
+        refused = tried if isinstance(tried, WorkRefused) else forbidden(call, caller.work())
         texts = tuple(filter(None, (body, head)))
         if call.verb is Verb.FILE:
             return await self._calls.file(call, texts, refused)
@@ -228,13 +225,13 @@ class Desk:
         return refused or await self._calls.decide(call, *texts)
 
     async def _refused(self, caller: Caller, said: WorkRefused) -> Result:
-        lost = said.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED)
-        best = self._backlog.best(caller, None, caller.works) if lost else None
+        lost = said.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
+        best = self._backlog.best(caller, None, Selection(caller.works)) if lost else None
         own = SAME_NAME if lost and said.item in caller.claims() else ""
         return {
             "ok": False,
             "reason": said.reason.value,
-            "message": str(refusal(said, caller.name)) + own,
+            "message": str(refusal(said, caller.work(), caller.name)) + own,
             **caller.status(said.item),
             "next": await caller.ranked(best) if best else None,
         }

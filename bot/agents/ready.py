@@ -1,35 +1,39 @@
 """The tool ``ready``. It only reads, so it also answers from the data folder of a scan."""
 
 import asyncio
+from heapq import nsmallest
 
 from bot.agents import tools
 from bot.agents.backlog import Backlog
 from bot.agents.caller import Caller
-from bot.state.claims import taken
-from bot.vocabulary import IssueId, RepoId
+from bot.state.claims import CLAIMS
+from bot.text.skills import label_digest
+from bot.vocabulary import IssueId
+from bot.work.order import Selection
+from bot.work.status import TAKEN
 
 
 async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.Result:
-    plan, repos = await scope(caller, asked)
-    found, state = backlog.ranking(caller, plan).within(repos), caller.state
-    startable, blocked = found.startable, found.blocked
-    held = {one for one in (*(one.item for one in startable), *blocked) if taken(one, state)}
-    free = found.ready(state)
+    found, claims = backlog.sorted(caller, *await scope(caller, asked)), CLAIMS.of(caller.state)
+    free, counts = [*found.ready], found.counts()
     if own := {*caller.offers()}:
         free.sort(key=lambda one: one.item not in own)
+    held = nsmallest(asked.limit, found.having(*TAKEN), key=lambda one: (one not in claims, one))
     return {
         "ok": True,
-        "taken": [caller.status(one) for one in sorted(held)[: asked.limit]],
-        "counts": {"ready": len(free), "taken": len(held), "blocked": len({*blocked} - held)},
+        "taken": [*map(caller.status, held)],
+        "counts": counts,
         "ready": await asyncio.gather(*map(caller.ranked, free[: asked.limit])),
     }
 
 
 async def scope(
     caller: Caller, asked: tools.Ready | tools.Next
-) -> tuple[IssueId | None, frozenset[RepoId]]:
-    """The plan and the repositories that are asked for. Raises UserMistake."""
+) -> tuple[IssueId | None, Selection]:
+    """The plan, repositories and labels that are asked for. Raises UserMistake."""
     repos = caller.works
     if asked.repository:
         repos &= {await caller.access.repository(caller.grant, asked.repository)}
-    return caller.item(asked.plan) if asked.plan else None, repos
+    labels, without = (tuple(map(label_digest, one)) for one in (asked.label, asked.without_label))
+    wanted = Selection(None if repos == caller.sees else repos, labels, without)
+    return caller.item(asked.plan) if asked.plan else None, wanted

@@ -3,13 +3,13 @@
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache
 from itertools import groupby
 
 from bot.features.claims.offers import ALL_WORK, OFFERS, offered_to
-from bot.features.claims.ranking import Ranked, awaited, is_work, ranking, reached
 from bot.record.policy import TOP_LEVEL, Profile
 from bot.state.agents import PROFILES, profiles
-from bot.state.claims import CLAIMS, MARKS, deciding_pull, marked, taken
+from bot.state.claims import CLAIMS, MARKS, deciding_pull, marked
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.state.visibility import may_know
@@ -17,6 +17,9 @@ from bot.teams.fit import MOST_TASKS
 from bot.teams.model import Distances, Task, Worker
 from bot.text.skills import digest
 from bot.vocabulary import IssueId, RepoId
+from bot.work.order import Ranked, open_items, sort_out
+from bot.work.plan import scope
+from bot.work.status import Status, Work, for_readers, is_workable
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,18 +41,19 @@ class TeamInput:
 
     def __init__(self, state: State, candidates: Sequence[Candidate], *plans: IssueId) -> None:
         self._state, self.candidates = state, candidates
+        self._seen_by = cache(lambda sees: Work(state, sees.__contains__))
         named = (*state.policy.profiles, *PROFILES.of(state).values())
         self.names = {digest(skill): skill for one in named for skill, _ in one.skills}
         self.scopes = {plan: _scope(plan, state) for plan in plans}
-        scope = set[IssueId]().union(*self.scopes.values())
-        ready = [one for one in _ready(state) if one.item in scope]
+        within = set[IssueId]().union(*self.scopes.values())
+        ready = [one for one in _ready(state) if one.item in within]
         self.left_out = len(ready[MOST_TASKS:])
         self.items = {str(ref_of(state, one.item)): one.item for one in ready[:MOST_TASKS]}
         equals = groupby(ready[:MOST_TASKS], Ranked.urgency)
         ranks = (rank for rank, (_, group) in enumerate(equals) for _ in group)
         self.tasks = [*map(self._task, self.items, ranks)]
-        self.offers = {item: one.worker for item, one in OFFERS.of(state).items() if item in scope}
-        self.workers = self.workers_with([one for one in OFFERS.of(state) if one not in scope])
+        self.offers = {item: one.worker for item, one in OFFERS.of(state).items() if item in within}
+        self.workers = self.workers_with([one for one in OFFERS.of(state) if one not in within])
 
     def workers_with(self, offered: Collection[IssueId]) -> list[Worker]:
         """The ``offered`` items count against capacity."""
@@ -60,11 +64,11 @@ class TeamInput:
         state, item = self._state, self.items[name]
         marks = marked(item, state).marks
         skills = frozenset((*marks.skills, *(one for one in marks.labels if one in self.names)))
-        blocking = {one.repo for one in awaited(item, state, state.repositories)}
         barred = frozenset(
             one.profile.name
             for one in self.candidates
-            if blocking & one.sees or item in one.released
+            if item.repo in one.sees
+            if item in one.released or self._seen_by(one.sees).status(item) is not Status.READY
         )
         return Task(name, str(item.repo), skills, rank, offered_to(item, state), barred)
 
@@ -100,14 +104,14 @@ def _held(state: State, offered: Collection[IssueId]) -> list[tuple[str, IssueId
     return [
         (name, item)
         for name, item in held
-        if is_work(item, state) and deciding_pull(item, state) is None
+        if is_workable(item, state) and deciding_pull(item, state) is None
     ]
 
 
 def _scope(plan: IssueId, state: State) -> Collection[IssueId]:
     if plan == ALL_WORK:
         return state.items
-    return {plan, *reached(plan, lambda one: awaited(one, state, state.repositories))}
+    return {plan, *scope(plan, for_readers(state, None))}
 
 
 def _worker(candidate: Candidate, load: int) -> Worker:
@@ -122,10 +126,8 @@ def _ready(state: State) -> list[Ranked]:
     views = defaultdict[frozenset[RepoId], set[RepoId]](set)
     for repo in state.repositories:
         views[frozenset(one for one in state.repositories if may_know(state, one, repo))].add(repo)
-    found = (
-        one
-        for seen, repos in views.items()
-        for one in ranking(state, seen).startable
-        if one.item.repo in repos and not taken(one.item, state)
-    )
+    found = list[Ranked]()
+    for seen, repos in views.items():
+        work = Work(state, seen.__contains__)
+        found += sort_out((one for one in open_items(work) if one.repo in repos), work).ready
     return sorted(found, key=Ranked.order)

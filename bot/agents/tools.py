@@ -15,6 +15,7 @@ from bot.messaging.rpc.wire import Method
 
 Plan = Annotated[str, Meta(max_length=300, description="only work for this issue")]
 Repository = Annotated[str, Meta(max_length=200, description="only work in this repository")]
+Labels = Annotated[tuple[str, ...], Meta(max_length=20)]
 Token = Annotated[int, Meta(ge=1, le=2**53, description="from next or claim")]
 Lasting = Annotated[str, Meta(max_length=20, description="longest silence: 30m, 2h, 3d")]
 
@@ -25,6 +26,8 @@ class Ready(Arguments, frozen=True):
     plan: Plan | None = None
     repository: Repository | None = None
     limit: Annotated[int, Meta(ge=1, le=100)] = 10
+    label: Labels = ()
+    without_label: Labels = ()
 
 
 class Next(Arguments, frozen=True):
@@ -33,6 +36,8 @@ class Next(Arguments, frozen=True):
     plan: Plan | None = None
     repository: Repository | None = None
     lasting: Lasting | None = None
+    label: Labels = ()
+    without_label: Labels = ()
 
 
 class Claim(Arguments, frozen=True):

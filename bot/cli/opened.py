@@ -20,6 +20,7 @@ from bot.config.settings import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
+from bot.orchestrator.earlier_entries import with_entries
 from bot.orchestrator.log_text import when
 from bot.orchestrator.recovery import recover, refuse_newer
 from bot.orchestrator.scan_view import scan_view
@@ -119,7 +120,7 @@ def opened(
                 f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.",
                 err=True,
             )
-        yield Opened(history, scan_view(state, history.text))
+        yield Opened(history, scan_view(with_entries(state, history)))
 
 
 def _beginning(history: Reading) -> str:

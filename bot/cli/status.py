@@ -21,6 +21,8 @@ from bot.state.imports import scanned
 from bot.state.repo_settings import masters
 from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
 from bot.vocabulary import IssueId, RepoId
+from bot.work.plan import progress
+from bot.work.texts import as_data
 
 
 @click.command("status")
@@ -108,7 +110,11 @@ def _show_item(found: Opened, item: IssueId, as_json: bool) -> None:
     }
     row = item_status(found.state, item, concerns)
     if as_json:
-        show_json(_with_words(plain(row), found))
+        audience = found.audience()
+        done = progress(item, audience.work)
+        work = as_data(audience.work.standing(item), audience.short) if row.seen else {}
+        counts = {"progress": {"done": done.done, "total": done.total, "dropped": done.dropped}}
+        show_json(_with_words(plain(row), found) | {"status": None, "reasons": []} | work | counts)
         return
     messages = (StatusShown(item), WhyShown(item)) if row.links else (StatusShown(item),)
     show(replies.reply(messages, found.audience()))

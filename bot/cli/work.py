@@ -53,6 +53,10 @@ NOTE = click.Option(["--note"], callback=_text, help="For the next worker; - rea
 SCOPE = (
     click.Argument(["plan"], required=False),
     click.Option(["--repository"], metavar="REPO", help="Only work in this repository."),
+    click.Option(["--label"], metavar="NAME", multiple=True, help="Only issues with all of these."),
+    click.Option(
+        ["--without-label"], metavar="NAME", multiple=True, help="None with one of these."
+    ),
 )
 
 
@@ -66,7 +70,7 @@ def _command(
             _follow(environment, given["after"], as_json)
         try:
             asked = from_plain(
-                method.params, {key: one for key, one in given.items() if one is not None}
+                method.params, {key: one for key, one in given.items() if one not in (None, ())}
             )
         except ValueError as error:
             raise click.UsageError(str(error)) from None
@@ -138,7 +142,7 @@ def _said(result: Result) -> Iterator[str]:
 
 
 def _ready(result: Result) -> Iterator[str]:
-    yield ", ".join(f"{count} {name}" for name, count in result["counts"].items())
+    yield ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in result["counts"].items())
     for name, line in (("ready", _ranked), ("taken", _status)):
         if result[name]:
             yield f"\n{name.capitalize()}"
@@ -158,10 +162,10 @@ def _inbox(result: Result) -> Iterator[str]:
 
 def _context(result: Result) -> Iterator[str]:
     yield from _entry(result)
-    if result["status"]:
+    if result["status"] or result.get("reasons"):
         yield _status(result)
     for name, entries in result.items():
-        if isinstance(entries, list) and entries:
+        if isinstance(entries, list) and entries and name != "reasons":
             yield f"\n{name.replace('_', ' ').capitalize()}"
             yield from (indent(line, "  ") for one in entries for line in _entry(one))
     if result["left_out"]:
@@ -190,6 +194,8 @@ def _title(one: Result) -> str:
 
 def _status(one: Result) -> str:
     words = [one[name] for name in ("item", "status", "holder", "pull_request") if one.get(name)]
+    if not one.get("status") and one.get("reasons"):
+        words += [one["work_status"], "; ".join(one["reasons"])]
     words += [f"token {one['token']}"] if "token" in one else []
     words += [
         f"{name.replace('_', ' ')} {minute(one[name])}"

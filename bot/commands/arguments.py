@@ -37,6 +37,8 @@ class Slot(Enum):
     DRAFT = "<draft>"
     REASON = "<reason>"
     WHAT = "<what>"
+    LABEL = "--label <name>"
+    WITHOUT_LABEL = "--without-label <name>"
 
 
 KEYWORDS = {
@@ -47,9 +49,13 @@ KEYWORDS = {
     "auto-update": Slot.AUTO,
     "since": Slot.SINCE,
     "stop": Slot.STOP,
+    "label": Slot.LABEL,
+    "without-label": Slot.WITHOUT_LABEL,
     **{purpose.value: Slot.PURPOSE for purpose in Purpose},
 }
 """Written bare or as an option: ``as uses``, ``--as uses``, ``--as=uses``."""
+
+_REPEATED = (Slot.LABEL, Slot.WITHOUT_LABEL)
 
 RELATION_WORDS = 4
 """Words of a relation, at most: ``met en œuvre par``."""
@@ -83,6 +89,8 @@ class Arguments:
     draft: DraftId | None = None
     what: str | None = None
     reason: Remark | None = None
+    label: tuple[str, ...] | None = None
+    without_label: tuple[str, ...] | None = None
 
     def slots(self) -> frozenset[Slot]:
         """The slots that are filled."""
@@ -135,7 +143,7 @@ class Filling:
         return Refusal(Mistake(kind, word.start, word.end, self.command, suggestion))
 
     def take_named(self, slot: Slot, keyword: Word) -> None:
-        if slot in self.filled.slots():
+        if slot in self.filled.slots() and slot not in _REPEATED:
             raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
         if slot in (Slot.PURPOSE, Slot.AUTO, Slot.STOP):
             self._take_flag(slot, keyword)
@@ -143,7 +151,11 @@ class Filling:
         if self.at == len(self.words):
             raise self.refusal(MistakeKind.MISSING_ARGUMENT, keyword, slot.value)
         word = self.words[self.at]
-        if slot is Slot.LASTING:
+        if slot in _REPEATED:
+            self.at += 1
+            field_name = slot.name.lower()
+            setattr(self.filled, field_name, (*(getattr(self.filled, field_name) or ()), word.text))
+        elif slot is Slot.LASTING:
             self.filled.lasting = self._duration()
             if self.filled.lasting is None:
                 raise self.refusal(MistakeKind.BAD_DURATION, word)

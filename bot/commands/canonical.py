@@ -30,6 +30,12 @@ def lasting_for(lasting: Duration | None) -> Words:
     return ("for", f"{lasting // HOUR}h" if rest else f"{days}d")
 
 
+def labels(option: str, names: tuple[str, ...]) -> Words:
+    return tuple(
+        word for name in names for word in (option, f"'{name}'" if '"' in name else f'"{name}"')
+    )
+
+
 def remark(said: Remark | None) -> Words:
     return () if said is None else (said.words,)
 

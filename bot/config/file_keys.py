@@ -14,6 +14,7 @@ from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 SHARED = (
     *("repositories", "master_issues", "relation_words"),
     *("blocked_label", "language", "checks", "propose_updates"),
+    *("hold_labels", "notify_when_free"),
 )
 """The keys that each kind of file may have."""
 SERVER_ONLY = ("owners", "trust", "adopted", "agents", "people")
@@ -145,6 +146,17 @@ class FileKeys:
                     raise written.mistake(f"GitHub takes at most {LONGEST_LABEL} characters")
                 return str(written.value)
         return None
+
+    def hold_labels(self) -> tuple[str, ...] | None:
+        """An empty list is no hold label at all."""
+        written, found = self.table["hold_labels"], []
+        with self.caught():
+            for one in written.rows('[wontfix, "on hold"]'):
+                with self.caught():
+                    if len(name := one.text()) > LONGEST_LABEL:
+                        raise one.mistake(f"GitHub takes at most {LONGEST_LABEL} characters")
+                    found.append(name)
+        return None if written.value is None else tuple(found)
 
     def levels(self) -> Levels:
         """One level for all repositories, or a mapping of repositories and ``default``."""

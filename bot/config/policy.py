@@ -44,6 +44,8 @@ def policy_in(document: Entry) -> Policy:
         adopted=tuple(_adopted(keys, owners)),
         checks=keys.levels(),
         propose_updates=keys.flag("propose_updates") is not False,
+        hold_labels=keys.hold_labels(),
+        notify_when_free=bool(keys.flag("notify_when_free")),
         agents=agents,
         profiles=profiles_in(keys, agents),
     )
@@ -88,11 +90,18 @@ def losses(before: Policy, after: Policy) -> Iterator[str]:
         yield f"`blocked_label` was {quoted(before.blocked_label)}: ecos takes that label off"
 
 
+_LATER_KEYS = (
+    *(b'"profiles":[]', b'"propose_updates":true'),
+    *(b'"hold_labels":null', b'"notify_when_free":false'),
+)
+"""With their defaults they are left out of the hash, so that older files keep theirs."""
+
+
 def policy_hash(policy: Policy) -> str:
     """Identifies a policy in the log and in every decision that followed it."""
     written = codec.dump(policy)
-    for unused in (b',"profiles":[]', b',"propose_updates":true'):  # older files keep their hash
-        written = written.replace(unused, b"")
+    for unused in _LATER_KEYS:
+        written = written.replace(b"," + unused, b"")
     return sha256(written).hexdigest()
 
 

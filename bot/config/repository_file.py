@@ -44,6 +44,8 @@ def read_file(
         keys.language(),
         keys.levels(),
         keys.flag("propose_updates"),
+        keys.hold_labels(),
+        keys.flag("notify_when_free"),
     )
     if not keys.mistakes and len(codec.dump(settings)) > MOST_SETTINGS:
         keys.mistakes.append(

@@ -21,7 +21,7 @@ class Theory(StrEnum):
 
     HEADING = "heading"
     TASK = "task"
-    """An entry of a checklist."""
+    """An entry of a checklist, or of a plain list of work."""
     REFERENCE = "reference"
     """A plain line that names other items."""
 
@@ -60,6 +60,7 @@ class WorkFact:
     visibility: Visibility
     pull_request: bool = False
     body: str = ""
+    not_planned: bool = False
 
 
 @dataclass(frozen=True, slots=True)

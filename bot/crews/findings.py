@@ -33,8 +33,8 @@ class Found:
 
 
 def counts(work: WorkFact) -> bool:
-    """False for a pull request that was closed without being merged, since it implements nothing."""
-    return not (work.pull_request and work.state is ItemState.CLOSED)
+    """False for what was dropped, since it implements nothing."""
+    return not (work.not_planned or (work.pull_request and work.state is ItemState.CLOSED))
 
 
 def findings(brief: Brief, pairs: Iterable[Pair]) -> tuple[Found, ...]:

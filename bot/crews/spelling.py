@@ -20,6 +20,8 @@ TEXT_LIMIT = 1_000_000
 _SHOWN = 60
 """How much of an invalid value an error message shows, in code points."""
 _NAMES = {str: "a string", int: "a whole number", bool: "true or false", NoneType: "null"}
+_OPTIONAL = "not_planned"
+"""Stored briefs lack this key, and older workers refuse it. So it is written only where it is true."""
 
 Noun = TypeVar("Noun")
 
@@ -30,7 +32,11 @@ class Misspelt(ValueError):
 
 def brief_text(brief: Brief) -> str:
     """Not escaped to ASCII, since a text full of emoji would then exceed :data:`TEXT_LIMIT`."""
-    return json.dumps(asdict(brief), ensure_ascii=False, separators=(",", ":"))
+    data = asdict(brief)
+    for one in data["work"]:
+        if not one[_OPTIONAL]:
+            del one[_OPTIONAL]
+    return json.dumps(data, ensure_ascii=False, separators=(",", ":"))
 
 
 def brief_of(text: str) -> Brief:
@@ -115,12 +121,12 @@ def _noun(kind: type[Noun], value: object, path: str) -> Noun:
     if not isinstance(value, dict):
         _refuse(path, "an object with " + ", ".join(map(_shown, names)), _shown(value))
     for name in names:
-        if name not in value:
+        if name not in value and name != _OPTIONAL:
             _refuse(path, f"the key {_shown(name)}", "none")
     for key in value:
         if key not in names:
             _refuse(path, "no keys but " + ", ".join(map(_shown, names)), _shown(key))
-    return kind(**{name: _any(hints[name], value[name], f"{path}.{name}") for name in names})
+    return kind(**{name: _any(hints[name], value[name], f"{path}.{name}") for name in value})
 
 
 def _shown(value: object) -> str:

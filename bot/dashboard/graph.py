@@ -62,8 +62,10 @@ def _chosen(plan: Plan, path: Sequence[IssueId]) -> list[IssueId]:
 
 def _node(row: Data, *, critical: bool) -> Data:
     item = row["item"]
-    status = row["stage"] if row["status"] == "in progress" else row["status"]
-    note = " · ".join(filter(None, ("critical" if critical else "", status, row["by"])))
+    under_way = row["status"] == "in progress"
+    status = (row["stage"] or row["work_status"]) if under_way else row["status"]
+    marks = "critical" if critical else "", status, "indirect" if row["indirect"] else "", row["by"]
+    note = " · ".join(filter(None, marks))
     number = f"#{item['number']}"
     name = _fitted(item["name"].removesuffix(number), LINE - 4 - len(number)) + number
     return row | {

@@ -21,7 +21,7 @@ from bot.state import snapshot
 from bot.state.imports import scanned
 from bot.state.model import State
 from bot.tasks import wait_for
-from bot.vocabulary import Index, Instant, IssueId, TextId
+from bot.vocabulary import Index, Instant, IssueId
 
 SHORT = 2_000
 """Entries that are replayed in a thread."""
@@ -78,17 +78,8 @@ class Past:
         return await in_thread(snapshot.load, saved)
 
 
-def looking_back(viewer: Viewer, then: State, at: Instant, erased: set[TextId]) -> Viewer:
-    """``viewer`` in the state ``then``, with only the items that they see today, under today's names and titles.
-
-    ``erased`` collects the texts that are asked for and no longer exist.
-    """
-
-    def words(text: TextId) -> str | None:
-        if (found := viewer.audience.words(text)) is None:
-            erased.add(text)
-        return found
-
+def looking_back(viewer: Viewer, then: State, at: Instant) -> Viewer:
+    """``viewer`` in the state ``then``, with only the items that they see today, under today's names and titles."""
     today = viewer.audience.state
     now = {
         one: known for one in then.items if (known := today.items.get(today.moved.get(one, one)))
@@ -99,4 +90,4 @@ def looking_back(viewer: Viewer, then: State, at: Instant, erased: set[TextId]) 
     for repo, home in today.repositories.items():
         state.repositories = state.repositories.set(repo, home)
     seen = seen_by(state, today.repositories)
-    return replace(viewer, audience=replace(viewer.audience, state=seen, words=words, now=at))
+    return replace(viewer, audience=replace(viewer.audience, state=seen, now=at))

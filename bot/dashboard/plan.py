@@ -2,13 +2,13 @@
 
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import asdict, replace
+from itertools import chain
 
 from markdown_it import MarkdownIt
 
 from bot.dashboard.page import Data, Viewer, iso
 from bot.features.checks.findings import findings
 from bot.features.checks.report import report
-from bot.features.claims.ranking import awaited, is_work, ranking, reached
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
 from bot.features.rollup.picture import picture
@@ -16,37 +16,39 @@ from bot.features.rollup.runs import RUNS, failing
 from bot.insight.awareness import sentence, silenced_in, silencing
 from bot.insight.forecast import forecast, trend
 from bot.insight.signal import Signal
-from bot.state.claims import not_planned, taken
-from bot.state.repo_settings import level_of, masters
+from bot.state.claims import taken
+from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId
+from bot.work.graph import reached
+from bot.work.status import Why, ending
+from bot.work.texts import as_data
 
 ROWS = 25
 """Rows of a list on the page of a master issue."""
 NAMED = 5
 """Items that one row names."""
-STATUSES = ("waiting", "in progress", "ready", "done", "indirect")
-"""``indirect``: no work of the master issue, but its work waits for it."""
+STATUSES = ("waiting", "in progress", "on hold", "ready", "done", "dropped")
+INDIRECT = "indirect"
+"""The list of the open items that are no work of the master issue, but that its work waits for."""
 
 
 class Plan:
     def __init__(self, master: IssueId, viewer: Viewer) -> None:
         self.master, self.viewer, self.audience = master, viewer, viewer.audience
         self.picture = shown = picture(master, viewer.audience)
-        self._seen = {*filter(self.audience.may_name, self.audience.state.repositories)}
         self._since = {wait.item: wait.since for wait in shown.waits}
-        lists = self._since, shown.in_progress, shown.ready, shown.done
+        ended = (chain(*pieces) for pieces in (shown.done, shown.dropped))
+        lists = self._since, shown.in_progress, shown.on_hold, shown.ready, *ended
         self.status = {one: STATUSES[nth] for nth, items in enumerate(lists) for one in items}
         self.blockers = {wait.item: wait.blockers for wait in shown.waits}
-        ahead = [*shown.awaited]
-        for one in ahead:
-            if one not in self.status:
-                self.status[one] = "indirect"
-                self.blockers[one] = tuple(link.target for link in self.audience.blockers(one))
-                ahead += self.blockers[one]
+        work = self.audience.work
+        self._own = {*reached(master, lambda one: map(work.original, work.work_of(one)))}
         name = self.audience.state.repositories[master.repo].snapshot.name
         self.path = f"/masters/{name}/{master.number}"
 
     def having(self, status: str) -> list[IssueId]:
+        if status == INDIRECT:
+            return [one for one in self.picture.open if one not in self._own]
         return [one for one, its in self.status.items() if its == status]
 
     def summary(self) -> Data:
@@ -56,11 +58,7 @@ class Plan:
         return {
             "item": self.viewer.item(self.master),
             "path": self.path,
-            "done": shown.finished,
-            "total": shown.total,
-            "waiting": len(shown.waits),
-            "in_progress": len(shown.in_progress),
-            "ready": shown.startable,
+            **shown.counts(),
             "longest_wait": self.row(shown.waits[0].item) if shown.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
             "forecast": asdict(said) | dates,
@@ -70,10 +68,12 @@ class Plan:
         """It names the first blockers, and all that are ``drawn``."""
         state, blockers = self.audience.state, self.blockers.get(item, ())
         held = taken(item, state) if self.audience.open(item) else None
-        status = self.status.get(item, "indirect")
+        status = self.status.get(item, INDIRECT)
         return {
             "item": self.viewer.item(item),
-            "status": "not planned" if not_planned(item, state) else status,
+            "status": "not planned" if ending(item, state) is Why.NOT_PLANNED else status,
+            **as_data(self.audience.work.standing(item), self.audience.short, "work_status"),
+            "indirect": self.audience.open(item) and item not in self._own,
             "stage": held.stage.value.replace("-", " ") if held else None,
             "by": held.by if held else None,
             "pull": self.viewer.item(held.pull) if held and held.pull else None,
@@ -87,20 +87,13 @@ class Plan:
         return {"rows": [*map(self.row, items[:ROWS])], "more": len(items[ROWS:])}
 
     def ready(self) -> Data:
-        """What ``ecos ready`` lists for the master issue, then what it does not follow: issues in checklists."""
-        state = self.audience.state
-        found = dict.fromkeys(one.item for one in ranking(state, self._seen, self.master).startable)
-        skipped = found.keys() | masters(state)
-        rest = (one for one in self.status if one not in skipped and is_work(one, state))
-        free = (one for one in rest if not awaited(one, state, self._seen))
-        return self.rows([one for one in (*found, *free) if not taken(one, state)])
+        return self.rows(self.picture.ready)
 
     def working(self) -> Data:
         """What somebody has taken, of the work and of all that it waits for."""
-        state = self.audience.state
-        below = reached(self.master, lambda one: awaited(one, state, self._seen))
-        items = filter(self.audience.open, {*self.status, *below})
-        return self.rows(sorted(one for one in items if taken(one, state)))
+        return self.rows(
+            sorted(one for one in self.picture.open if taken(one, self.audience.state))
+        )
 
     def silences(self) -> Data:
         found = silenced_in(self.master, self.audience)
@@ -118,10 +111,10 @@ class Plan:
     def checks(self) -> Data:
         """Of open pull requests that are work, or close some; first those that wait."""
         state = self.audience.state
-        work = {one for one, status in self.status.items() if status != "indirect"}
-        work.update(held.pull for held in self.picture.taken.values() if held.pull)
-        pulls = [one for one in work if state.items[one].is_open_pull]
-        pulls.sort(key=lambda one: (not failing(state, one), not self.audience.blocked(one), one))
+        work, model = self._own.intersection(self.picture.open), self.audience.work
+        work.update([pull for one in work for pull in model.near(one).closed_by])
+        pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
+        pulls.sort(key=lambda one: (not failing(state, one), not model.blockers(one), one))
         return {"rows": [*map(self._check, pulls[:ROWS])], "more": len(pulls[ROWS:])}
 
     def _check(self, pull: IssueId) -> Data:

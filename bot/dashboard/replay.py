@@ -12,25 +12,31 @@ from immutables import Map
 
 from bot.cluster.history import Reading
 from bot.cluster.reader import LedgerReader
+from bot.features.rollup.picture import picture
 from bot.features.rollup.runs import RUNS
-from bot.orchestrator.audience import other_end
-from bot.orchestrator.plan_work import is_work
+from bot.orchestrator.audience import Audience, other_end
+from bot.orchestrator.earlier_entries import with_entries
 from bot.orchestrator.recovery import recover
+from bot.orchestrator.scan_view import counting_unknown
 from bot.state import snapshot
-from bot.state.claims import HOLDING
+from bot.state.imports import scanned
 from bot.state.model import State
+from bot.state.plans import TRACKED
 from bot.vocabulary import Index, IssueId, RepoId
+from bot.work.changes import TABLES
 
 
 def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
-    """It has ``master``, what is linked to it, and the work and blockers of those in turn."""
-    state, items = recover(ledger, upto), {master}
-    ahead = [other_end(link, master) for link in state.links_at(master)]
-    while ahead:
-        if (item := ahead.pop()) not in items:
-            items.add(item)
-            ahead += (other_end(one, item) for one in state.links_at(item) if is_work(one, item))
-    return only(state, items)
+    """It has what is linked to ``master``, and what the status and the rank of its work depend on."""
+    state = with_entries(recover(ledger, upto), ledger)
+    view = counting_unknown(state) if scanned(state) else state.branch()
+    TRACKED.put(view, master, True, None)
+    audience = Audience(view, lambda _: None, "")
+    picture(master, audience)
+    read = {master, *audience.work.consulted}
+    return only(
+        state, read.union(other_end(link, one) for one in read for link in state.links_at(one))
+    )
 
 
 def only(state: State, items: Collection[IssueId]) -> State:
@@ -40,13 +46,14 @@ def only(state: State, items: Collection[IssueId]) -> State:
         setattr(part, name, getattr(state, name))
     part.items = Map({one: state.items[one] for one in items if one in state.items})
     part.since = Map({one: state.since[one] for one in items if one in state.since})
+    part.own = Map({key: own for key, own in state.own.items() if key[0] in items})
     part.moved = Map({one: to for one, to in state.moved.items() if to in items})
     part.links_of = Map(
         (one, tuple(link for link in state.links_at(one) if other_end(link, one) in items))
         for one in items
     )
     part.links = Map({one: state.links[one] for links in part.links_of.values() for one in links})
-    for table in (*HOLDING, RUNS):
+    for table in (*TABLES, TRACKED, RUNS):
         rows = table.of(state)
         kept = Map({one: rows[one] for one in items if one in rows})
         part.tables = part.tables.set(table.name, kept)

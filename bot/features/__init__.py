@@ -11,6 +11,7 @@ from bot.features.labels import LABELS
 from bot.features.links import LINKS
 from bot.features.mute import MUTE
 from bot.features.native import NATIVE
+from bot.features.plans import PLANS
 from bot.features.rollup import ROLLUP
 from bot.features.sessions import SHARING
 from bot.features.suggestions import SUGGESTIONS
@@ -33,4 +34,5 @@ FEATURES: tuple[Feature, ...] = (
     AWARENESS,
     SUGGESTIONS,
     IMPORTS,
+    PLANS,
 )

@@ -51,10 +51,12 @@ def _found(
 ) -> Iterator[Signal | None]:
     yield from concerns.circles(items, work)
     yield from (concerns.closed_parent(one, work) for one in parents)
-    yield from (concerns.unblocked(one, work) for one in items)
+    for item in items:
+        yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
     for item in planned:
         if item in work.masters:
             yield from (concerns.stalled_path(item, work), concerns.scope(item, work))
+            yield concerns.closable(item, work)
         else:
             yield from (concerns.unowned(item, work), concerns.stale(item, work))
 
@@ -121,7 +123,7 @@ def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]
-    if signal.rule not in (Concern.STALE, Concern.ORPHAN):
+    if signal.rule not in (Concern.STALE, Concern.ORPHAN, Concern.CLOSABLE):
         names = Markdown(", ").join(map(audience.name, evidence[:NAMED]))
         rest = signal.figures[0] - NAMED if len(evidence) >= NAMED else 0
         values["names"] = say.some(names=names, rest=rest)

@@ -1,18 +1,20 @@
-"""The eight awareness rules. docs/awareness.md gives their conditions."""
+"""The awareness rules. docs/awareness.md gives their conditions."""
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from functools import cache
 from itertools import pairwise
 
-from bot.insight.open_work import OpenWork, components, prerequisites
+from bot.insight.open_work import OpenWork
 from bot.insight.signal import Concern, Signal
 from bot.orchestrator.audience import other_end
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
-from bot.state.circles import circle_through
-from bot.state.claims import LAPSES, MOST_LAPSES, marked
+from bot.state.circles import circle_through, components
+from bot.state.claims import LAPSES, MOST_LAPSES, Stage, marked
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
+from bot.work.plan import can_be_closed, progress
+from bot.work.status import Status, is_dropped
 
 GRACE = 3 * DAY
 """Longer than a weekend."""
@@ -25,12 +27,7 @@ SCOPE_DAYS, SCOPE_ITEMS, SCOPE_SHARE = 28, 3, 0.2
 
 def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
     """One signal for all of the items that wait for one another, as blockers or as parts."""
-
-    @cache
-    def steps(item: IssueId) -> dict[IssueId, Link]:
-        found = prerequisites(item, work.audience, work.masters)
-        return {one: link for one, link in found if work.audience.open(one)}
-
+    steps = cache(work.model.awaited)
     for group in components(filter(steps, items), steps, {}):
         if len(group) == 1 or not any(one in items for one in group):
             continue
@@ -40,9 +37,9 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
             Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__
         )
         assert path is not None, "all members reach one another"
-        links = [steps(one)[other] for one, other in pairwise(path)]
+        links = [work.link(one, other) for one, other in pairwise(path)]
         since = max(work.state.links[link].since for link in links)
-        of_parts = all(link.relation is Relation.PART_OF for link in links)
+        of_parts = all(other in work.model.parts(one) for one, other in pairwise(path))
         others = (path[::-1] if of_parts else path)[1:-1]
         yield Signal(Concern.CIRCLE, first, since, others, (len(others), int(of_parts)), len(group))
 
@@ -50,12 +47,33 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
 def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
     if work.audience.open(parent):
         return None
-    parts = sorted({one for one in work.around(parent).parts if parent in work.around(one).parents})
-    if not parts:
+    links = work.model.parts(parent)
+    if not (parts := sorted(filter(work.audience.open, links))):
         return None
-    linked = min(work.linked(one, Relation.PART_OF, parent) for one in parts)
+    linked = min(work.state.links[links[one]].since for one in parts)
     since = max(work.since(parent), linked)
     return Signal(Concern.CLOSED_PARENT, parent, since, (*parts,), (len(parts),), len(parts))
+
+
+def dropped(item: IssueId, work: OpenWork) -> Signal | None:
+    """Only at the item that states the dependency: its parts wait with it."""
+    own = (one.item for one in work.model.blockers(item) if one.of == item)
+    if not (gone := tuple(one for one in own if is_dropped(one, work.state))):
+        return None
+    since = min(max(work.since(one), work.linked(item, one)) for one in gone)
+    weight = 1 + len(work.around(item).dependents)
+    return Signal(Concern.DROPPED, item, since, gone, (len(gone),), weight)
+
+
+def closable(master: IssueId, work: OpenWork) -> Signal | None:
+    if not can_be_closed(master, work.model):
+        return None
+    since = max(map(work.since, (master, *work.of_master(master))))
+    return Signal(Concern.CLOSABLE, master, since, (), (progress(master, work.model).total,))
+
+
+def _is_held(item: IssueId, work: OpenWork) -> bool:
+    return work.model.status(item) is Status.ON_HOLD
 
 
 def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
@@ -65,21 +83,20 @@ def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
     if has_worker := work.has_worker(first):
         since = Instant(max(work.moved(first), work.ready(first)) + WEEK)
     else:
-        links = (link for link in work.state.links_at(first) if other_end(link, first) == path[1])
-        since = max(work.ready(first), min(work.state.links[link].since for link in links))
+        since = max(work.ready(first), work.linked(path[1], first))
     figures = len(path) - 1, int(has_worker)
     return Signal(Concern.CRITICAL_PATH, first, since, (master, *path[1:]), figures, len(path))
 
 
 def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
     around = work.around(item)
-    if around.blockers or not around.ended:
+    if around.blockers or not around.ended or _is_held(item, work):
         return None
     last = max(around.ended, key=work.since)
     ended = work.since(last)
-    if work.moved(item) > ended + ECHO or not work.is_finished(last):
+    if work.moved(item) > ended + ECHO:
         return None
-    if work.linked(item, Relation.DEPENDS_ON, last) > ended + ECHO:
+    if work.linked(item, last) > ended + ECHO:
         return None  # it never waited
     days, weight = (work.now - ended) // DAY, 1 + len(around.dependents)
     return Signal(Concern.UNBLOCKED, item, Instant(ended + GRACE), (last,), (days,), weight)
@@ -87,13 +104,14 @@ def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
 
 def unowned(item: IssueId, work: OpenWork) -> Signal | None:
     around = work.around(item)
-    if around.blockers or around.parts or work.has_worker(item):
+    reasons = work.model.standing(item).reasons
+    if any(one.taken is None or one.taken.stage is not Stage.STUCK for one in reasons):
         return None
     waiting, lapses = around.dependents, LAPSES.of(work.state).get(item, 0)
     urgent = marked(item, work.state).marks.priority < USUAL_PRIORITY
     if not waiting and not urgent and lapses < MOST_LAPSES:
         return None
-    wanted = min((work.linked(one, Relation.DEPENDS_ON, item) for one in waiting), default=0)
+    wanted = min((work.linked(one, item) for one in waiting), default=0)
     since = Instant(max(work.ready(item), 0 if urgent else wanted) + GRACE)
     figures = len(waiting), int(urgent)
     return Signal(Concern.UNOWNED, item, since, waiting, figures, 1 + len(waiting))
@@ -101,7 +119,7 @@ def unowned(item: IssueId, work: OpenWork) -> Signal | None:
 
 def stale(item: IssueId, work: OpenWork) -> Signal | None:
     around = work.around(item)
-    if around.blockers or around.parts:
+    if around.blockers or around.parts or _is_held(item, work):
         return None
     moved = max(work.moved(item), work.ready(item))
     days = (work.now - moved) // DAY

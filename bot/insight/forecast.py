@@ -5,9 +5,9 @@ that of the last change to its text, and people who begin with ecos link many ol
 """
 
 from bisect import bisect_right
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import lru_cache
+from functools import lru_cache, partial
 from graphlib import CycleError, TopologicalSorter
 from typing import NamedTuple
 
@@ -23,13 +23,12 @@ from bot.insight.bootstrap import (
     days_until,
     pace_at,
 )
-from bot.insight.open_work import prerequisites
 from bot.orchestrator.audience import Audience
-from bot.orchestrator.plan_work import plan_work
 from bot.orchestrator.wording import day
-from bot.state.claims import not_planned
-from bot.state.repo_settings import masters
-from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
+from bot.vocabulary import DAY, Instant, IssueId
+from bot.work.graph import reached
+from bot.work.plan import progress
+from bot.work.status import is_dropped
 
 Waits = dict[IssueId, dict[IssueId, bool]]
 """For each item, the open ones that it waits for: true for a blocker, false for a part."""
@@ -72,9 +71,9 @@ class History(NamedTuple):
     kept: tuple[int, ...]
 
     def at(self, end: int) -> tuple[int, int]:
-        """Closed and total at the end of a day, as a roll-up counts them."""
-        closed = bisect_right(self.finished, end) + bisect_right(self.dropped, end)
-        return closed, bisect_right(self.opened, end)
+        """Done and total at the end of a day, as a roll-up counts them."""
+        total = bisect_right(self.opened, end) - bisect_right(self.dropped, end)
+        return bisect_right(self.finished, end), total
 
 
 class Past(NamedTuple):
@@ -90,8 +89,9 @@ def forecast(master: IssueId, audience: Audience) -> Forecast:
     """The forecast on the day of ``audience.now``, from the items that the audience may see."""
     if not audience.open(master):
         return Forecast("No forecast: the issue is not open.")
-    direct, tasks = plan_work(master, audience)
-    work = _with_parts(direct, master, audience)
+    found = progress(master, audience.work)
+    direct, tasks = found.items, found.tasks
+    work = {*reached(master, partial(_below, master, audience))}
     left, unticked = set(filter(audience.open, work)), sum(not task.ticked for task in tasks)
     if not left and not unticked:
         return Forecast("No forecast: no work is open.")
@@ -102,7 +102,7 @@ def forecast(master: IssueId, audience: Audience) -> Forecast:
         return Forecast("No forecast: items wait for one another in a circle.")
     today = (audience.now or audience.state.recorded_at) // DAY
     counts = len(left), unticked, len(waits.keys() - left - {master})
-    said = _forecast(_history(work, audience), today, counts, chain)
+    said = _forecast(_history(zip(work), audience), today, counts, chain)
     if not (below := work - direct):
         return said
     more = f"{len(below & left):,} open, {len(below - left):,} closed"
@@ -112,8 +112,9 @@ def forecast(master: IssueId, audience: Audience) -> Forecast:
 
 def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Week]:
     """The last ``weeks`` weeks, oldest first; the last one ends now. Checklists have no dates, and count as today."""
-    work, tasks = plan_work(master, audience)
-    history, ticked = _history(work, audience), sum(bool(task.ticked) for task in tasks)
+    found = progress(master, audience.work)
+    pieces, tasks = (one.items for one in found.pieces if one.items), found.tasks
+    history, ticked = _history(pieces, audience), sum(bool(task.ticked) for task in tasks)
     now = audience.now or audience.state.recorded_at
     ends = (Instant(now - 7 * DAY * back) for back in reversed(range(weeks)))
     counts = ((end, *history.at(end // DAY)) for end in ends)
@@ -138,46 +139,42 @@ def past_forecasts(history: History, today: int) -> Iterator[Past]:
             yield Past(made, size, due, bisect_right(history.finished, due) >= done + size)
 
 
-def _history(work: set[IssueId], audience: Audience) -> History:
+def _history(pieces: Iterable[Sequence[IssueId]], audience: Audience) -> History:
+    """Each of ``pieces`` begins with its first item, and ends with its last."""
     state = audience.state
     opened, finished, dropped, kept = lists = [list[int]() for _ in History._fields]
-    for one in work:
-        item = state.items[one]
-        opened.append(item.created_at // DAY)
-        if item.state is not ItemState.OPEN:
-            ended = state.since.get(one, item.updated_at) // DAY
-            unmerged = item.kind is ItemKind.PULL_REQUEST and item.state is ItemState.CLOSED
-            if unmerged or not_planned(one, state):
-                dropped.append(ended)
-                continue
+    for items in pieces:
+        opened.append(min(state.items[one].created_at for one in items) // DAY)
+        ended = max(state.since.get(one, state.items[one].updated_at) for one in items) // DAY
+        if all(is_dropped(one, state) for one in items):
+            dropped.append(ended)
+            continue
+        if not any(map(audience.open, items)):
             finished.append(ended)
         kept.append(opened[-1])
     return History(*(tuple(sorted(days)) for days in lists))
 
 
-def _with_parts(work: set[IssueId], master: IssueId, audience: Audience) -> set[IssueId]:
-    """``work`` and its parts at any depth, open or not."""
-    found, unseen, plans = {master, *work}, list(work), masters(audience.state)
-    while unseen:
-        for one, link in prerequisites(unseen.pop(), audience, plans):
-            if link.relation is not Relation.DEPENDS_ON and one not in found:
-                found.add(one)
-                unseen.append(one)
-    return found - {master}
+def _below(master: IssueId, audience: Audience, item: IssueId) -> set[IssueId]:
+    """The work of ``item``, open or not. Other master issues may coordinate each other."""
+    work = audience.work
+    found = progress(item, work).items if work.work_of(item) else set()
+    peers = (
+        work.masters - work.parts(item).keys() if item != master and item in work.masters else ()
+    )
+    return found.difference(peers)
 
 
 def _waits(left: set[IssueId], audience: Audience) -> Waits:
     """For the items of ``left``, and for what they wait for in turn."""
     waits: Waits = {}
-    unseen, plans = list(left), masters(audience.state)
+    unseen, work = list(left), audience.work
     while unseen:
         item = unseen.pop()
         if item not in waits:
-            on = waits[item] = {}
-            for one, link in prerequisites(item, audience, plans):
-                if audience.open(one):
-                    on[one] = on.get(one) or link.relation is Relation.DEPENDS_ON
-            unseen += on
+            blockers = {one.item for one in work.blockers(item)}
+            waits[item] = {one: one in blockers for one in work.awaited(item)}
+            unseen += waits[item]
     return waits
 
 

@@ -1,25 +1,23 @@
-"""The open work that an audience may see, as a graph. Only what is asked for is read, and each item once."""
+"""What the awareness rules ask about open work, besides the model: times, chains and habits."""
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Iterable
 
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience, other_end
-from bot.orchestrator.plan_work import is_work, plan_work
+from bot.orchestrator.audience import Audience
 from bot.record.link import Link
-from bot.state.claims import CLAIMS, marked, not_planned
-from bot.state.repo_settings import masters
-from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.state.circles import components
+from bot.state.claims import CLAIMS, marked
+from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
+from bot.work.plan import progress
+from bot.work.status import is_done
 
-Steps = Callable[[IssueId], Iterable[IssueId]]
 HABIT_DAYS, HABIT_ITEMS, HABIT_SHARE = 365, 10, 85
-_FROM_WAITER = {Relation.DEPENDS_ON: True, Relation.COORDINATES: True, Relation.PART_OF: False}
-"""The relations that order work, and whether their source is the item that waits."""
 
 
 @dataclass(frozen=True, slots=True)
 class Around:
-    """The neighbours of an item. ``blockers``, ``dependents`` and ``parts`` are open; ``ended``: closed dependencies.
+    """The neighbours of an item. ``dependents`` and ``parts`` are open; ``ended``: its dependencies that are done.
 
     ``parents``: what it is part of, open or not. ``parts`` includes what implements or closes it.
     """
@@ -36,7 +34,7 @@ class OpenWork:
     """``watched``: the repositories of which ecos hears, and in which people can work."""
 
     def __init__(self, audience: Audience) -> None:
-        self.audience, self.state = audience, audience.state
+        self.audience, self.state, self.model = audience, audience.state, audience.work
         self.now = audience.now or self.state.recorded_at
         self.seen = {repo for repo in self.state.repositories if audience.may_name(repo)}
         self.watched = {
@@ -44,7 +42,7 @@ class OpenWork:
             for repo, known in self.state.repositories.items()
             if repo in self.seen and known.installation is not None and not known.snapshot.archived
         }
-        self.masters = {one for one in masters(self.state) if one.repo in self.seen}
+        self.masters = self.model.masters
         self._around: dict[IssueId, Around] = {}
         self._work: dict[IssueId, set[IssueId]] = {}
         self._chains: dict[IssueId, tuple[int, int, IssueId]] = {}
@@ -52,31 +50,32 @@ class OpenWork:
         self._habits: dict[tuple[RepoId, ItemKind], int] | None = None
 
     def around(self, item: IssueId) -> Around:
-        if (known := self._around.get(item)) is not None:
-            return known
-        state, found = self.state, defaultdict[str, list[IssueId]](list)
-        for link in state.links_of.get(item, ()):
-            other = state.items.get(other_end(link, item))
-            if other is None or other.id.repo not in self.seen:
-                continue
-            role = _role(link, item, other.state is ItemState.OPEN)
-            if role and state.links[link].confirmed:
-                found[role].append(other.id)
-        known = self._around[item] = Around(**{role: tuple(found[role]) for role in found})
+        if (known := self._around.get(item)) is None:
+            model, known_items = self.model, self.state.items
+            closers = [*filter(known_items.__contains__, model.near(item).closed_by)]
+            below = (one for one in (*model.work_of(item), *closers) if one in known_items)
+            needed = (one.item for one in model.dependencies(item))
+            known = self._around[item] = Around(
+                blockers=tuple(one.item for one in model.blockers(item)),
+                dependents=tuple(model.dependents(item)),
+                ended=tuple(one for one in needed if is_done(one, self.state)),
+                parts=(*model.open_work(item), *filter(model.is_open, closers)),
+                closed_parts=tuple(one for one in below if not model.is_open(one)),
+                parents=tuple(filter(known_items.__contains__, model.parents(item))),
+            )
         return known
 
     def of_master(self, master: IssueId) -> set[IssueId]:
         """Its work as the roll-up counts it, open or not."""
         if master not in self._work:
-            self._work[master] = plan_work(master, self.audience)[0]
+            self._work[master] = progress(master, self.model).items
         return self._work[master]
 
     def awaited(self, item: IssueId) -> list[IssueId]:
         """Its open blockers and parts, without master issues: each has signals of its own."""
-        if item in self.masters:
-            return [*filter(self.audience.open, self.of_master(item) - self.masters)]
         around = self.around(item)
-        return [one for one in around.blockers + around.parts if one not in self.masters]
+        found = dict.fromkeys(filter(self.model.is_open, around.blockers + around.parts))
+        return [one for one in found if one not in self.masters]
 
     def under(self, plans: Iterable[IssueId]) -> set[IssueId]:
         """``plans`` and all that they wait for."""
@@ -111,8 +110,17 @@ class OpenWork:
         """Since when it has its state, or else its last update."""
         return self.state.since.get(item) or self.state.items[item].updated_at
 
-    def linked(self, source: IssueId, relation: Relation, target: IssueId) -> Instant:
-        return self.state.links[Link(source, relation, target)].since
+    def link(self, item: IssueId, awaited: IssueId) -> Link:
+        """The link because of which ``item`` waits, or waited, for ``awaited``."""
+        model = self.model
+        needed = (*model.blockers(item), *model.dependencies(item))
+        links = {one.item: one.link for one in reversed(needed)}
+        below = {**model.near(item).closed_by, **model.work_of(item)}
+        same = (below[one] for one in model.stood_for(awaited) if one in below)
+        return links.get(awaited) or next(same)
+
+    def linked(self, item: IssueId, awaited: IssueId) -> Instant:
+        return self.state.links[self.link(item, awaited)].since
 
     def ready(self, item: IssueId) -> Instant:
         """Since when an item without blockers can start."""
@@ -131,11 +139,6 @@ class OpenWork:
         is_pull = state.items[item].is_open_pull
         return is_pull or item in CLAIMS.of(state) or bool(marked(item, state).marks.assignees)
 
-    def is_finished(self, item: IssueId) -> bool:
-        known = self.state.items[item]
-        done = ItemState.CLOSED if known.kind is ItemKind.ISSUE else ItemState.MERGED
-        return known.state is done and not not_planned(item, self.state)
-
     def habit(self, item: IssueId) -> int | None:
         """Within how many days its repository closes most items of its kind; ``None`` with too few of them."""
         if self._habits is None:
@@ -150,58 +153,3 @@ class OpenWork:
                 if len(days) >= HABIT_ITEMS
             }
         return self._habits.get((item.repo, self.state.items[item].kind))
-
-
-def prerequisites(
-    item: IssueId, audience: Audience, plans: Collection[IssueId]
-) -> Iterator[tuple[IssueId, Link]]:
-    """Its visible blockers and parts as `ecos ready` counts them, open or not. ``plans`` may coordinate each other."""
-    state = audience.state
-    for link in state.links_of.get(item, ()):
-        if _FROM_WAITER.get(link.relation) is not (link.source == item):
-            continue
-        other = other_end(link, item)
-        if link.relation is Relation.COORDINATES and item in plans and other in plans:
-            continue
-        if other in state.items and audience.readable(other) and state.links[link].confirmed:
-            yield other, link
-
-
-def _role(link: Link, item: IssueId, is_open: bool) -> str | None:
-    """The field of ``Around`` for the other end."""
-    if link.relation is Relation.DEPENDS_ON:
-        if link.source == item:
-            return "blockers" if is_open else "ended"
-        return "dependents" if is_open else None
-    if is_work(link, item):
-        return "parts" if is_open else "closed_parts"
-    return "parents" if link.relation is Relation.PART_OF else None
-
-
-def components(
-    starts: Iterable[IssueId], steps: Steps, low: dict[IssueId, int]
-) -> Iterator[list[IssueId]]:
-    """Tarjan's strongly connected components, each after those that it leads to. Skips and adds to those in ``low``."""
-    done = 2**62
-    for start in starts:
-        if start in low:
-            continue
-        low[start], stack = 0, [start]
-        path = [(start, 0, iter(steps(start)))]
-        while path:
-            item, place, onward = path[-1]
-            for one in onward:
-                if one not in low:
-                    low[one] = len(stack)
-                    path.append((one, len(stack), iter(steps(one))))
-                    stack.append(one)
-                    break
-                low[item] = min(low[item], low[one])
-            else:
-                path.pop()
-                if low[item] < place:
-                    low[path[-1][0]] = min(low[path[-1][0]], low[item])
-                    continue
-                group, stack[place:] = stack[place:], []
-                low.update(dict.fromkeys(group, done))
-                yield group

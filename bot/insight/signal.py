@@ -11,9 +11,11 @@ class Concern(StrEnum):
     """The ids of the awareness rules, the most urgent first."""
 
     CIRCLE = "circle"
+    DROPPED = "dropped"
     CRITICAL_PATH = "critical-path"
     UNBLOCKED = "unblocked"
     CLOSED_PARENT = "closed-parent"
+    CLOSABLE = "closable"
     UNOWNED = "unowned"
     SCOPE = "scope"
     STALE = "stale"
@@ -25,6 +27,8 @@ FIGURES = {
     Concern.CRITICAL_PATH: ("waiting", "has_worker"),
     Concern.UNBLOCKED: ("days",),
     Concern.CLOSED_PARENT: ("parts",),
+    Concern.DROPPED: ("dropped",),
+    Concern.CLOSABLE: ("total",),
     Concern.UNOWNED: ("waiting", "urgent"),
     Concern.SCOPE: ("added", "closed"),
     Concern.STALE: ("days", "usual_days"),

@@ -4,24 +4,30 @@ Pure. Everything that a thread shows of an item goes through here, so that nothi
 gap.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
+from bot.record.fact import PlanEntry
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.session import SessionId
 from bot.state.circles import Onward, onward
 from bot.state.model import State
+from bot.state.plans import ENTRIES
 from bot.state.repo_settings import settings_for
 from bot.state.sessions import Contents
 from bot.state.silence import silent_until
 from bot.state.visibility import may_name
 from bot.text.escape import escaped, quoted
+from bot.text.outline import task_words
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
+from bot.work.status import Work
 
+TASK_WORDS = 200
+"""Code points of an entry of a checklist that are kept."""
 _WITHOUT_TRACE = {"https://github.com": "https://redirect.github.com"}
 """Links to this host leave no entry in the timeline of their target. GitHub Enterprise Server has no such host."""
 
@@ -43,6 +49,20 @@ class Audience:
     named: set[RepoId] = field(default_factory=set, compare=False)
     titled: set[IssueId] = field(default_factory=set, compare=False)
     sessions: Mapping[Message, Contents] = field(default_factory=dict, compare=False)
+    _work: list[Work] = field(default_factory=list, compare=False, init=False)
+
+    @property
+    def work(self) -> Work:
+        """What is done, blocked and ready for these readers."""
+        if not self._work:
+            self._work.append(Work(self.state, self.may_name, self.now))
+        return self._work[0]
+
+    def tasks(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
+        """The words of these ``entries`` of ``plan``; an ellipsis for each once they are erased."""
+        source = self.words(ENTRIES.of(self.state)[plan].text) if entries else None
+        words = task_words(source, TASK_WORDS) if source else {}
+        return [words.get(one.start, "…") for one in entries]
 
     @property
     def language(self) -> Language:
@@ -71,26 +91,10 @@ class Audience:
             and (self.state.links[link].confirmed or not confirmed)
         ]
 
-    def blockers(self, item: IssueId) -> Iterator[Link]:
-        """The links to open items that block ``item`` and that the readers may see."""
-        # Called for every item of a roll-up, and most links do not block: the cheap checks come first.
-        for link in self.state.links_of.get(item, ()):
-            if (
-                link.relation is Relation.DEPENDS_ON
-                and link.source == item
-                and self.open(link.target)
-                and self.readable(link.target)
-                and self.state.links[link].confirmed
-            ):
-                yield link
-
     def onward(self, relation: Relation) -> Onward:
         """Returns the function from an item to the items that it has ``relation`` to and that the readers may see."""
         steps = onward(self.state, relation)
         return lambda item: filter(self.readable, steps(item))
-
-    def blocked(self, item: IssueId) -> bool:
-        return any(self.blockers(item))
 
     def open(self, item: IssueId) -> bool:
         return self.state_of(item) is ItemState.OPEN

@@ -67,7 +67,8 @@ class _Watch:
 class Context:
     """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, or when its clock was
     set back after that. ``inbounds``: what each waiting cause received; ``leaving``: those of them after which texts
-    may be erased. ``surveyed``: whether GitHub has said where the App is installed since the start. ``shut_out`` is
+    may be erased. ``surveyed``: whether GitHub has said where the App is installed since the start. ``upgrading``: see
+    ``earlier_entries.py``. ``shut_out`` is
     called with an installation that gives no token, ``clock_set_back`` when all waits must start again. ``broken`` is
     done when this replica must end.
     """
@@ -87,7 +88,7 @@ class Context:
         self.leaving: set[str] = set()
         self.stopping = False
         self.delays = Delays()
-        self.surveyed = False
+        self.surveyed = self.upgrading = False
         self.notices = Notices(ports.warn)
         self.shut_out: Callable[[InstallationId], None] = lambda _: None
         self.clock_set_back: Callable[[], None] = lambda: None

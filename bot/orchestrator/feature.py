@@ -12,6 +12,7 @@ from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.changes import LastRule
 from bot.orchestrator.command_answer import Meaning
 from bot.orchestrator.feature_worker import FeatureWorker
+from bot.orchestrator.follow_up import FollowUp
 from bot.orchestrator.log_text import Sentence
 from bot.orchestrator.needs import Needs
 from bot.orchestrator.proposal import Preview
@@ -70,5 +71,7 @@ class Feature:
     last_rules: tuple[LastRule, ...] = ()
     """What it must do on GitHub after a decision. They are called last, with the state before and after; but not
     for a new comment that changes at most the ``updated_at`` of its item."""
+    follow_ups: tuple[FollowUp, ...] = ()
+    """What it must do when the status of an item changes through others, which no single decision reads."""
     events: tuple[EventSource, ...] = ()
     """What other programs hear of it."""

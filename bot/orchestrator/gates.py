@@ -4,6 +4,7 @@ Pure. Only pull requests count that the readers of the thread may know of.
 """
 
 from collections.abc import Iterable, Iterator
+from itertools import permutations
 
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.command_answer import Answer, Speaker, right_in
@@ -16,6 +17,8 @@ from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
+from bot.work.graph import reached
+from bot.work.status import Work, for_readers, merge_grounds
 
 WAIVING = Permission.WRITE
 """The right that ``/ecos waive`` needs."""
@@ -28,7 +31,7 @@ def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
     """
     return [
         pull
-        for pull in _waiting(link, state)
+        for pull in dict.fromkeys(_waiting(link, state))
         if level_of(state, pull.repo) is CheckLevel.GATE
         and state.repositories[pull.repo].installation is not None
         and may_know(state, pull.repo, where)
@@ -39,28 +42,39 @@ def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
 
 
 def _waiting(link: Link, state: State) -> Iterator[IssueId]:
-    """What waits because of ``link``: its source, and what closes that."""
+    """What waits because of ``link``: items, their parts, and what closes these."""
     record = state.links.get(link)
     own = record is not None and any(one.origin == Origin(link.source) for one in record.live)
     if record is None or not (record.confirmed or own):
         return
-    if link.relation is Relation.DEPENDS_ON:
+    work = for_readers(state, None)
+    for start in _waiters(link, work):
+        for item in (start, *reached(start, work.parts)):
+            yield from (item, *work.near(item).closed_by)
+
+
+def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
+    """The items to which ``link`` gives a dependency, or passes one on."""
+
+    def needs_any(item: IssueId) -> bool:
+        return any(map(work.needs, (item, *work.ancestors(item))))
+
+    closing = link.relation is Relation.CLOSES and needs_any(link.target)
+    if closing or link.relation is Relation.DEPENDS_ON:
         yield link.source
-        for one in state.links_at(link.source):
-            closes = one.relation is Relation.CLOSES and one.target == link.source
-            if closes and state.links[one].confirmed:
-                yield one.source
-    elif link.relation is Relation.CLOSES:
-        further = (one for one in state.links_at(link.target) if one.source == link.target)
-        if any(one.relation is Relation.DEPENDS_ON for one in further):
-            yield link.source
+    for one, other in permutations((link.source, link.target)):
+        if work.parts(one).get(other) == link and (needs_any(one) or work.needs(other)):
+            yield other
+        if work.near(one).named.get(other) == link:
+            yield from (item for item in work.needed_by(other) if work.needs(item)[other] == link)
 
 
 def keys_for(links: Iterable[Link], where: RepoId, state: State) -> Iterator[str]:
     """The keys that a decision reads if it may remove ``links``."""
     for link in links:
         pulls = held(link, where, state)
-        for item in (link.source, link.target, *pulls) if pulls else ():
+        read = (one for pull in pulls for one in merge_grounds(pull, state))
+        for item in (link.source, link.target, *read) if pulls else ():
             yield keys.item_key(item)
 
 

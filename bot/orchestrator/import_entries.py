@@ -29,6 +29,7 @@ from bot.state.imports import SCANS
 from bot.state.kept import own_comment
 from bot.state.model import State
 from bot.text.mentions import most_mentions
+from bot.text.outline import most_boxes
 from bot.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 
 TEXTS = 100
@@ -38,7 +39,7 @@ MENTIONS = TARGET_LIMIT * 4 // 5
 
 @dataclass(frozen=True, slots=True)
 class _Due:
-    """A text to read, how many items it may name, and the text itself if the log lacks it."""
+    """A text to read, how many items and boxes it may have, and the text itself if the log lacks it."""
 
     text: ListedText
     mentions: int
@@ -84,7 +85,8 @@ class Entries:
             item = work.state.items.get(IssueId(work.repo, number))
             if item is not None and item.body is not None and self._may_read(Origin(item.id)):
                 text = ListedText(Origin(item.id), item.body, item.author, item.updated_at)
-                due.append(_Due(text, most_mentions(work.context.words(item.body) or "")))
+                words = work.context.words(item.body) or ""
+                due.append(_Due(text, most_mentions(words) + most_boxes(words)))
         await self._texts("bodies", due, step)
 
     async def comments(self, page: Sequence[CommentRead], step: ImportStep | None = None) -> None:

@@ -33,6 +33,7 @@ from bot.record.listed import ImportStep, Query
 from bot.state import imports
 from bot.state.imports import ITEMS
 from bot.text.mentions import most_mentions
+from bot.text.outline import most_boxes
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
 BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
@@ -99,7 +100,7 @@ class Importer:
 
     async def _items(self, page: Sequence[ItemRead], step: ImportStep) -> None:
         work, known, changed = self.work, self.work.state.items, self.work.changed
-        naming = [one for one in page if most_mentions(one.body or "")]
+        naming = [one for one in page if one.body and _may_say_more(one, one.body)]
         if changed is None:
             bodies = tuple(one.number for one in naming)
             relatives = tuple(one.relatives for one in page if one.relatives.related)
@@ -251,3 +252,8 @@ _READERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
     REVIEW_COMMENTS: listing.read_review_comments,
     PULLS: listing.read_heads,
 }
+
+
+def _may_say_more(item: ItemRead, body: str) -> bool:
+    """Whether it may name items, or list work."""
+    return bool(most_mentions(body) or (item.kind is ItemKind.ISSUE and most_boxes(body)))

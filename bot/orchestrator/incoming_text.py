@@ -40,6 +40,7 @@ from bot.record.link import Origin
 from bot.record.listed import PageListed
 from bot.state.agents import bot_works_in
 from bot.state.model import State
+from bot.state.plans import ENTRIES
 from bot.vocabulary import InstallationId, Instant, IssueId, RepoId, TextId, UserId
 
 
@@ -50,8 +51,8 @@ class IncomingText:
     ``commands``: commands that ``by`` added are carried out. ``edited``: ``by`` changed a text; ``replaced`` is the
     text before, absent where GitHub did not send it. ``late``: a newer version of the text came before. ``owed``: this
     webhook says who changed the words, which came with somebody else's webhook before. So the words are known, and
-    their author is new. ``unrecorded``: the state has no statement at ``origin``, and it is no edit of a comment. Such
-    a text can be ignored if it has no links or commands. ``newer``: a comment changed after its known version.
+    their author is new. ``unrecorded``: the state has no statement or entries of it, and it is no edit of a comment.
+    Such a text can be ignored if it has no links or commands. ``newer``: a comment changed after its known version.
     """
 
     origin: Origin
@@ -246,7 +247,7 @@ def _body(
     owed = rewriting and (statement is None or statement.provenance.by != by.id)
     if (late or item.body == old) and not owed and not opening:
         return ()
-    at, new = item.updated_at, statement is None
+    at, new = item.updated_at, statement is None and item.id not in ENTRIES.of(known)
     return (IncomingText(origin, item.body, old, by, at, opening, late, owed, unrecorded=new),)
 
 

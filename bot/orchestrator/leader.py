@@ -9,6 +9,7 @@ from typing import Any, assert_never
 from bot.orchestrator.action_worker import ActionWorker
 from bot.orchestrator.context import Context
 from bot.orchestrator.decision_worker import DecisionWorker
+from bot.orchestrator.earlier_entries import lacks_entries
 from bot.orchestrator.erase_worker import EraseWorker
 from bot.orchestrator.failures import park, restarted
 from bot.orchestrator.feature_worker import FeatureWorker
@@ -102,6 +103,7 @@ class Leader:
         context.scheduler.start(self._deciding.run())
         if self._taking_over:
             return
+        context.upgrading = lacks_entries(context.history, context.state)
         for work in (self._importing, self._acting, self._reconciling, EraseWorker(context)):
             context.scheduler.start(work.run())
         for feature in self._features:

@@ -11,6 +11,7 @@ from bot.orchestrator.audience import Audience, other_end
 from bot.record.link import Link
 from bot.text.plain import shortened
 from bot.vocabulary import IssueId
+from bot.work.status import Status
 
 STEPS = 2
 NODES = 40
@@ -25,6 +26,8 @@ _CLASSES = """\
   classDef open fill:#dafbe1,stroke:#1a7f37,color:#1f2328
   classDef done fill:#ddd6fe,stroke:#8250df,color:#1f2328
   classDef blocked fill:#ffebe9,stroke:#cf222e,color:#1f2328"""
+_DROPPED = "  classDef dropped fill:#eaeef2,stroke:#6e7781,color:#1f2328"
+_CLASS_OF = {one: one.value for one in (Status.DONE, Status.DROPPED, Status.BLOCKED)}
 
 
 def neighbourhood(item: IssueId, audience: Audience) -> list[IssueId]:
@@ -51,24 +54,19 @@ def drawing(
     links: Iterable[Link],
     audience: Audience,
     says: Callable[[Link], str] = lambda _: "",
-    blocked: Callable[[IssueId], bool] | None = None,
 ) -> str:
-    """A Mermaid block with ``nodes`` and those ``links`` that join two of them, each with what it ``says``.
-
-    ``blocked``: which open items are shown as blocked; without it, those that wait for any.
-    """
-    blocked = blocked or audience.blocked
+    """A Mermaid block with ``nodes`` and those ``links`` that join two of them, each with what it ``says``."""
     names = {one: f"n{nth}" for nth, one in enumerate(nodes)}
     inside = (link for link in links if link.source in names and link.target in names)
     lines = ["flowchart LR"]
     lines += [
-        f'  {names[one]}["{_label(one, audience)}"]:::{_class(one, audience, blocked)}'
-        for one in nodes
+        f'  {names[one]}["{_label(one, audience)}"]:::{_class(one, audience)}' for one in nodes
     ]
     for link in islice(inside, EDGES):
         label = f'|"{words}"|' if (words := says(link)) else ""
         lines.append(f"  {names[link.source]} -->{label} {names[link.target]}")
-    return "\n".join(("```mermaid", *lines, _CLASSES, "```"))
+    dropped = [_DROPPED] if Status.DROPPED in map(audience.work.status, nodes) else []
+    return "\n".join(("```mermaid", *lines, _CLASSES, *dropped, "```"))
 
 
 def _edges(nodes: Iterable[IssueId], audience: Audience) -> Iterator[Link]:
@@ -76,10 +74,8 @@ def _edges(nodes: Iterable[IssueId], audience: Audience) -> Iterator[Link]:
         yield from (link for link in audience.shown(one) if link.source == one)
 
 
-def _class(item: IssueId, audience: Audience, blocked: Callable[[IssueId], bool]) -> str:
-    if not audience.open(item):
-        return "done"
-    return "blocked" if blocked(item) else "open"
+def _class(item: IssueId, audience: Audience) -> str:
+    return _CLASS_OF.get(audience.work.status(item), "open")
 
 
 def _label(item: IssueId, audience: Audience) -> str:

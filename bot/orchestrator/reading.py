@@ -10,6 +10,7 @@ from bot.commands.parser import parse
 from bot.orchestrator.situation import SILENT, Look, Looked, Reading
 from bot.text.links import find_links
 from bot.text.mentions import most_mentions
+from bot.text.outline import Outline, may_list_work, read_outline
 from bot.text.reader import read as read_text
 from bot.text.relations import Grammar
 from bot.vocabulary import TextId
@@ -30,7 +31,10 @@ def fetched(look: Look, words: Callable[[TextId], str | None]) -> dict[TextId, s
 
 
 def parsed(look: Look, contents: Mapping[TextId, str]) -> Looked:
-    readings = {text: _reading(contents[text], look.grammar) for text in unread(look, contents)}
+    readings = {}
+    for text in unread(look, contents):
+        found = reading_of(contents[text], look.grammar, plan=text in look.plans)
+        readings[text] = Reading(outline=found.outline) if text in look.mute else found
     return Looked(contents, readings, look)
 
 
@@ -49,9 +53,13 @@ def _is_plain(content: str) -> bool:
     return short and not any(map(content.__contains__, _SIGNS)) and not most_mentions(content)
 
 
-def _reading(content: str, grammar: Grammar) -> Reading:
-    if _is_plain(content):
+def reading_of(content: str, grammar: Grammar, *, plan: bool) -> Reading:
+    """``plan``: its lists may be work."""
+    lists = plan and may_list_work(content)
+    if not lists and _is_plain(content):
         return SILENT
     document = read_text(content)
     whole = document.read_to == len(content)
-    return Reading(find_links(document, grammar), parse(document, grammar), whole)
+    outline = read_outline(document, grammar) if lists else None
+    outline = None if outline == Outline() else outline
+    return Reading(find_links(document, grammar, outline), parse(document, grammar), whole, outline)

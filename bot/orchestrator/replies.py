@@ -36,7 +36,9 @@ from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, ItemState
+from bot.vocabulary import IssueId
+from bot.work.plan import progress
+from bot.work.texts import reasons_words, status_words
 
 BODY_LIMIT = 60_000
 """Code points of one comment; GitHub refuses more than 65,536 and the marker needs room."""
@@ -141,12 +143,11 @@ def _granted(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
 def _status(said: StatusShown, audience: Audience) -> str:
     item, say = said.item, TEXTS[audience.language]
     links, known = audience.shown(item), audience.state.items.get(item)
-    is_open = known is None or known.state is ItemState.OPEN
     head = say.status(
         name=audience.name(item),
         title=audience.title(item),
         state=say.state(value=known.state.value) if known else "",
-        waits=is_open and audience.blocked(item),
+        work=_standing(item, audience) if known else "",
     )
     mentions = _unconfirmed(item, audience)
     if known is None and not links and not mentions:
@@ -155,6 +156,19 @@ def _status(said: StatusShown, audience: Audience) -> str:
         return f"{head} {mentions or say.unlinked()}"
     rows = "\n".join(listed([_row(item, link, audience) for link in links], audience))
     return "\n\n".join(part for part in (head, rows, mentions) if part)
+
+
+def _standing(item: IssueId, audience: Audience) -> Markdown:
+    """Its status with the reasons, and how far its own work is."""
+    standing, language = audience.work.standing(item), audience.language
+    found = progress(item, audience.work)
+    counted = found.items or item in audience.work.masters
+    return TEXTS[language].standing(
+        status=status_words(standing.status, language),
+        reasons=reasons_words(standing.reasons, audience.name, language),
+        done=found.done,
+        total=found.total if counted else 0,
+    )
 
 
 def _row(item: IssueId, link: Link, audience: Audience) -> str:

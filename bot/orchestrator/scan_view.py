@@ -4,21 +4,20 @@ A scan has no file that names master issues, so they are found here. And texts c
 rights of their writers: otherwise a scan of other people's repositories would show nothing.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import fields
 from itertools import product
 
 from bot.frozen import replace
-from bot.orchestrator.audience import Audience, other_end
-from bot.orchestrator.plan_work import listed_items, plan_work
-from bot.record.link import Origin
 from bot.state.claims import marked
 from bot.state.imports import SCANS, scanned
 from bot.state.model import LinkRecord, Proof, State
+from bot.state.plans import ENTRIES
 from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.text.skills import digest
-from bot.vocabulary import IssueId, ItemKind, Permission, Relation, TextId
+from bot.vocabulary import IssueId, ItemKind, Permission, Relation
+from bot.work.status import Work, for_readers
 
 LISTED = 3
 """An issue that lists so many items is a plan."""
@@ -36,12 +35,12 @@ class _Counted(LinkRecord):
         return proof.provenance.right is Permission.UNKNOWN or super()._has_weight(proof)
 
 
-def scan_view(state: State, words: Callable[[TextId], str | None]) -> State:
+def scan_view(state: State) -> State:
     """``state`` itself, unless a scan filled it."""
     if not scanned(state):
         return state
     view = counting_unknown(state)
-    found = sorted({*_plans(Audience(view, words, ""))} - masters(view))
+    found = sorted({*_plans(for_readers(view, None))} - masters(view))
     refs = filter(None, (ref_of(view, one) for one in found))
     view.policy = replace(view.policy, masters=(*view.policy.masters, *refs))
     return view
@@ -57,17 +56,19 @@ def counting_unknown(state: State) -> State:
     return view
 
 
-def _plans(audience: Audience) -> Iterator[IssueId]:
+def _plans(work: Work) -> Iterator[IssueId]:
     """Issues with parts, a label such as ``epic`` or a list of items, and those with work that were scanned alone."""
-    state = audience.state
+    state = work.state
     for repo, scan in SCANS.of(state).items():
         alone = filter(state.items.__contains__, (IssueId(repo, one) for one in scan.plans))
-        yield from (one for one in alone if any(plan_work(one, audience)))
+        yield from (
+            one for one in alone if work.work_of(one) or work.needs(one) or one in ENTRIES.of(state)
+        )
     for item, known in state.items.items():
         if known.kind is ItemKind.ISSUE and (
             not _LABELS.isdisjoint(marked(item, state).marks.labels)
             or _has_parts(item, state)
-            or _has_list(item, audience)
+            or _has_list(item, work)
         ):
             yield item
 
@@ -81,9 +82,13 @@ def _has_parts(item: IssueId, state: State) -> bool:
     return any(one.native.theirs for one in parts) or sum(one.confirmed for one in parts) >= LISTED
 
 
-def _has_list(item: IssueId, audience: Audience) -> bool:
-    statement = audience.state.statements.get(Origin(item))
-    if statement is None or len(statement.evidence) < LISTED:
-        return False
-    counted = {other_end(link, item) for link in audience.shown(item)}
-    return len(listed_items(item, audience) & counted) >= LISTED
+def _has_list(item: IssueId, work: Work) -> bool:
+    """A checklist counts with all that it names, another list with the issues that it stands for."""
+    known, listed = ENTRIES.of(work.state).get(item), set[IssueId]()
+    for entry in known.entries if known else ():
+        if entry.ticked is not None:
+            listed.update(entry.items, entry.cites)
+        else:
+            found = filter(None, map(work.state.items.get, entry.items))
+            listed.update(one.id for one in found if one.kind is ItemKind.ISSUE)
+    return len(listed) >= LISTED and len(listed & work.near(item).named.keys()) >= LISTED

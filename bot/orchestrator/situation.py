@@ -16,22 +16,25 @@ from bot.record.mistake import MistakeKind
 from bot.record.observed import AppSeen, Observed
 from bot.state.facts import fold
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.links import Claim
+from bot.text.outline import Outline
 from bot.text.relations import Grammar
-from bot.vocabulary import Index, Instant, Permission, RepoId, TextId, UserId
+from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
 
 
 @dataclass(frozen=True, slots=True)
 class Reading:
     """What one text says: a pure function of the text, the policy's words and the known names.
 
-    ``whole`` is false for a text that is too long to be read to its end.
+    ``whole`` is false for a text that is too long to be read to its end. ``outline``: of a description that lists work.
     """
 
     claims: tuple[Claim, ...] = ()
     placed: tuple[Placed, ...] = ()
     whole: bool = True
+    outline: Outline | None = None
 
 
 SILENT = Reading()
@@ -44,18 +47,21 @@ class Look:
     """The texts that a decision needs.
 
     ``texts`` are fetched from the side table. ``parse``: those of them to parse, each with the known text that makes
-    this unnecessary if it is equal. ``spoken``: the texts with their authors.
+    this unnecessary if it is equal. ``spoken``: the texts with their authors. ``plans``: those that may list work.
+    ``mute``: those of them that state no link.
     """
 
     texts: tuple[TextId, ...]
     parse: tuple[tuple[TextId, TextId | None], ...]
     grammar: Grammar
     spoken: "tuple[IncomingText, ...]" = ()
+    plans: tuple[TextId, ...] = ()
+    mute: tuple[TextId, ...] = ()
 
     def asks_as(self, other: "Look | None") -> bool:
         """Whether both ask for the same texts, and have them parsed alike."""
-        mine = (self.texts, self.parse, self.grammar)
-        return other is not None and mine == (other.texts, other.parse, other.grammar)
+        mine = (self.texts, self.parse, self.grammar, self.plans)
+        return other is not None and mine == (other.texts, other.parse, other.grammar, other.plans)
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,15 +131,25 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> Look:
     spoken = incoming_texts(inbound, known, app.user)
     read = {*_titles(inbound, known), *edit_conflict.texts(inbound, known, app.user)}
     parse: list[tuple[TextId, TextId | None]] = []
+    plans = tuple([one.text for one in spoken if one.text and _may_be_plan(one, inbound, known)])
+    mute = tuple([one.text for one in spoken if one.text and one.mute]) if plans else ()
     for incoming in spoken:
         read.update((incoming.text, incoming.before, incoming.replaced))
-        if incoming.text is not None and not incoming.mute:
+        if incoming.text is not None and (not incoming.mute or incoming.text in plans):
             parse.append((incoming.text, _settled(incoming)))
         if incoming.replaced is not None and not incoming.mute:
             parse.append((incoming.replaced, None))
     source = source_of(inbound)
     words = grammar_of(known, app, source.repository if source else None)
-    return Look(tuple(sorted(filter(None, read))), tuple(parse), words, spoken)
+    return Look(tuple(sorted(filter(None, read))), tuple(parse), words, spoken, plans, mute)
+
+
+def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
+    """Whether it describes an issue. The boxes of a pull request are a form, unless that is a master issue."""
+    if text.origin.comment:
+        return False
+    item = item_of(inbound) or known.items.get(text.origin.item)
+    return item is not None and (item.kind is ItemKind.ISSUE or item.id in masters(known))
 
 
 def freeze(
@@ -186,7 +202,7 @@ def hear(
         return None
     claims = reading.claims if stands else ()
     if (claims, placed) != (reading.claims, reading.placed):
-        reading = Reading(claims, placed, reading.whole)
+        reading = replace(reading, claims=claims, placed=placed)
     return ReadText(incoming, reading, stands, keys)
 
 

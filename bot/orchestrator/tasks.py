@@ -24,6 +24,9 @@ from bot.state.sessions import Contents
 from bot.state.silence import silent_until
 from bot.vocabulary import Instant, UserId
 
+UPGRADE_PAUSE = 1_000
+"""Milliseconds after which a write looks again whether the upgrade of the log has ended."""
+
 
 def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) -> Task | str:
     """The task without its text, or why it cannot be done."""
@@ -58,7 +61,9 @@ def rested(action: Action, context: Context) -> Instant:
     return max(
         row.rested(action, context),
         *(silent_until(one, context.state) for one in silent),
-        Instant(0),
+        Instant(
+            context.now + UPGRADE_PAUSE if context.upgrading and isinstance(action, Desired) else 0
+        ),
     )
 
 

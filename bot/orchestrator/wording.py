@@ -5,7 +5,6 @@ from datetime import UTC, datetime
 
 from bot.orchestrator.audience import Audience
 from bot.record.link import Link
-from bot.state.claims import MOST_LAPSES, Taken
 from bot.text.relations import canonical_word
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import FOREVER, Instant, IssueId, Language
@@ -83,8 +82,3 @@ def minute(at: Instant) -> str:
 def end_of(end: Instant) -> str:
     """When something ends; empty for never."""
     return "" if end == FOREVER else minute(end)
-
-
-def taken_words(taken: Taken, language: Language) -> Markdown:
-    """Such as "claimed by `builder`". A login is code, so that nobody is notified."""
-    return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MOST_LAPSES)

@@ -26,6 +26,7 @@ class Reaction(StrEnum):
 
 Aspect = NewType("Aspect", str)
 """What ecos keeps up to date on an item, by its name in the log. Each aspect has a row of ``Kept``."""
+BLOCKED_LABEL = Aspect("blocked-label")
 
 
 class Action:

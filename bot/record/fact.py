@@ -116,13 +116,15 @@ class BodySeen(Fact):
 @dataclass(frozen=True, slots=True)
 class ItemRemoved(Fact):
     """Deleted or transferred. ``followed``: what ecos wrote about it names the repository of ``moved_to`` from then on.
-    ``linked``: ``moved_to`` gets its links, else they are removed. Older entries lack both, and fold as they did.
+    ``linked``: ``moved_to`` gets its links, else they are removed. ``carried``: it also gets its claim and the like.
+    Older entries lack these, and fold as they did.
     """
 
     item: IssueId
     moved_to: IssueId | None = None
     followed: bool = False
     linked: bool = False
+    carried: bool = False
 
 
 @kind("evidence-stated")
@@ -140,6 +142,32 @@ class EvidenceStated(Fact):
     at: Instant
     evidence: tuple[Evidence, ...]
     partly: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class PlanEntry:
+    """An entry of a checklist, list or table, which begins at ``start`` in its text. Without a box it has ``items``.
+
+    ``items``: those that it stands for. ``requires``: those that it waits for. ``cites``: the others that it names.
+    ``loose``: it is work only in a master issue.
+    """
+
+    start: int
+    ticked: bool | None = None
+    items: tuple[IssueId, ...] = ()
+    requires: tuple[IssueId, ...] = ()
+    cites: tuple[IssueId, ...] = ()
+    loose: bool = False
+
+
+@kind("entries-read")
+@dataclass(frozen=True, slots=True)
+class EntriesRead(Fact):
+    """The ``entries`` of ``text``, the description of ``item``. They replace those that it had."""
+
+    item: IssueId
+    text: TextId | None
+    entries: tuple[PlanEntry, ...]
 
 
 @kind("commands-handled")

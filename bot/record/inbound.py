@@ -59,6 +59,7 @@ class CommentWritten:
 
     ``imported``: it was there before and was read from a list, so its author wrote the text, and nobody is answered. It
     says nothing about its item. ``replaced``: the text before the edit; ``None`` if GitHub did not send it.
+    ``not_planned``: as in ``Marks``; the webhook of a closing comment may come before that of the closing.
     """
 
     source: Source
@@ -67,6 +68,7 @@ class CommentWritten:
     edited: bool = False
     imported: bool = False
     replaced: TextId | None = None
+    not_planned: bool = False
 
 
 @kind("comment-deleted")
@@ -241,7 +243,8 @@ class ImportEnded:
 class TextDue:
     """``text`` may name something that was unknown when it was read, so it is read again; nobody is answered.
 
-    ``by`` wrote it, in ``written_in``, and it is at ``origin`` since ``at``.
+    ``by`` wrote it, in ``written_in``, and it is at ``origin`` since ``at``. ``for_entries``: it is read again for the
+    entries of its lists, and what else is new in it only relates.
     """
 
     source: Source
@@ -250,6 +253,7 @@ class TextDue:
     by: Actor
     at: Instant
     written_in: RepositorySnapshot
+    for_entries: bool = False
 
 
 Webhook = (

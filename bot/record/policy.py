@@ -85,6 +85,8 @@ class Policy:
     agents: tuple[Agent, ...] = ()
     profiles: tuple[Profile, ...] = ()
     propose_updates: bool = True
+    hold_labels: tuple[str, ...] | None = None
+    notify_when_free: bool = False
 
 
 class FileKind(StrEnum):
@@ -114,6 +116,8 @@ class FileSettings:
     language: Language | None = None
     checks: Levels = Levels()
     propose_updates: bool | None = None
+    hold_labels: tuple[str, ...] | None = None
+    notify_when_free: bool | None = None
 
 
 @dataclass(frozen=True, slots=True, order=True)

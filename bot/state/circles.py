@@ -130,3 +130,32 @@ def _way(end: IssueId, came: dict[IssueId, IssueId | None]) -> Path:
     while (before := came[path[-1]]) is not None:
         path.append(before)
     return tuple(reversed(path))
+
+
+def components(
+    starts: Iterable[IssueId], steps: Onward, low: dict[IssueId, int]
+) -> Iterator[list[IssueId]]:
+    """Tarjan's strongly connected components, each after those that it leads to. Skips and adds to those in ``low``."""
+    done = 2**62
+    for start in starts:
+        if start in low:
+            continue
+        low[start], stack = 0, [start]
+        path = [(start, 0, iter(steps(start)))]
+        while path:
+            item, place, onward = path[-1]
+            for one in onward:
+                if one not in low:
+                    low[one] = len(stack)
+                    path.append((one, len(stack), iter(steps(one))))
+                    stack.append(one)
+                    break
+                low[item] = min(low[item], low[one])
+            else:
+                path.pop()
+                if low[item] < place:
+                    low[path[-1][0]] = min(low[path[-1][0]], low[item])
+                    continue
+                group, stack[place:] = stack[place:], []
+                low.update(dict.fromkeys(group, done))
+                yield group

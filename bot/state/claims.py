@@ -7,7 +7,7 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.record.snapshots import ItemSnapshot, Marks
 from bot.state.model import State
-from bot.state.tables import FeatureTable
+from bot.state.tables import FeatureTable, unless_newer
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, Instant, IssueId, ItemKind, ItemState, Relation, UserId
 
@@ -84,10 +84,18 @@ class Marked:
         return Marked(self.marks, self.at, tuple(sorted(logins)))
 
 
+def _carried(old: Marked, new: Marked | None) -> Marked:
+    return (
+        Marked(old.marks, Instant(0), old.ours)
+        if new is None
+        else Marked(new.marks, new.at, old.ours)
+    )
+
+
 UNMARKED = Marked()
-CLAIMS = FeatureTable("claims", IssueId, Claim)
-MARKS = FeatureTable("marks", IssueId, Marked)
-LAPSES = FeatureTable("lapses", IssueId, int)
+CLAIMS = FeatureTable("claims", IssueId, Claim, carried=unless_newer)
+MARKS = FeatureTable("marks", IssueId, Marked, carried=_carried)
+LAPSES = FeatureTable("lapses", IssueId, int, carried=unless_newer)
 HOLDING: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, LAPSES)
 
 
@@ -117,13 +125,6 @@ def taken(item: IssueId, state: State) -> Taken | None:
 
 def marked(item: IssueId, state: State) -> Marked:
     return MARKS.of(state).get(item, UNMARKED)
-
-
-def not_planned(item: IssueId, state: State) -> bool:
-    """Whether ``item`` is closed as not planned, or as a duplicate."""
-    known = state.items.get(item)
-    closed = known is not None and known.state is ItemState.CLOSED
-    return closed and marked(item, state).marks.not_planned
 
 
 def deciding_pull(item: IssueId, state: State) -> ItemSnapshot | None:

@@ -6,7 +6,6 @@ Events contain no texts of people, so the log always leads to the same ones, als
 from collections.abc import Callable, Iterable, Mapping
 
 from bot.frozen import dataclass, field
-from bot.record.fact import ItemObserved
 from bot.record.link import Link
 from bot.record.payload import Decided, Done, Payload, Received
 from bot.state import evolve, keys
@@ -22,7 +21,8 @@ class Change:
 
     Whether there is a change, and its ``data``, must depend on these alone. What depends on further repositories:
     readers who see one of ``unless`` do not get it, and ``sums`` are added up over those that the reader sees.
-    ``inbox``: the holder of a claim, if this is news for it.
+    ``inbox``: the holder of a claim, if this is news for it. ``also``: further repositories that a reader must see.
+    ``unless_all``: readers who see all of one of these groups do not get it.
     """
 
     type: str
@@ -33,15 +33,18 @@ class Change:
     unless: frozenset[RepoId] = frozenset()
     sums: Mapping[str, Mapping[RepoId, int]] = field(default_factory=dict)
     inbox: str | None = None
+    also: frozenset[RepoId] = frozenset()
+    unless_all: tuple[frozenset[RepoId], ...] = ()
 
     @property
     def needs(self) -> set[RepoId]:
-        return {self.item.repo, (self.other or self.item).repo, self.through or self.item.repo}
+        ends = self.item.repo, (self.other or self.item).repo
+        return {*ends, self.through or self.item.repo, *self.also}
 
 
 @dataclass(frozen=True, slots=True)
 class Transition:
-    """An entry that took effect. ``links``, sorted: those that began or ended, or with an end whose state changed."""
+    """An entry that took effect. ``links``, sorted: those that began or ended."""
 
     before: State
     after: State
@@ -86,11 +89,7 @@ def state_of(state: State, item: IssueId) -> ItemState | None:
 
 
 def _links(before: State, after: State, payload: Decided | Done) -> tuple[Link, ...]:
-    facts = payload.facts if isinstance(payload, Decided) else ()
     found: set[Link] = set()
-    for item in (fact.item.id for fact in facts if isinstance(fact, ItemObserved)):
-        if state_of(before, item) is not state_of(after, item):
-            found.update(after.links_of.get(item, ()))
     if before.links is not after.links:
         written = map(keys.parse_item_key, evolve.writes(before, payload))
         touched = {item for item in written if item is not None}

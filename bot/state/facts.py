@@ -8,6 +8,7 @@ from bot.frozen import dataclass, replace
 from bot.record.fact import (
     BodySeen,
     CommandsHandled,
+    EntriesRead,
     EvidenceStated,
     Fact,
     HeadObserved,
@@ -28,7 +29,7 @@ from bot.record.link import (
     LinkRestored,
     LinkVouched,
 )
-from bot.state import away, deliveries, graph, imports, keys, moves
+from bot.state import away, deliveries, graph, imports, keys, moves, plans, tables
 from bot.state.account import Account
 from bot.state.model import Repository, State, Statement
 from bot.state.owed import Mistaken
@@ -106,6 +107,8 @@ def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -
         moves.follow(branch, fact.item, fact.moved_to, index)
     if fact.moved_to is not None and fact.linked:
         moves.carry(branch, fact.item, fact.moved_to, index)
+    if fact.moved_to is not None and fact.carried:
+        tables.carry(branch, fact.item, fact.moved_to, index)
     graph.remove_item(branch, fact.item, index)
 
 
@@ -219,6 +222,7 @@ FOLDS: tuple[Fold[Any], ...] = (
     Fold(BodySeen, lambda branch, fact, index, now: graph.see_body(branch, fact, index)),
     Fold(ItemRemoved, _remove_item),
     Fold(EvidenceStated, _state_evidence),
+    Fold(EntriesRead, lambda branch, fact, index, now: plans.read(branch, fact, index)),
     Fold(LinkDeclared, _declare),
     Fold(LinkDeclined, _decline),
     Fold(LinkVouched, _vouch),

@@ -120,6 +120,10 @@ class LinkRecord:
         """Whether somebody with triage rights confirms it; else it is an unconfirmed mention, shown to nobody."""
         return self._by_deed or any(map(self._has_weight, self.live))
 
+    def confirmed_at(self, origin: Origin) -> bool:
+        """Whether the text at ``origin`` confirms it."""
+        return any(one.origin == origin and self._has_weight(one) for one in self.live)
+
     @property
     def explicit(self) -> bool:
         """Whether a text or a command confirms it, and nobody removed GitHub's own relation since."""

@@ -21,7 +21,10 @@ from bot.record.policy import (
     RelationWords,
 )
 from bot.state.model import State
+from bot.state.plans import TRACKED
 from bot.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
+
+HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +69,21 @@ def proposes_updates(state: State, where: RepositorySnapshot) -> bool:
     return next((one for one in said if one is not None), state.policy.propose_updates)
 
 
+def notifies_when_free(state: State, where: RepositorySnapshot) -> bool:
+    """Whether an item in ``where`` gets a comment when nothing blocks it any more."""
+    said = (file.settings.notify_when_free for _, file in _files(state, where))
+    return next((one for one in said if one is not None), state.policy.notify_when_free)
+
+
+def hold_labels(state: State, where: RepositorySnapshot) -> tuple[str, ...]:
+    """The labels with which people put an issue in ``where`` on hold, besides the one for blocked items."""
+    said = (
+        *(file.settings.hold_labels for _, file in _files(state, where)),
+        state.policy.hold_labels,
+    )
+    return next((one for one in said if one is not None), HOLD_LABELS)
+
+
 def masters(state: State) -> frozenset[IssueId]:
     """The master issues whose repositories are known."""
     return frozenset(masters_in_order(state))
@@ -73,6 +91,11 @@ def masters(state: State) -> frozenset[IssueId]:
 
 def masters_in_order(state: State) -> Iterator[IssueId]:
     """The master issues whose repositories are known: those of the policy first."""
+    yield from masters_in_files(state)
+    yield from sorted(TRACKED.of(state))
+
+
+def masters_in_files(state: State) -> Iterator[IssueId]:
     for ref in state.policy.masters:
         if (home := state.meant(ref.repo)) is not None:
             yield IssueId(home.snapshot.id, ref.number)

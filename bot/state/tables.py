@@ -21,8 +21,10 @@ class FeatureTable(Generic[Key, Value]):
     """``name``: its name in snapshots. ``item``: returns the item that a key and its value belong to; without it, each
     key is an item.
 
-    ``whole``: its keys belong to no item; every decision may read all of it, like the repositories. ``moved``: returns
-    a value as it is after an item was transferred; the same object if nothing changes.
+    ``whole``: every decision may read all of it, like the repositories; unless its keys are ``carried``, they belong to
+    no item. ``moved``: returns a value as it is after an item was transferred; the same object if nothing changes.
+    ``carried``: its keys are items, and the row of a transferred one goes with it. The function gets that row, and the
+    one that the new item has already.
     """
 
     name: str
@@ -31,6 +33,7 @@ class FeatureTable(Generic[Key, Value]):
     item: Callable[[Key, Value], IssueId] | None = None
     whole: bool = False
     moved: Callable[[Value, IssueId, IssueId], Value] | None = None
+    carried: Callable[[Value, Value | None], Value] | None = None
 
     def of(self, state: State) -> Table[Key, Value]:
         """The table in ``state``, for reading."""
@@ -41,7 +44,14 @@ class FeatureTable(Generic[Key, Value]):
         """The keys whose value differs between a slice and its branch. Most decisions write to no such table."""
         if before.tables is after.tables:
             return ()
-        return window.changed(self.of(before), self.of(after))
+        old, new = self.of(before), self.of(after)
+        if self.whole:
+            return (
+                [key for key in {*old, *new} if old.get(key) != new.get(key)]
+                if old is not new
+                else ()
+            )
+        return window.changed(old, new)
 
     def put(self, branch: State, key: Key, value: Value, index: Index | None) -> None:
         """Set ``key`` to ``value`` as of entry ``index``; without an index, this supersedes no decision."""
@@ -68,7 +78,7 @@ class FeatureTable(Generic[Key, Value]):
 
     def keys_at(self, state: State, items: Collection[IssueId]) -> list[Any]:
         """The keys that belong to ``items``. Scans the table, unless its keys are items."""
-        if self.whole:
+        if self.whole and self.carried is None:
             return []
         table = self.of(state)
         if self.item is None:
@@ -157,6 +167,19 @@ def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
             for key, value in [*table.of(branch).items()]:
                 if (now := moved(value, item, to)) is not value:
                     table.put(branch, key, now, index)
+
+
+def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
+    """Give ``to`` the rows of ``item`` that go with it."""
+    for table in declared():
+        rows = table.of(branch)
+        if table.carried is not None and item in rows:
+            table.put(branch, to, table.carried(rows[item], rows.get(to)), index)
+
+
+def unless_newer(row: Value, newer: Value | None) -> Value:
+    """For ``carried``."""
+    return row if newer is None else newer
 
 
 def forget(branch: State, items: Collection[IssueId], index: Index) -> None:

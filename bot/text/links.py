@@ -14,6 +14,7 @@ from bot.text.address import is_addressed, whole_row
 from bot.text.clauses import Stated, stated
 from bot.text.document import Block, Document, Line
 from bot.text.mentions import Mention, Sighting, sightings
+from bot.text.outline import Outline
 from bot.text.reader import read
 from bot.text.relations import Grammar, RelationWord
 from bot.text.tables import Cell, noted
@@ -75,14 +76,33 @@ class _Named:
     words: Sequence[Token]
 
 
-def find_links(source: str | Document, grammar: Grammar) -> tuple[Claim, ...]:
+def find_links(
+    source: str | Document, grammar: Grammar, outline: Outline | None = None
+) -> tuple[Claim, ...]:
     """The claims of a text in order, one for each relation to each target.
 
     A plain mention of an item is left out if the same text states a typed link to it. Lines that address the bot claim
-    nothing. The caller must check whether a target is the item itself.
+    nothing. The caller must check whether a target is the item itself. ``outline``: of a text that may be a plan.
     """
     document = read(source) if isinstance(source, str) else source
-    return _distinct(_read(document, grammar))
+    claims = _read(document, grammar)
+    return _distinct(_in_plan(claims, outline) if outline else claims)
+
+
+def _in_plan(claims: Iterator[Claim], outline: Outline) -> Iterator[Claim]:
+    """What an entry says of its own work is no statement about the plan."""
+    numbers, aside = ({one.start for one in some} for some in (outline.numbers, outline.aside))
+    for claim in claims:
+        if claim.mention.start in aside:
+            yield _mentioned(claim.mention)
+        elif claim.mention.start not in numbers:
+            yield claim
+    yield from map(_mentioned, outline.fenced)
+
+
+def _mentioned(mention: Mention) -> Claim:
+    end = min(mention.end, mention.start + EVIDENCE_LIMIT)
+    return Claim(Relation.RELATES, False, mention, mention.start, end)
 
 
 def in_pull_request(claims: Sequence[Claim]) -> tuple[Claim, ...]:

@@ -1,38 +1,53 @@
-"""What a plan consists of: headings, entries of checklists, and lines that name other items.
+"""What a plan consists of: headings, entries of lists and tables, and other lines that name items.
 
 It uses the lines of a :class:`Document`, so code, quotes and comments are left out, and the limits of ``reader`` apply.
-It never checks whether something is done: a tick is a person's statement.
+It never checks whether something is done: a tick is a person's statement. docs/plans.md has the rules with examples.
 """
 
 import re
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
-from enum import StrEnum
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from enum import Enum, StrEnum
 from html import unescape
+from itertools import groupby
 
+from bot.text import headings
 from bot.text.address import is_addressed, whole_row
 from bot.text.document import Block, Document, Line, Piece
+from bot.text.headings import Topic, topic_of
 from bot.text.inline import ENTITY, Kind
-from bot.text.mentions import Mention, sightings
+from bot.text.mentions import Mention, most_mentions
 from bot.text.plain import plain
-from bot.text.relations import LONGEST_WORD, Grammar, folded
-from bot.vocabulary import Relation
+from bot.text.plan_table import table_rows
+from bot.text.reader import LENGTH_LIMIT, read
+from bot.text.relations import Grammar
+from bot.text.relations import grammar as plain_grammar
+from bot.text.roles import Named, Role, is_statement, roles
+from bot.text.tables import tables_of
 
 
 class EntryKind(StrEnum):
     HEADING = "heading"
     TASK = "task"
-    """An entry of a checklist, with everything inside it."""
+    """An entry of a checklist with everything inside it, or an entry of a plain list of work."""
     REFERENCE = "reference"
     """Another line, or row of a table, that names items."""
+
+
+class Counts(Enum):
+    """Where an entry is a piece of work."""
+
+    NOWHERE = "nowhere"
+    IN_MASTERS = "in master issues"
+    EVERYWHERE = "everywhere"
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
     """``source[start:end]`` is its line. ``ticked`` is ``None`` without a checkbox.
 
-    ``mentions``: the items that it names, except those that it waits for or is part of. ``under``: the index in the
-    outline of the task that contains it, else of the heading above it.
+    ``mentions``: the items that it names, except those that it waits for or is part of. Of these it ``stands`` for
+    some, and cites the others. ``under``: the index in the outline of the task that contains it, else of its heading.
     """
 
     kind: EntryKind
@@ -42,20 +57,46 @@ class Entry:
     ticked: bool | None = None
     mentions: tuple[Mention, ...] = ()
     under: int | None = None
+    stands: tuple[Mention, ...] = ()
+    requires: tuple[Mention, ...] = ()
+    counts: Counts = Counts.NOWHERE
+
+
+@dataclass(slots=True)
+class Outline:
+    """``aside``: mentions that say nothing about the issue itself, such as what one entry requires. ``numbers``: those
+    that mean a row of a table. ``fenced``: those in a ``[tasklist]`` block, which is code to other readers.
+    """
+
+    entries: list[Entry] = field(default_factory=list)
+    aside: list[Mention] = field(default_factory=list)
+    numbers: list[Mention] = field(default_factory=list)
+    fenced: list[Mention] = field(default_factory=list)
 
 
 _ENTRY = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z")
 """The end of what precedes the words of a list entry, with its checkbox if it has one."""
+_BOX = re.compile(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
+_LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
 _HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
-_WAITS = frozenset(
-    folded(word)
-    for word in (
-        *("after", "needs", "requires", "waits for", "waiting for", "unlike", "not", "instead of"),
-        *("après", "attend", "en attente de", "nécessite", "requiert", "pas", "au lieu de"),
-    )
-)
-"""Words after which an item is not the work of this line, besides the words for ``_ABOVE``."""
-_ABOVE = (Relation.DEPENDS_ON, Relation.PART_OF)
+_FENCE = re.compile(r"^ {0,3}(`{3,}|~{3,})([^\r\n]*)", re.MULTILINE)
+_STRUCK = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
+_FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing")
+"""A box of an issue form: "I have read the FAQ"."""
+_LABEL = 7
+"""The level of a line that introduces a list, below those of headings."""
+_PLAIN = {Topic.WORK: Counts.EVERYWHERE, Topic.MAYBE_WORK: Counts.IN_MASTERS}
+_BOXED = {Topic.EXCLUDED: Counts.NOWHERE, Topic.BLOCKERS: Counts.IN_MASTERS}
+
+
+def most_boxes(source: str) -> int:
+    """At most so many checkboxes are in ``source``. It takes no parser."""
+    return len(_BOX.findall(source))
+
+
+def may_list_work(source: str) -> bool:
+    """Whether it may have a checklist, or items in a list or table. It takes no parser."""
+    return bool(most_boxes(source) or (_LIST.search(source) and most_mentions(source)))
 
 
 def outline(
@@ -65,122 +106,259 @@ def outline(
 
     ``awaited``: items that a line waits for, or is part of, count among its mentions.
     """
-    found = _Outline(document, grammar, limit, awaited)
-    for lines in _rows(document):
-        found.take(lines)
-    return tuple(found.entries)
+    return tuple(_Reader(document, grammar, limit, awaited).run().entries)
 
 
-class _Outline:
+def task_words(source: str, limit: int) -> dict[int, str]:
+    """The words of each entry, by its start."""
+    return {one.start: one.words for one in outline(read(source), plain_grammar(), limit)}
+
+
+def read_outline(document: Document, grammar: Grammar) -> Outline:
+    """The entries that may be work, without their words, and what follows from them for the links of the text."""
+    found = _Reader(document, grammar, 1, awaited=False).run()
+    counted = (one for one in found.entries if one.counts is not Counts.NOWHERE)
+    return replace(found, entries=[one for one in counted if one.stands or one.ticked is not None])
+
+
+class _Reader:
     def __init__(self, document: Document, grammar: Grammar, limit: int, awaited: bool) -> None:
-        self.awaited = awaited
-        self.source = document.source
-        self.grammar = grammar
-        self.limit = limit
-        self.entries: list[Entry] = []
+        self.source, self.blocks = _unfenced(document.source)
+        self.lines = (read(self.source) if self.blocks else document).lines
+        self.grammar, self.limit, self.awaited = grammar, limit, awaited
+        self.found = Outline()
+        self.entries = self.found.entries
         self.headings: list[tuple[int, int]] = []
         """(level, index) of the headings that are open here, outermost first."""
-        self.tasks: list[tuple[int, int]] = []
-        """(depth, index) of the tasks that lines may continue, outermost first."""
+        self.topics: list[tuple[int, Topic]] = []
+        """The same with what they say, followed by the lines that introduce the current list."""
+        self.open: list[tuple[int, int]] = []
+        """(depth, index) of the list entries that lines may continue, outermost first."""
 
-    def take(self, lines: list[Line]) -> None:
-        """``lines``: one line, or the cells of one row."""
-        first = lines[0]
-        start, end = whole_row(self.source, first.start)
-        before = self.source[start : first.start]
+    def run(self) -> Outline:
+        lines = [one for one in self.lines if one.block is not Block.HTML]
+        boxed = _in_checklists(lines, self.source)
+        for tabled, group in groupby(lines, lambda line: line.block is Block.CELL):
+            if tabled:
+                for table in tables_of([*group], self.source):
+                    self._table(table)
+                continue
+            for line in group:
+                self._line(line, boxed=line.start in boxed)
+        return self.found
+
+    def _line(self, line: Line, *, boxed: bool) -> None:
+        start, end = whole_row(self.source, line.start)
+        before = self.source[start : line.start]
         if is_addressed(self.source[start:end], self.grammar.slug):
             return
-        while self.tasks and not _goes_on(first, before, self.tasks[-1][0]):
-            self.tasks.pop()
-        entry = _ENTRY.search(before)
-        if first.block is Block.HEADING:
-            self._heading(first, before, end)
-        elif entry and entry["box"]:
-            place = self._add(EntryKind.TASK, lines, ticked=entry["box"] in "xX")
-            if place is not None:
-                self.tasks.append((first.depth, place))
-        elif self.tasks:
-            self._more(self.tasks[-1][1], lines)
+        marker = _ENTRY.search(before)
+        while self.open and not _goes_on(line, marker is not None, self.open[-1][0]):
+            self.open.pop()
+        if self.open and not before and is_statement(line, self.source, self.grammar):
+            self.open.clear()  # Markdown joins it to the last entry, but it is not indented
+        named = [*roles(line, self.source, self.grammar)]
+        if self._is_fenced(line):
+            self.found.fenced += (one for one, _ in named)
+        if line.block is Block.HEADING:
+            self._heading(line, named, _level(before, self.source[end : end + 400]))
+        elif self.open and self._belongs_above(line, named, marker):
+            self._more(self.open[-1][1], named, nested=marker is not None)
+        elif marker:
+            self._leave(_LABEL + line.depth)
+            self._listed(line, named, marker["box"], boxed=boxed)
         else:
-            self._add(EntryKind.REFERENCE, lines)
+            self._leave(_LABEL)
+            self._add(EntryKind.REFERENCE, [line], named)
+            if not named and self._introduces(line):
+                self.topics.append((_LABEL, topic_of(line.text)))
 
-    def _heading(self, line: Line, before: str, end: int) -> None:
-        level = _level(before, self.source[end : end + 400])
+    def _heading(self, line: Line, named: list[Named], level: int) -> None:
         while self.headings and self.headings[-1][0] >= level:
             self.headings.pop()
-        place = self._add(EntryKind.HEADING, [line])
-        if place is not None:
+        if (place := self._add(EntryKind.HEADING, [line], named)) is not None:
             self.headings.append((level, place))
+        if not self._is_fenced(line):
+            self._leave(level)
+            self.topics.append((level, topic_of(line.text)))
 
-    def _more(self, place: int, lines: list[Line]) -> None:
-        task = self.entries[place]
-        more = tuple(self._mentions(lines))
-        self.entries[place] = replace(task, mentions=(*task.mentions, *more))
+    def _belongs_above(self, line: Line, named: list[Named], marker: re.Match[str] | None) -> bool:
+        """Whether a line inside an entry is no entry of its own."""
+        if marker is None or is_statement(line, self.source, self.grammar):
+            return True
+        if marker["box"]:
+            return False
+        only_cites = bool(named) and not _standing(named, prose=False)
+        return only_cites or self.entries[self.open[-1][1]].ticked is not None
 
-    def _add(self, kind: EntryKind, lines: list[Line], *, ticked: bool | None = None) -> int | None:
+    def _listed(self, line: Line, named: list[Named], box: str | None, *, boxed: bool) -> None:
+        statement = is_statement(line, self.source, self.grammar)
+        stands = _standing(named, prose=bool(box))
+        first = any(role is Role.FIRST for _, role in named)
+        if box:
+            fenced = self._is_fenced(line)
+            counts = _BOXED.get(Topic.WORK if fenced else self._topic(), Counts.EVERYWHERE)
+            planned = True
+        else:
+            counts = Counts.NOWHERE if boxed else self._plain(sure=first or not named)
+            planned = counts is not Counts.NOWHERE and not statement
+        struck = _STRUCK.match(self.source, line.start) and not (first and "(" not in line.text)
+        if statement or struck or _FORM.match(line.text):
+            counts = Counts.NOWHERE
+        elif counts is not Counts.NOWHERE and (box or stands):
+            self.found.aside += (one for one, _ in named if one not in stands)
+        elif boxed and self._topic() is Topic.WORK:
+            self.found.aside += stands
+        place = self._add(EntryKind.TASK if planned else EntryKind.REFERENCE, [line], named)
+        if place is not None and planned:
+            ticked = box in "xX" if box else None
+            entry = replace(self.entries[place], ticked=ticked, stands=stands, counts=counts)
+            self.entries[place] = entry
+            self.open.append((line.depth, place))
+        if not box and not named and (self._introduces(line) or len(line.text.split()) <= 2):
+            self.topics.append((_LABEL + line.depth, topic_of(line.text)))
+
+    def _more(self, place: int, named: list[Named], *, nested: bool) -> None:
+        """Add a further line, or a ``nested`` entry without a box, to the entry at ``place``."""
+        entry = self.entries[place]
+        own = _standing(named, prose=False)
+        begins = nested and any(role is Role.FIRST for _, role in named)
+        stands = (*entry.stands, *(own if begins or not entry.stands else ()))
+        if entry.counts is not Counts.NOWHERE and (entry.ticked is not None or stands):
+            self.found.aside += (one for one, _ in named if one not in stands)
+        mentions, requires = self._mentions(named), _required(named)
+        self.entries[place] = replace(
+            entry,
+            mentions=(*entry.mentions, *mentions),
+            stands=stands,
+            requires=(*entry.requires, *requires),
+        )
+
+    def _table(self, table: Sequence[Sequence[Line]]) -> None:
+        self.open.clear()
+        topic = self._topic()
+        other = Counts.IN_MASTERS if topic is Topic.OTHER else Counts.NOWHERE
+        counts = _PLAIN.get(topic, other)
+        rows = table_rows(table, self.source, self.grammar)
+        of_work = counts is not Counts.NOWHERE and any(_standing(one.named) for one in rows)
+        for row in rows:
+            self.found.numbers += row.numbers
+            stands = _standing(row.named) if of_work else ()
+            if of_work:
+                self.found.aside += (one for one, _ in row.named if one not in stands)
+            kind = EntryKind.TASK if stands and topic in _PLAIN else EntryKind.REFERENCE
+            if (place := self._add(kind, row.cells, row.named)) is not None and stands:
+                requires = (*self.entries[place].requires, *row.requires)
+                entry = replace(self.entries[place], stands=stands, counts=counts)
+                self.entries[place] = replace(entry, requires=requires)
+
+    def _topic(self) -> Topic:
+        """That of the nearest heading, unless a line before the list says something."""
+        for level, topic in reversed(self.topics):
+            if topic is not Topic.OTHER or level < _LABEL:
+                return topic
+        return Topic.OTHER
+
+    def _plain(self, *, sure: bool) -> Counts:
+        """Where an entry without a box counts. ``sure``: it begins with an item, or names none.
+
+        Such an entry also counts in a master issue where nothing says what the list is: in a text without headings,
+        and under a heading such as "Backend" inside "Tasks".
+        """
+        if (topic := self._topic()) is not Topic.OTHER:
+            return _PLAIN.get(topic, Counts.NOWHERE)
+        above = [one for level, one in self.topics if level < _LABEL]
+        outer = next((one for one in reversed(above) if one is not Topic.OTHER), None)
+        unsaid = not above or outer is Topic.WORK
+        return Counts.IN_MASTERS if sure and unsaid else Counts.NOWHERE
+
+    def _leave(self, level: int) -> None:
+        while self.topics and self.topics[-1][0] >= level:
+            self.topics.pop()
+
+    def _introduces(self, line: Line) -> bool:
+        """Whether it is short, and ends with a colon or is bold."""
+        written = self.source[line.start : line.end]
+        bold = written.startswith(("**", "__")) and written.endswith(("**", "__"))
+        return len(line.text) <= headings.LONGEST and (bold or line.text.rstrip().endswith(":"))
+
+    def _is_fenced(self, line: Line) -> bool:
+        return any(start <= line.start < end for start, end in self.blocks)
+
+    def _add(self, kind: EntryKind, lines: Sequence[Line], named: Sequence[Named]) -> int | None:
         """Add an entry and return its index; ``None`` if it contains nothing to read."""
-        words = plain(" · ".join(self._words(line) for line in lines), self.limit)
-        mentions = tuple(self._mentions(lines))
-        if not words or (kind is EntryKind.REFERENCE and not mentions):
+        mentions = self._mentions(named)
+        if kind is EntryKind.REFERENCE and not mentions:
             return None
-        above = self.tasks or self.headings
+        seen = ("".join(_seen(piece, self.source) for piece in one.pieces) for one in lines)
+        if not (words := plain(" · ".join(seen), self.limit)):
+            return None
+        above = self.open or self.headings
         under = above[-1][1] if above else None
         span = (lines[0].start, lines[-1].end)
-        self.entries.append(Entry(kind, words, *span, ticked, mentions, under))
+        entry = Entry(kind, words, *span, None, mentions, under, requires=_required(named))
+        self.entries.append(entry)
         return len(self.entries) - 1
 
-    def _words(self, line: Line) -> str:
-        return "".join(_seen(piece, self.source) for piece in line.pieces)
-
-    def _mentions(self, lines: list[Line]) -> Iterator[Mention]:
-        for line in lines:
-            for seen in sightings(line, self.source, self.grammar):
-                near = line.text[max(0, seen.begin - LONGEST_WORD) : seen.begin]
-                if self.awaited or not self._waits(near):
-                    yield seen.mention
-
-    def _waits(self, near: str) -> bool:
-        """Whether the words right before a mention say that it is waited for, contains this, or is not meant."""
-        words = folded(near).rstrip(" :：`[(").split()
-        for length in range(1, min(4, len(words)) + 1):
-            tail = " ".join(words[-length:]).lstrip("([,;")
-            known = self.grammar.words.get(tail)
-            if tail in _WAITS or (
-                known is not None and known.relation in _ABOVE and not known.inverse
-            ):
-                return True
-        return False
+    def _mentions(self, named: Sequence[Named]) -> tuple[Mention, ...]:
+        other = () if self.awaited else (Role.REQUIRED, Role.NOT_MEANT)
+        return tuple(one for one, role in named if role not in other)
 
 
-def _goes_on(line: Line, before: str, depth: int) -> bool:
-    """Whether the line is inside a task of this depth: a further line of it, or something below it."""
-    return line.block is not Block.HEADING and (
-        line.depth > depth or (line.depth == depth and not _ENTRY.search(before))
-    )
+def _standing(named: Sequence[Named], *, prose: bool = False) -> tuple[Mention, ...]:
+    """The items that a line stands for: those that it begins with, else those apart, else those in its ``prose``."""
+    for wanted in (Role.FIRST, Role.APART, *((Role.IN_PROSE,) if prose else ())):
+        if found := tuple(one for one, role in named if role is wanted):
+            return found
+    return ()
 
 
-def _rows(document: Document) -> Iterator[list[Line]]:
-    """The lines one by one, but the cells of a table row together."""
-    row: list[Line] = []
-    for line in document.lines:
-        if line.block is Block.HTML:
-            continue
-        if row and line.block is Block.CELL and not _breaks(document.source, row[-1], line):
-            row.append(line)
-            continue
-        if row:
-            yield row
-        row = [line]
-        if line.block is not Block.CELL:
-            yield row
-            row = []
-    if row:
-        yield row
+def _required(named: Sequence[Named]) -> tuple[Mention, ...]:
+    return tuple(one for one, role in named if role is Role.REQUIRED)
 
 
-def _breaks(source: str, one: Line, other: Line) -> bool:
-    between = source[one.end : other.start]
-    return "\n" in between or "\r" in between
+def _goes_on(line: Line, listed: bool, depth: int) -> bool:
+    """Whether the line is inside an entry of this depth: a further line of it, or something below it."""
+    inside = line.depth > depth or (line.depth == depth and not listed)
+    return inside and line.block is not Block.HEADING
+
+
+def _in_checklists(lines: Sequence[Line], source: str) -> set[int]:
+    """Where the lines of those lists begin in which any entry has a box."""
+    found = set[int]()
+    for lines_of_list in _lists(lines, source):
+        if any(box for _, box in lines_of_list):
+            found.update(line.start for line, _ in lines_of_list)
+    return found
+
+
+def _lists(lines: Sequence[Line], source: str) -> Iterator[list[tuple[Line, bool]]]:
+    """The entries of each list with those nested in it, and whether they have a box."""
+    entries: list[tuple[Line, bool]] = []
+    for line in lines:
+        marker = _ENTRY.search(source[whole_row(source, line.start)[0] : line.start])
+        if marker and line.block is Block.PARAGRAPH:
+            entries.append((line, bool(marker["box"])))
+        elif entries and line.depth < entries[0][0].depth:
+            yield entries
+            entries = []
+    yield entries
+
+
+def _unfenced(source: str) -> tuple[str, list[tuple[int, int]]]:
+    """``source`` with blanks in place of the fences of its ``[tasklist]`` blocks, and where these blocks are."""
+    blocks: list[tuple[int, int]] = []
+    letters, opened = [*source] if "[tasklist]" in source else [], None
+    for fence in _FENCE.finditer(source, 0, LENGTH_LIMIT) if letters else ():
+        if opened is None:
+            opened = fence
+        elif fence[1].startswith(opened[1]) and not fence[2].strip():
+            if opened[2].strip() == "[tasklist]":
+                blocks.append((opened.start(), fence.end()))
+                for one in (opened, fence):
+                    letters[one.start() : one.end()] = " " * len(one[0])
+            opened = None
+    return "".join(letters) if blocks else source, blocks
 
 
 def _level(before: str, after: str) -> int:

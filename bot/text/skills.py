@@ -9,8 +9,10 @@ from bot.record.snapshots import Marks
 from bot.text.priority import priority_of
 
 _PREFIX = re.compile(r"\W*(?:(?P<skill>skills?|compétences?)|area) ?[:/]+ ?(?=.)")
-_OWN = ("blocked", "claimed")
-"""ecos sets these labels itself, and often."""
+NOT_PLANNED = ("not_planned", "duplicate")
+"""GitHub's reasons for closing an issue that was not done."""
+_OWN = "claimed"
+"""ecos sets this label itself, and often."""
 
 
 def skill_in(label: str) -> str:
@@ -24,20 +26,25 @@ def digest(skill: str) -> str:
     return sha256(skill.encode(errors="replace")).hexdigest()[:12]
 
 
+def label_digest(label: str) -> str:
+    """As in ``Marks``."""
+    return digest(skill_in(label))
+
+
 def marks_from(logins: Iterable[str], labels: Sequence[str], state_reason: object) -> Marks:
     skills = [one for one in labels if (found := _PREFIX.match(_folded(one))) and found["skill"]]
-    others = (one for one in labels if one not in skills and one not in _OWN)
+    others = (one for one in labels if one not in skills and one != _OWN)
     return Marks(
         tuple(sorted(logins)),
         priority_of(labels),
         _digests(others),
         _digests(skills),
-        not_planned=state_reason in ("not_planned", "duplicate"),
+        not_planned=state_reason in NOT_PLANNED,
     )
 
 
 def _digests(labels: Iterable[str]) -> tuple[str, ...]:
-    return tuple(sorted({digest(skill_in(one)) for one in labels}))
+    return tuple(sorted({*map(label_digest, labels)}))
 
 
 def _folded(label: str) -> str:

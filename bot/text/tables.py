@@ -43,8 +43,10 @@ def noted(
 
     ``above``: what the line or heading above them says of the first item of each row.
     """
-    for table in _tables(cells, source):
-        header = {_column(cell, source): label(cell.words, grammar) for cell in table[0]}
+    of = {cell.line.start: cell for cell in cells}
+    for lines in tables_of([cell.line for cell in cells], source):
+        table = [[of[line.start] for line in row] for row in lines]
+        header = {column_of(cell.line, source): label(cell.words, grammar) for cell in table[0]}
         columns = list(header.values())
         parts = len(columns) > 1 and columns[0] == _PARTS  # each row is about the sub-issue in it
         own = None not in columns and not parts
@@ -52,7 +54,7 @@ def noted(
             over = {} if row is table[0] else header
             notes = _row(row, over, source, grammar, own=own)
             first = next((cell for cell in row if cell.names), None) if above is not None else None
-            if first is not None and over.get(_column(first, source)) is not None:
+            if first is not None and over.get(column_of(first.line, source)) is not None:
                 first = None
             for note in notes:
                 yield Noted(note.cell, above) if note.cell is first else note
@@ -72,7 +74,7 @@ def _row(
     of_this = own or any(is_self(cell.words) for cell in row)
     denied = any([word.word for word in cell.words] in (["no"], ["non"]) for cell in row)
     for cell in naming:
-        word = header.get(_column(cell, source))
+        word = header.get(column_of(cell.line, source))
         if of_this:
             yield Noted(cell, word)
         elif field is not None:
@@ -92,11 +94,11 @@ def _field(row: Sequence[Cell], grammar: Grammar) -> RelationWord | None:
     return label(said.words, grammar) if said is row[0] or of_this else None
 
 
-def _tables(cells: Sequence[Cell], source: str) -> Iterator[list[list[Cell]]]:
+def tables_of(cells: Sequence[Line], source: str) -> Iterator[list[list[Line]]]:
     """The cells, by table and row."""
-    rows: dict[int, list[Cell]] = {}
+    rows: dict[int, list[Line]] = {}
     for cell in cells:
-        rows.setdefault(whole_row(source, cell.line.start)[0], []).append(cell)
+        rows.setdefault(whole_row(source, cell.start)[0], []).append(cell)
     starts = list(rows)
     table = [rows[starts[0]]]
     for above, start in pairwise(starts):
@@ -107,8 +109,8 @@ def _tables(cells: Sequence[Cell], source: str) -> Iterator[list[list[Cell]]]:
     yield table
 
 
-def _column(cell: Cell, source: str) -> int:
-    """The column of ``cell``, counted by the bars before it, since empty cells are left out."""
-    start, _ = whole_row(source, cell.line.start)
-    before = source[start : cell.line.start].lstrip().replace("\\|", "")
+def column_of(cell: Line, source: str) -> int:
+    """Counted by the bars before it, since empty cells are left out."""
+    start, _ = whole_row(source, cell.start)
+    before = source[start : cell.start].lstrip().replace("\\|", "")
     return before.count("|") - before.startswith("|")

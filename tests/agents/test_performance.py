@@ -12,12 +12,12 @@ from bot.agents.performance.report import WORK, Report, Values, report
 from bot.agents.performance.samples import Samples
 from bot.agents.tools import Claim, Done, Release
 from bot.cli.performance import _lines
-from bot.features.claims.ranking import ranking
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
 from bot.record import codec
-from bot.state.claims import taken
 from bot.vocabulary import Instant
+from bot.work.order import open_items, sort_out
+from bot.work.status import for_readers
 from tests.agents.office import MINUTE, Office
 from tests.replica.village import place
 
@@ -181,6 +181,6 @@ def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
     for one in office.history.read():
         [*progress.fold(one, codec.decode(one.entry) if one.first else None)]
         state, status = progress.state, progress.status
-        found = ranking(state, state.repositories)
-        ready = {each.item for each in found.startable if not taken(each.item, state)}
+        work = for_readers(state, None)
+        ready = {each.item for each in sort_out(open_items(work), work).ready}
         assert {item for item in status if status[item].ready} == ready

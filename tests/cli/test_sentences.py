@@ -3,11 +3,10 @@
 import pytest
 
 from bot.features.drafts.facts import THEORY
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.why.sentences import Sentences
-from bot.record.action import Aspect, Refresh
+from bot.record.action import BLOCKED_LABEL, Aspect, Refresh
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId
 

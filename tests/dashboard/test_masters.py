@@ -124,14 +124,14 @@ def test_the_past_has_only_what_may_be_seen_today(office: Office) -> None:
     assert {*drawn(Visitor(office, "anna"), then)} == {"FLUENCE#20", "WAZAA#31"}
 
 
-def test_the_past_says_what_is_erased_and_has_no_stream(office: Office) -> None:
+def test_the_past_needs_no_texts_and_has_no_stream(office: Office) -> None:
     then, visitor = PAGE + moment(office), Visitor(office)
-    assert not visitor.json(then)["erased"]
+    before = visitor.json(then)["summary"]
     body = office.state.items[office.id(PLAN)].body
     assert body
     del office.history._texts[body]
-    assert "are erased" in (html := visitor.html(then))
-    assert "live.js" not in html
+    assert Visitor(office).json(then)["summary"] == before
+    assert "live.js" not in visitor.html(then)
     assert visitor.send("GET", then, headers={"accept": "text/event-stream"}).status_code == 204
     assert visitor.json(f"{PAGE}?at=20010302")["as_of"] == "2001-03-02T00:00:00Z"
 

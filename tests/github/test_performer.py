@@ -9,7 +9,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import BrokenInvariant
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.label import Label
 from bot.github.marker import reply_marker, roll_up_marker, signed
@@ -19,7 +18,7 @@ from bot.github.task import GivenUp, Heard, Performed, Postponed, Settled, Task,
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import Comment, DeleteComment, EditComment
 from bot.orchestrator.performer import perform, settle
-from bot.record.action import ActionId, React, Reaction, Refresh, Reply
+from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, Refresh, Reply
 from bot.record.message import HelpShown
 from bot.vocabulary import CommentId, Duration, Index, Instant
 from tests.github.virtual import NAME, START, Stage

@@ -4,11 +4,12 @@ import random
 
 import pytest
 
-from bot.features.claims.ranking import ranking, reached
 from bot.insight.awareness import brief, critical_path, signals, signals_of
-from bot.insight.open_work import components
 from bot.insight.signal import Concern, Signal
+from bot.state.circles import components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
+from bot.work.graph import reached
+from bot.work.status import for_readers
 from tests.insight.team import PLAN, Team
 
 
@@ -173,7 +174,7 @@ def test_components_are_the_items_that_reach_one_another() -> None:
 @pytest.mark.parametrize(
     ("words", "stuck"),
     [
-        ("Part of {0}\nDepends on {0}", True),
+        ("Part of {0}\nDepends on {0}", False),
         ("Part of {0}\nCoordinates {0}", True),
         ("Part of {0}\nBlocks {0}", False),
         ("Implements {0}\nDepends on {0}", False),
@@ -183,8 +184,7 @@ def test_a_mixed_circle_is_one_that_is_never_ready(parent: str, words: str, stuc
     team = Team()
     item = team.add("A", words.format(parent))
     assert len(team.state.links_of[team.id(item)]) == 2
-    blocked = ranking(team.state, team.state.repositories).blocked
-    assert not stuck or team.id(item) in blocked
+    assert not stuck or for_readers(team.state, None).obstacles(team.id(item))
     assert [f"waits for itself, through {item}." in one for one in team.hears("circle")] == [
         True
     ] * stuck

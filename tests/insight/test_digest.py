@@ -5,11 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.awareness.facts import DIGESTS, DigestDue
+from bot.features.awareness.facts import DigestDue
 from bot.insight.signal import Concern, Line, Signal
 from bot.lab.sandbox.markup import render
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
+from bot.state.plans import DIGESTS
 from bot.state.snapshot import load, save
 from bot.vocabulary import HOUR
 from tests.insight.team import PLAN, Team
@@ -52,7 +53,7 @@ def test_mistakes_and_missing_rights_silence_nothing() -> None:
         ("tom", "silence stale FLUENCE#20", "triage rights in the repository of that issue"),
         ("tom", "digest", "needs maintain rights"),
         ("tom", "silence stael", "Did you mean `stale`?"),
-        ("tom", "silence", "circle|critical-path"),
+        ("tom", "silence", "circle|dropped|critical-path"),
         ("tom", "unsilence stale", "Nothing to do"),
         ("anna", "silenced", "No rule is silenced."),
     ):

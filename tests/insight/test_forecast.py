@@ -149,7 +149,7 @@ def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
         "In the last 4 weeks: 5 finished, 0 added.",
     )
     weeks = [(week.done, week.total) for week in trend(master, audience, 5)]
-    assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (6, 8)]
+    assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (5, 7)]
     outsider = replace(audience, state=seen_by(village.state, {master.repo}))
     assert forecast(master, outsider).details == ("Left: 1 unticked task.",)
 
@@ -205,10 +205,13 @@ def test_hidden_parts_and_what_is_below_them_do_not_count() -> None:
 
 
 @pytest.mark.parametrize("nested", [False, True])
-def test_a_part_that_depends_on_its_parent_forbids_a_date(nested: bool) -> None:
+def test_a_cycle_forbids_a_date_but_a_part_that_depends_on_its_parent_is_none(nested: bool) -> None:
     plan = Plan(4)
     parent = plan.left[0] if nested else PLAN
-    plan.link(plan.part(of=parent), Relation.DEPENDS_ON, parent)
+    plan.link(part := plan.part(of=parent), Relation.DEPENDS_ON, parent)
+    assert plan.said().p50
+    plan.link(part, Relation.DEPENDS_ON, plan.left[1])
+    plan.link(plan.left[1], Relation.DEPENDS_ON, part)
     assert "circle" in plan.refusal()
 
 

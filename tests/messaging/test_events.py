@@ -107,17 +107,22 @@ def test_each_reader_gets_what_follows_from_the_items_that_it_sees() -> None:
     for grant in (as_user(village, "rita"), public):
         assert heard(village, grant, query) == [
             "blocked WAZAA#29 by FLUENCE#20",
-            "plan.progressed WAZAA#29 done=0 total=1",
             "free WAZAA#29 of FLUENCE#20",
-            "plan.progressed WAZAA#29 done=1 total=1",
         ]
     for grant in (as_user(village, "tom"), private):
-        assert heard(village, grant, query) == [
-            "blocked WAZAA#29 by Vault#7",
-            "plan.progressed WAZAA#29 done=0 total=1",
-            "plan.progressed WAZAA#29 done=0 total=2",
-            "plan.progressed WAZAA#29 done=1 total=2",
-        ]
+        assert heard(village, grant, query) == ["blocked WAZAA#29 by Vault#7"]
+
+
+def test_each_reader_counts_the_work_that_it_sees() -> None:
+    village = written(("Vault#7", "Part of WAZAA#29"), ("FLUENCE#20", "Part of WAZAA#29"))
+    village.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+    counts = {
+        login: [one[25:] for one in heard(village, as_user(village, login), "type=plan.progressed")]
+        for login in ("rita", "tom")
+    }
+
+    assert counts["rita"] == ["done=0 total=1", "done=1 total=1"]
+    assert counts["tom"] == ["done=0 total=1", "done=0 total=2", "done=1 total=2"]
 
 
 def test_earlier_events_are_hidden_with_their_repository_and_their_ids_stay_cursors() -> None:

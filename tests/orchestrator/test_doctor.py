@@ -95,7 +95,6 @@ def test_the_doctor_speaks_the_language_of_the_policy(log: Writer) -> None:
     told = said(log, Lacks(("issues: write",), ("sub_issues",)))
 
     plan = "[WAZAA\\#29](https://redirect.github.com/gerivdb/WAZAA/issues/29)"
-    listed = "`master_issues`, dans `ecosystem.yml` ou `.github/ecos.yml`"
     assert told.splitlines() == [
         "Comment ecos est installé dans gerivdb/WAZAA :",
         "",
@@ -106,7 +105,7 @@ def test_the_doctor_speaks_the_language_of_the_policy(log: Writer) -> None:
             "- il ne fait qu'observer et répondre ici : `/ecos adopt` l'autorise à tenir à jour"
             " synthèses, étiquettes et contrôles"
         ),
-        f"- {plan} n'est pas une issue principale : {listed}, en donne la liste",
+        f"- {plan} n'est pas une issue principale : `/ecos track` en fait une",
         "- pas en sourdine",
         "- événements qui n'ont pas pu être traités : 1. Voir `ecos parked`, sur son serveur",
     ]

@@ -14,7 +14,6 @@ import pytest
 from bot.cluster.collector import resting_collector
 from bot.cluster.memory import Memory
 from bot.cluster.port import Fence, Receipt
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
@@ -28,7 +27,7 @@ from bot.orchestrator.ports import Ports
 from bot.orchestrator.reconcile_worker import Inbox
 from bot.orchestrator.shell import Shell
 from bot.record import codec
-from bot.record.action import Action, React, Reaction, Refresh, Reply
+from bot.record.action import BLOCKED_LABEL, Action, React, Reaction, Refresh, Reply
 from bot.record.entry import Committed, Entry, Proposal
 from bot.record.fact import Fact, Imported, InstallationObserved, ItemObserved, RepositoryObserved
 from bot.record.inbound import ItemDeleted, ItemSnapshot, Source
@@ -111,7 +110,7 @@ class Replica:
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         (proposal,) = batch
         self.proposals.append(proposal)
-        if proposal.key.startswith(("policy:", "rules:")):
+        if proposal.key.startswith(("policy:", "rules:", "follow-up:")):
             await (
                 self._events.create_future()
             )  # a sweep looks at all there is, and is not what is asked here
@@ -176,13 +175,14 @@ def owing(*do: Action) -> Writer:
     return log
 
 
-def blocked(item: IssueId) -> tuple[Fact, Fact]:
+def blocked(item: IssueId) -> tuple[Fact, ...]:
     chore = IssueId(WAZAA.id, CHORES + item.number)
     seen = ItemSnapshot(
         chore, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, OWNER, START, START
     )
     by = Provenance(OWNER.id, OWNER.login, Permission.ADMIN)
-    return ItemObserved(seen), LinkDeclared(Link(item, Relation.DEPENDS_ON, chore), None, by)
+    link = LinkDeclared(Link(item, Relation.DEPENDS_ON, chore), None, by)
+    return ItemObserved(replace(seen, id=item)), ItemObserved(seen), link
 
 
 def hearing(number: int) -> Writer:

@@ -24,7 +24,7 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
     dice = random.Random(seed)
     some = dice.sample(WORDS, dice.randint(1, 6))
     text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: reading.PLAIN]
-    assert reading._reading(text, grammar()) is SILENT
+    assert reading.reading_of(text, grammar(), plan=False) is SILENT
     document, words = read(text), grammar(aliases=frozenset({"wazaa"}))
 
     assert document.read_to == len(text)

@@ -29,6 +29,7 @@ from bot.text.reader import read
 from bot.vocabulary import (
     Duration,
     Index,
+    InstallationId,
     Instant,
     IssueId,
     ItemKind,
@@ -59,7 +60,7 @@ class Scene:
     def __init__(self) -> None:
         self.state = State()
         self.titles: dict[TextId, str] = {}
-        self.tell(RepositoryObserved(REPO, None))
+        self.tell(RepositoryObserved(REPO, InstallationId(1)))
 
     def tell(self, *found: Fact) -> None:
         for fact in found:
@@ -138,9 +139,9 @@ def test_progress_counts_each_item_once_and_what_is_only_near_not_at_all() -> No
     play.link(play.item(6), Relation.DEPENDS_ON, PLAN)
     text = play.shown()
 
-    assert "2 of 3 done · 0 waiting · 1 ready" in text
-    assert "Done: 2" in text
-    assert "Related: 2" in text
+    assert "1 of 2 done · 0 waiting · 1 ready" in text
+    assert "Done: 1" in text
+    assert "Related: 3" in text
     assert [text.count(f"WAZAA\\#{number}]") for number in range(2, 7)] == [1] * 5
 
 
@@ -184,12 +185,12 @@ def test_entries_of_checklists_count_unless_they_name_a_linked_item() -> None:
     village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan))
     village.flow()
     (text,) = village.shown("WAZAA#29")
-    assert "1 of 4 done · 0 waiting · 3 ready" in text
+    assert "0 of 4 done · 0 waiting · 3 ready · 1 without an issue" in text
     assert "- Ask \\@<!-- -->rita *(checklist)*" in text
 
     village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
     village.flow()
-    assert "2 of 4 done" in village.shown("WAZAA#29")[0]
+    assert "1 of 4 done" in village.shown("WAZAA#29")[0]
 
 
 def test_it_says_since_when_something_waits_and_for_what() -> None:
@@ -252,8 +253,10 @@ def test_a_write_without_an_answer_keeps_its_date_too() -> None:
 
 
 def test_in_french_each_number_follows_its_word() -> None:
-    counts = {"done": 1, "total": 10, "waiting": 2, "taken": 3, "ready": 4}
-    head = TEXTS[Language("fr")].head(name="x", bar="x", changed="x", **counts)
+    counts = {"done": 1, "total": 10, "waiting": 2, "in_progress": 3, "ready": 4}
+    head = TEXTS[Language("fr")].head(
+        name="x", bar="x", changed="x", on_hold=0, tasks=0, dropped=0, **counts
+    )
     assert "en cours : 3 · prêts : 4" in " ".join(head.split())
 
 
@@ -288,7 +291,7 @@ def test_a_title_is_nothing_but_words(found: list[str]) -> None:
     play = scene(found[0])
     for number, title in enumerate(found, 2):
         play.link(play.item(number, title), Relation.PART_OF, PLAN)
-        play.link(play.item(number, title), Relation.DEPENDS_ON, PLAN)
+        play.link(play.item(number, title), Relation.DEPENDS_ON, play.item(99, title))
     text = play.shown()
 
     assert marker_of(signed(text, roll_up_marker(text))) == roll_up_marker(text)
@@ -329,7 +332,7 @@ def test_a_child_that_waits_for_somebody_else_shows_as_blocked_until_that_is_don
     village.say("tom", "WAZAA#31", "Part of #29")
     village.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
     village.flow()
-    assert "0 of 1 done · 1 waiting · 0 ready" in village.shown("WAZAA#29")[0]
+    assert "0 of 1 done · 1 waiting · 1 ready" in village.shown("WAZAA#29")[0]
 
     village.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
     village.flow()
@@ -443,7 +446,7 @@ def test_answers_that_do_not_fit_into_a_comment_are_counted(
     play.link(play.item(2), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
     said = (StatusShown(PLAN), WhyShown(PLAN), GraphShown(PLAN))
-    monkeypatch.setattr(replies, "BODY_LIMIT", 300)
+    monkeypatch.setattr(replies, "BODY_LIMIT", 450)
 
     text = replies.reply(said, audience)
     assert text.startswith(replies.reply(said[:1], audience))

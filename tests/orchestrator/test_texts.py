@@ -53,6 +53,8 @@ STRINGS = {
     "ConsentNoted.name": "that of a registered agent",
     "HolderAddressed.login": "an account",
     "ProfileSet.name": "chosen by the operator",
+    "ReadyShown.labels": "digests",
+    "ReadyShown.without": "digests",
     "ReadyShown.worker": "an account, or a registered agent",
     "DraftAsked.domain": "typed, but only a short name of a field; docs/research.md says that it stays",
     "LabelRemoved.label": "the label that the policy names",

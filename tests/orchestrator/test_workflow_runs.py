@@ -10,6 +10,8 @@ from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoName, TextId
 from tests.orchestrator.test_rollup import PLAN, scene
 from tests.replica.village import Village, place, policy
 
+FAILING = "**Failing workflows**"
+
 
 def planned(**changed: str) -> tuple[Village, str]:
     """A pull request from a fork that is part of WAZAA#29."""
@@ -34,24 +36,24 @@ def ran(village: Village, on: str, conclusion: str, name: str = "CI") -> int:
     return run
 
 
-def test_a_pull_request_waits_for_its_failing_workflow_until_that_passes_or_it_changes() -> None:
+def test_a_failing_workflow_shows_until_it_passes_or_the_pull_request_changes() -> None:
     village, change = planned()
     run = ran(village, change, "failure")
     (text,) = village.shown("WAZAA#29")
     link = f"[CI](https://github.com/gerivdb/WAZAA/actions/runs/{run})"
-    assert "0 of 1 done · 1 waiting · 0 ready" in text
-    assert f"| {link} to pass | 2026-03-02 |" in text
+    assert "0 of 1 done · 0 waiting · 1 in progress · 0 ready" in text
+    assert f" Retry · {link}\n" in text.partition(FAILING)[2]
 
     ran(village, change, "cancelled")
-    assert "· 1 waiting ·" in village.shown("WAZAA#29")[0]
+    assert FAILING in village.shown("WAZAA#29")[0]
     ran(village, change, "success")
-    assert "· 0 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    assert FAILING not in village.shown("WAZAA#29")[0]
 
     ran(village, change, "timed_out")
-    assert "· 1 waiting ·" in village.shown("WAZAA#29")[0]
+    assert FAILING in village.shown("WAZAA#29")[0]
     village.act(acts.Push("tom", place(change).repo, place(change).number))
     village.flow()
-    assert "· 0 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    assert FAILING not in village.shown("WAZAA#29")[0]
 
 
 def test_the_newest_run_counts_in_whatever_order_they_arrive() -> None:
@@ -67,7 +69,7 @@ def test_the_newest_run_counts_in_whatever_order_they_arrive() -> None:
             village.receive(hooks[one])
             village.flow()
 
-    assert "· 0 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    assert FAILING not in village.shown("WAZAA#29")[0]
 
 
 def test_a_run_counts_that_arrives_before_its_commit() -> None:
@@ -79,7 +81,7 @@ def test_a_run_counts_that_arrives_before_its_commit() -> None:
         village.receive(hook)
         village.flow()
 
-    assert "· 1 waiting · 0 ready" in village.shown("WAZAA#29")[0]
+    assert FAILING in village.shown("WAZAA#29")[0]
 
 
 def test_a_failing_default_branch_shows_where_work_there_is_linked() -> None:
@@ -152,6 +154,6 @@ def test_a_pull_request_that_is_no_work_is_listed_and_in_french_too() -> None:
     run = ran(village, pull(village, "Relates to #29"), "failure")
     (text,) = village.shown("WAZAA#29")
 
-    assert "en attente : 0 · prêts : 1" in text
+    assert "en attente : 0 · en cours : 1" in text
     assert "**Workflows en échec**\n\n- [WAZAA\\#" in text
     assert f" Retry · [CI](https://github.com/gerivdb/WAZAA/actions/runs/{run})\n" in text

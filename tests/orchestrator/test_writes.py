@@ -1,7 +1,6 @@
 import pytest
 
 from bot.features.drafts.facts import THEORY
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.task import Task, Tries
@@ -9,6 +8,7 @@ from bot.orchestrator.performer import earliest
 from bot.orchestrator.write_kind import Harm
 from bot.orchestrator.write_table import row_of
 from bot.record.action import (
+    BLOCKED_LABEL,
     Action,
     ActionId,
     React,

@@ -21,7 +21,6 @@ from bot.features.config_files.check import CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ToRead
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.drafts.section import Plan
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.native.facts import Mirror
 from bot.features.rollup import comment as roll_up
 from bot.features.rollup.comment import ROLL_UP
@@ -47,6 +46,7 @@ from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.wire import Observer
 from bot.orchestrator.write_table import writes
 from bot.record.action import (
+    BLOCKED_LABEL,
     Action,
     Aspect,
     CleanUp,

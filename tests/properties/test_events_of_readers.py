@@ -32,6 +32,8 @@ from tests.replica.village import Village
 LINKING = tuple(one for one in OPENLY if "#" in one)
 openly = st.lists(doings(DOINGS, (29, 30, 7), LINKING), min_size=2, max_size=4).map(tuple)
 FREED = ((), says("Depends on #7"), does("close", 7))
+PROGRESS = ((), says("Part of #29", 7), ())
+PART = (says("Part of WAZAA#29", 7), (), ())
 BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
 
 
@@ -57,7 +59,7 @@ def check_that_events_add_up_to_the_state(village: Village) -> None:
     state = village.state
     here = (item for item in state.items if item.repo == village.id("WAZAA#29").repo)
     assert links == {link for link, record in state.links.items() if record.confirmed}
-    assert blocked == {*filter(Audience(state, village.history.text, "").blocked, here)}
+    assert blocked == {*filter(Audience(state, village.history.text, "").work.unmet, here)}
 
 
 @given(opened, openly, hidden, hidden, st.booleans())
@@ -84,6 +86,7 @@ def test_it_shows_when_something_leaks(leak: str, monkeypatch: pytest.MonkeyPatc
         return replace(event, **fields.get(leak, {}))  # type: ignore[arg-type]
 
     monkeypatch.setattr(Record, "event", leaking)
-    one, other = (played(Open(), FREED, BLOCKER, exists=exists) for exists in (True, False))
+    turns, world = (PROGRESS, PART) if leak == "sums" else (FREED, BLOCKER)
+    one, other = (played(Open(), turns, world, exists=exists) for exists in (True, False))
 
     assert received(one) != received(other)

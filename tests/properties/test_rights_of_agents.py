@@ -12,22 +12,24 @@ from typing import Any
 
 import pytest
 
-from bot.agents import backlog, context, session_desk, session_tools, team_input, tools
+from bot.agents import backlog, session_desk, session_tools, team_input, tools
 from bot.agents.caller import Caller
 from bot.agents.roster import ProfileChange
 from bot.agents.staffing import AssignTasks
 from bot.errors import UserMistake
-from bot.features.claims import offers, texts
+from bot.features.claims import offers
 from bot.features.claims.inbounds import WorkCalled
-from bot.features.claims.ranking import awaited, ranking
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
 from bot.messaging import access
 from bot.messaging.events.formats import timestamp
+from bot.orchestrator.audience import Audience
 from bot.record.payload import Received
 from bot.record.policy import Agent
 from bot.state import claims
 from bot.vocabulary import DAY, Permission, Visibility
+from bot.work.board import Board
+from bot.work.status import for_readers
 from tests.agents.office import MINUTE, OPEN, Office
 from tests.conftest import LONG
 from tests.replica.village import place, policy
@@ -231,21 +233,18 @@ def test_an_agent_sees_and_does_only_what_it_may(seed: int) -> None:
     compare(seed)
 
 
-def ranked_with_all(state: Any, seen: Any, plan: Any) -> Any:
-    """It names nothing that is hidden, but leaves out what that blocks."""
-    found = ranking(state, seen, plan)
-    free = [one for one in found.startable if not awaited(one.item, state, state.repositories)]
-    return replace(found, startable=free)
+def with_all(viewer: Any) -> Any:
+    return for_readers(viewer.state, None)
 
 
 BUGS: dict[str, tuple[object, str, object]] = {
-    "hidden blockers count": (backlog, "ranking", ranked_with_all),
-    "hidden blockers count in a thread": (texts, "ranking", ranked_with_all),
-    "hidden blockers are listed": (
-        context,
-        "awaited",
-        lambda item, state, _: awaited(item, state, state.repositories),
+    "hidden blockers count": (
+        backlog,
+        "Board",
+        lambda state, _, now: Board(state, state.repositories, now),
     ),
+    "hidden blockers count in a thread": (Audience, "work", property(with_all)),
+    "hidden blockers are listed": (Caller, "work", with_all),
     "hidden pull requests count": (claims, "may_know", lambda *_: True),
     "who reads may act": (Caller, "workable", Caller.item),
     "who reads may write in a session": (

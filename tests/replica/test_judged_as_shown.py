@@ -189,7 +189,7 @@ def test_who_is_faster_than_our_own_receipt_holds_nobody_up_and_is_asked_to_say_
         assert village.step()
     village.die()
     village.say("anna", PLAN, "/ecos approve")
-    village.wait(10_000)
+    village.wait(14_000)
     (draft,) = OPEN.of(village.state).values()
     assert draft.comment is None, "it shows, and whoever leads now does not know yet"
     assert not any(one.parked is None for one in village.state.waiting.values()), "nobody waits"

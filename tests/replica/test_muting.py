@@ -2,10 +2,9 @@
 
 import pytest
 
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.mute.facts import ThreadUnmuted
 from bot.features.rollup.comment import ROLL_UP
-from bot.record.action import React, Reaction, Refresh
+from bot.record.action import BLOCKED_LABEL, React, Reaction, Refresh
 from bot.record.fact import Fact, ReplyWithheld
 from bot.record.payload import Decided
 from bot.vocabulary import HOUR
@@ -70,7 +69,7 @@ def test_what_ecos_keeps_there_is_true_again_when_the_time_is_over(village: Vill
     assert " A chore" in village.shown("WAZAA#29")[0]
     village.say("tom", "WAZAA#29", "/ecos status")
     village.flow()
-    assert "waits for an open item" in village.said("WAZAA#29")[-1]
+    assert "Status: **blocked** (waits for" in village.said("WAZAA#29")[-1]
 
 
 def test_a_shorter_silence_takes_the_place_of_a_longer_one(village: Village) -> None:

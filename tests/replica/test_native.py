@@ -315,7 +315,7 @@ def test_a_github_without_relations_is_named_once_for_each_and_costs_no_action()
     )
     village = settled(plan=FaultPlan(rules=missing))
     says(village, CHORE, f"Depends on {FLUENCE}")
-    says(village, CHORE, f"Part of {ECO}\n\nDepends on {ECO}")
+    says(village, CHORE, f"Part of {ECO}\n\nDepends on DevTools#162")
     failed = [one for one in village.payloads() if isinstance(one, Failed)]
 
     assert {one.retry_at for one in failed} == {None}

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.state.claims import not_planned
 from bot.text.skills import marks_from
+from bot.work.status import is_dropped
 from tests.agents.office import Office
 from tests.replica.test_updates import HERE, THERE, approved, close, linked, say, work
 from tests.replica.village import Village, place
@@ -23,10 +23,10 @@ def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
     before = Office()
     before.does(acts.CloseIssue, "anna", "WAZAA#31", False)
     office = Office(store=before.world.store)
-    assert not_planned(office.id("WAZAA#31"), office.state)
+    assert is_dropped(office.id("WAZAA#31"), office.state)
     office.does(acts.ReopenIssue, "anna", "WAZAA#31")
     office.does(acts.CloseIssue, "anna", "WAZAA#31")
-    assert not not_planned(office.id("WAZAA#31"), office.state)
+    assert not is_dropped(office.id("WAZAA#31"), office.state)
     assert marks_from((), (), "duplicate").not_planned
 
 

@@ -75,11 +75,11 @@ def approved(village: Village, purpose: str = "updates") -> str:
 def test_a_burst_becomes_one_section_and_nothing_comes_back() -> None:
     village = linked()
     say(village, "Depends on WAZAA#31", THERE)
-    assert "**blocked** (0 of 1 done). It waits for [WAZAA#31]" in approved(village)
+    assert "**blocked**. It waits for [WAZAA#31]" in approved(village)
     close(village, "WAZAA#31").wait(50_000)
     close(village, "DevTools#162")
     section = approved(village)
-    assert "now **open with all work done** (1 of 1 done). It was blocked." in section
+    assert "now **open**. It was blocked." in section
     assert "says: “Uses: FLUENCE#20 (ask anna)”" in section
     assert "now **closed**. It was open.\n\n- This issue says: “Depends on DevTools#162”" in section
     assert len(proposals(village)) == 2
@@ -228,8 +228,8 @@ def test_summary_and_changelog() -> None:
         assert "the agents”, for “Load testing of agents” (found by" in section
     say(village, "/ecos docs --summary")
     section = approved(village, "summary")
-    assert "This issue is **blocked** (3 of 5 done). It waits for [DevTools#162]" in section
-    assert all("3 of 5 done" in one for one in (section, *village.shown(HERE)))
+    assert "This issue is **blocked** (2 of 3 done). It waits for [DevTools#162]" in section
+    assert all("2 of 3 done" in one for one in (section, *village.shown(HERE)))
     say(village, "/ecos docs --changelog --since 2025-02-30\n/ecos docs --summary --since 7d")
     assert "or a valid date as `YYYY-MM-DD`" in village.said(HERE)[-1]
     assert "Unexpected argument: `--since`" in village.said(HERE)[-1]

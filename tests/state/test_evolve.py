@@ -5,9 +5,8 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.features.rollup.comment import ROLL_UP
-from bot.record.action import Refresh, Reply, Withdraw, action_id
+from bot.record.action import BLOCKED_LABEL, Refresh, Reply, Withdraw, action_id
 from bot.record.entry import Committed
 from bot.record.fact import (
     CommandsHandled,

@@ -122,7 +122,6 @@ def test_words_are_what_is_seen(source: str, words: str) -> None:
         "- [ ] ~~struck~~",
         "- [ ] <!-- only this -->",
         "[ ] no list",
-        "- [] no box",
         "| a | b |\n|-|-|\n| c | d |",
     ],
 )

@@ -1,21 +1,21 @@
 """Folds the log, and says after each entry whose status changed. It looks only at what the entry wrote."""
 
-from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any, Self
 
-from bot.features.claims.ranking import ends, is_work
 from bot.frozen import dataclass
 from bot.record.entry import Committed
 from bot.record.link import Link
 from bot.record.payload import Payload
 from bot.state import evolve, keys
-from bot.state.claims import CLAIMS, HOLDING, Stage, marked, not_planned, taken
-from bot.state.events import confirmed, state_of
+from bot.state.claims import CLAIMS, Stage, marked, taken
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.state.table import Transient
-from bot.vocabulary import IssueId, ItemState, Relation
+from bot.vocabulary import IssueId
+from bot.work.changes import TABLES, affected, shape
+from bot.work.order import is_backlog
+from bot.work.status import Work, for_readers, is_done
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,10 +55,9 @@ class Progress:
         self.status: dict[IssueId, Status] = {}
         self._items, self._links = set[IssueId](), set[Link]()
         state.items, state.links = _Watched(self._items), _Watched(self._links)
-        state.tables = state.tables.update({one.name: _Watched(self._items) for one in HOLDING})
-        self._states: dict[IssueId, ItemState | None] = {}
-        self._blockers = defaultdict[IssueId, set[Link]](set)
-        self._masters = frozenset[IssueId]()
+        state.tables = state.tables.update({one.name: _Watched(self._items) for one in TABLES})
+        self._shapes: dict[IssueId, object] = {}
+        self._work = for_readers(state, None)
         self._setting: object = None
 
     def fold(
@@ -68,14 +67,15 @@ class Progress:
         self.state = state = evolve.fold(self.state, committed, payload)
         if state.applied in (state.version(keys.POLICY), state.version(keys.REPOSITORIES)):
             self._check_setting()
-        for item in self._items:
-            if (known := state_of(state, item)) is not self._states.get(item):
-                self._states[item] = known
-                self._links.update(state.links_of.get(item, ()))
-        for link in self._links:
-            self._check_link(link)
-        for item in self._items:
-            before, after = self.status.get(item, NO_WORK), self._status(item)
+        self._items.update(end for link in self._links for end in (link.source, link.target))
+        if not self._items:
+            return
+        earlier, self._work = self._work, for_readers(state, None)
+        self._work.reuse(earlier, self._items)
+        found = affected(self._items, self._shapes.get, self._work)
+        for item in {*found, *self._items}:
+            self._shapes[item] = shape(item, self._work) if item in state.links_of else None
+            before, after = self.status.get(item, NO_WORK), _status(item, self._work)
             if before != after:
                 self.status[item] = after
                 yield item, before, after
@@ -84,38 +84,25 @@ class Progress:
 
     def _check_setting(self) -> None:
         """A change of the policy or of a repository may concern any item."""
-        state, self._masters = self.state, masters(self.state)
+        state = self.state
         repos = {
             (repo, one.installation, one.snapshot.archived, one.snapshot.visibility)
             for repo, one in state.repositories.items()
         }
-        if (setting := (state.policy_hash, self._masters, repos)) != self._setting:
+        if (setting := (state.policy_hash, masters(state), repos)) != self._setting:
             self._setting = setting
             self._items.update(state.items)
 
-    def _check_link(self, link: Link) -> None:
-        if link.relation is Relation.CLOSES:
-            self._items.add(link.target)
-        elif edge := ends(link):
-            blockers, state = self._blockers[edge[1]], self.state
-            blocked = bool(blockers)
-            if confirmed(state, link) and state_of(state, edge[0]) is ItemState.OPEN:
-                blockers.add(link)
-            else:
-                blockers.discard(link)
-            if blocked != bool(blockers):
-                self._items.add(edge[1])
 
-    def _status(self, item: IssueId) -> Status:
-        state = self.state
-        if item in self._masters or not is_work(item, state):
-            closed = state_of(state, item) not in (None, ItemState.OPEN)
-            return FINISHED if closed and not not_planned(item, state) else NO_WORK
-        known, blocked = taken(item, state), bool(self._blockers.get(item))
-        if known is None:
-            return Status(ready=not blocked, blocked=blocked)
-        if known.stage is Stage.MERGED:
-            return FINISHED
-        claim, assigned = CLAIMS.of(state).get(item), marked(item, state).theirs
-        holders = (str(claim.holder),) if claim else tuple(f"@{one}" for one in assigned)
-        return Status(False, holders, known.stage in (Stage.CLAIMED, Stage.ASSIGNED), blocked)
+def _status(item: IssueId, work: Work) -> Status:
+    state = work.state
+    if not is_backlog(item, work):
+        return FINISHED if is_done(item, state) else NO_WORK
+    known, blocked = taken(item, state), bool(work.obstacles(item))
+    if known is None:
+        return Status(ready=not work.standing(item).reasons, blocked=blocked)
+    if known.stage is Stage.MERGED:
+        return FINISHED
+    claim, assigned = CLAIMS.of(state).get(item), marked(item, state).theirs
+    holders = (str(claim.holder),) if claim else tuple(f"@{one}" for one in assigned)
+    return Status(False, holders, known.stage in (Stage.CLAIMED, Stage.ASSIGNED), blocked)

@@ -7,10 +7,11 @@ from typing import Literal
 
 from bot.agents.performance.samples import Sample, Samples
 from bot.errors import UserMistake
-from bot.features.claims.ranking import ends, reached
 from bot.frozen import dataclass
 from bot.state.repo_settings import masters
 from bot.vocabulary import HOUR, IssueId
+from bot.work.graph import reached
+from bot.work.status import for_readers
 
 AIM = 0.8
 """The share of time on unblocked work should be higher."""
@@ -127,17 +128,15 @@ class Report:
 def report(samples: Samples, figures: Sequence[Figure], issue: IssueId | None = None) -> Report:
     """A team's work is what its master issue waits or waited for, by the links at the end of the log."""
     state = samples.state
-    before, found = (
-        defaultdict[IssueId, list[IssueId]](list),
-        defaultdict[IssueId, list[Sample]](list),
-    )
-    for link, record in state.links.items():
-        if (edge := ends(link)) and record.confirmed:
-            before[edge[1]].append(edge[0])
+    work, found = for_readers(state, None), defaultdict[IssueId, list[Sample]](list)
+
+    def before(item: IssueId) -> Iterable[IssueId]:
+        return *work.work_of(item), *work.needs(item)
+
     for item, some in samples.found.items():
         found[state.moved.get(item, item)] += some
     teams = {
-        plan: [one for item in (plan, *reached(plan, before.__getitem__)) for one in found[item]]
+        plan: [one for item in (plan, *reached(plan, before)) for one in found[item]]
         for plan in ([issue] if issue else sorted(masters(state)))
     }
     every = teams[issue] if issue else [one for some in found.values() for one in some]

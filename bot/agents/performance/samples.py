@@ -18,10 +18,11 @@ from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, OperatorSpoke
 from bot.record.payload import Decided, Received
 from bot.state.agents import agent_of_bot
-from bot.state.claims import TERMINAL, not_planned
+from bot.state.claims import TERMINAL
 from bot.state.evolve import holds
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId
+from bot.work.status import is_dropped
 
 UNASKED = "(unasked)"
 """In place of a worker, for the drafts that ecos began by itself."""
@@ -88,7 +89,7 @@ class Samples:
             self._finishers[item] = before.holders
             for worker in before.holders:
                 self._add(item, worker, "finished", self.claimed[item])
-        elif after is NO_WORK and not_planned(item, self.state):
+        elif after is NO_WORK and is_dropped(item, self.state):
             self._finishers.pop(item, None)
             self.found[item] = [one for one in self.found[item] if one[1] != "finished"]
         elif after not in (NO_WORK, FINISHED):

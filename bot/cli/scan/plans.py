@@ -11,6 +11,8 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
+from immutables import Map
+
 from bot.cli.scan.scanner import Scanner
 from bot.errors import UserMistake
 from bot.github import listing, reader
@@ -19,19 +21,21 @@ from bot.github.port import Call, Outcome
 from bot.github.reader import ItemRead, NotOffered
 from bot.github.standing import read_related, standing_call
 from bot.orchestrator import name_lookup
-from bot.orchestrator.audience import Audience, other_end
+from bot.orchestrator.audience import other_end
 from bot.orchestrator.import_differences import deleted_comments, is_at, look_for
 from bot.orchestrator.import_entries import Entries
 from bot.orchestrator.import_piece import Import
 from bot.orchestrator.import_relations import Relations
-from bot.orchestrator.plan_work import plan_work
+from bot.orchestrator.reading import reading_of
 from bot.orchestrator.scan_view import counting_unknown
 from bot.record.inbound import RepositorySnapshot
 from bot.state.model import State
+from bot.state.plans import TRACKED
 from bot.state.views import ref_of
-from bot.text.links import Claim, find_links
-from bot.text.mentions import most_mentions
+from bot.text.mentions import Mention, most_mentions
 from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
+from bot.work.plan import scope
+from bot.work.status import for_readers
 
 MOST = 1_000
 """Items that are read for one scan. A plan with more needs a scan of its repositories."""
@@ -67,11 +71,10 @@ class PlanReader:
                 *(partial(self._thread, one, one in plans) for one in sorted(due))
             )
             read |= due
-            audience = Audience(counting_unknown(scanner.state), scanner.context.words, "")
-            work = (
-                one for item in due & self._found.keys() for one in plan_work(item, audience)[0]
-            )
-            due = {*filter(audience.open, work)} - read
+            view = counting_unknown(scanner.state)
+            view.tables = view.tables.set(TRACKED.name, Map(dict.fromkeys(plans, True)))
+            work = for_readers(view, None)
+            due = {one for plan in plans for one in scope(plan, work)} - read
         for repo, entries in self._entries.items():
             await scanner.end(
                 entries, Instant(0), (one.number for one in plans if one.repo == repo)
@@ -106,8 +109,8 @@ class PlanReader:
         work, home = entries.work, entries.work.home.snapshot
         comments = await listing.thread(work.ask, work.access, found)
         named = [
-            *await self._named(home, [found.body or ""], plain=is_plan),
-            *await self._named(home, _bodies(comments), plain=False),
+            *await self._named(home, [found.body or ""], plain=is_plan, plan=True),
+            *await self._named(home, _bodies(comments), plain=False, plan=False),
         ]
         await self._scanner.run_all(*(partial(self._add, one) for one in named))
         naming = await _around(work, found)
@@ -140,19 +143,25 @@ class PlanReader:
         return {one[1] for one in found if one and one[1] in self._found}
 
     async def _named(
-        self, home: RepositorySnapshot, texts: list[str], *, plain: bool
+        self, home: RepositorySnapshot, texts: list[str], *, plain: bool, plan: bool
     ) -> list[IssueRef]:
-        """What ``texts`` link to; ``plain``: also what they only mention."""
+        """What ``texts`` link to; ``plain``: also what they only mention. ``plan``: also what they list."""
         texts, scanner = [*filter(most_mentions, texts)], self._scanner
         await scanner.prepare(home, texts)
         assert scanner.around.app is not None
         grammar = name_lookup.grammar_of(scanner.state, scanner.around.app, home)
-        claims: list[Claim] = []
+        wanted: list[Mention] = []
         for text in texts:
             with suppress(Exception):  # the decision about this text parks it
-                claims += find_links(text, grammar)
-        wanted = (one for one in claims if plain or one.keyword or one.relation != Relation.RELATES)
-        refs = (name_lookup.resolve(one.mention, home, scanner.state) for one in wanted)
+                found = reading_of(text, grammar, plan=plan)
+                wanted += (
+                    one.mention
+                    for one in found.claims
+                    if plain or one.keyword or one.relation != Relation.RELATES
+                )
+                for entry in found.outline.entries if found.outline else ():
+                    wanted += (*entry.stands, *entry.requires)
+        refs = (name_lookup.resolve(one, home, scanner.state) for one in wanted)
         return [*dict.fromkeys(filter(None, refs))]
 
     async def _add(self, ref: IssueRef, found: ItemRead | None = None) -> None:

@@ -1,19 +1,22 @@
 """What a scan found, as data: the JSON of ``--json``, from which the screen is made."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
 from bot.cli.scan.offline import trusted
-from bot.features.claims.ranking import Ranked, awaited, ranking
 from bot.features.claims.texts import why
 from bot.features.rollup.picture import picture
 from bot.insight.awareness import brief, sentence, signals
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.wording import day
 from bot.record.link import Link
+from bot.state.claims import taken
 from bot.state.repo_settings import masters
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
+from bot.work.order import Ranked, open_items, sort_out
+from bot.work.status import Status
+from bot.work.texts import as_data
 
 Data = dict[str, Any]
 LISTED = 10
@@ -30,8 +33,9 @@ class Report:
         """Plans, what needs a person, and blocked and ready work."""
         state, repos = self._state, self._repos
         items = [one for one in state.items.values() if one.id.repo in repos]
-        work = ranking(state, state.repositories).within(repos)
-        ready, blocked = work.ready(state), sorted(work.blocked, key=self._newest)
+        work = self._audience.work
+        backlog = sort_out((one for one in open_items(work) if one.repo in repos), work)
+        ready, blocked = backlog.ready, sorted(backlog.having(Status.BLOCKED), key=self._newest)
         found = [one for one in signals(self._audience) if one.item.repo in repos]
         plans = (one for one in masters(state) if one.repo in repos and one in state.items)
         statements = (one for at, one in state.statements.items() if at.item.repo in repos)
@@ -53,10 +57,7 @@ class Report:
                 | {"rule": one.signal.rule, "text": sentence(one.signal, self._audience, one.more)}
                 for one in brief(found)
             ],
-            "blocked": [
-                self._waiting(one, awaited(one, state, state.repositories))
-                for one in blocked[:LISTED]
-            ],
+            "blocked": [*map(self._waiting, blocked[:LISTED])],
             "ready": [*map(self._ranked, ready[:LISTED])],
         }
 
@@ -68,12 +69,15 @@ class Report:
     def roll_up(self, item: IssueId) -> Data:
         """The plan ``item`` with its work. An entry of a checklist has only a title."""
         shown = picture(item, self._audience)
-        held = (self._item(one) | {"by": shown.taken[one].by} for one in shown.in_progress)
+        ticked, unticked = shown.task_words(self._audience)
         work = {
-            "waiting": [self._waiting(one.item, one.blockers) for one in shown.waits],
-            "in_progress": [*held],
-            "ready": [*map(self._item, shown.ready), *({"title": one} for one in shown.unticked)],
-            "done": [*map(self._item, shown.done), *({"title": one} for one in shown.ticked)],
+            "waiting": [self._waiting(one.item) for one in shown.waits],
+            "in_progress": [*map(self._taken, shown.in_progress)],
+            "on_hold": [*map(self._item, shown.on_hold)],
+            "ready": [*map(self._item, shown.ready)],
+            "tasks": [{"title": one} for one in unticked],
+            "done": [*self._ended(shown.done), *({"title": one} for one in ticked)],
+            "dropped": self._ended(shown.dropped),
         }
         return self._plan(item) | {"work": work}
 
@@ -95,7 +99,7 @@ class Report:
             "title": self._audience.words(known.title),
             "trusted": trusted(known.author, item.repo, self._state),
             "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
-        }
+        } | as_data(self._audience.work.standing(item), self._audience.short)
 
     def _link(self, link: Link) -> Data:
         return {
@@ -106,21 +110,22 @@ class Report:
         }
 
     def _plan(self, item: IssueId) -> Data:
-        shown = picture(item, self._audience)
-        return self._item(item) | {
-            "done": shown.finished,
-            "total": shown.total,
-            "waiting": len(shown.waits),
-            "in_progress": len(shown.in_progress),
-            "ready": shown.startable,
-        }
+        return self._item(item) | picture(item, self._audience).counts()
 
     def _ranked(self, one: Ranked) -> Data:
         active = day(self._state.items[one.item].updated_at)
         return self._item(one.item) | {"why": str(why(one, self._audience.short)), "active": active}
 
-    def _waiting(self, item: IssueId, blockers: Iterable[IssueId]) -> Data:
-        return self._item(item) | {"waits_for": [*map(self._name, blockers)]}
+    def _waiting(self, item: IssueId) -> Data:
+        blockers = self._audience.work.blockers(item)
+        return self._item(item) | {"waits_for": [self._name(one.item) for one in blockers]}
+
+    def _taken(self, item: IssueId) -> Data:
+        held = taken(item, self._state)
+        return self._item(item) | {"by": held.by if held else ""}
+
+    def _ended(self, pieces: Iterable[Sequence[IssueId]]) -> list[Data]:
+        return [self._item(items[0]) for items in pieces]
 
     def _newest(self, item: IssueId) -> tuple[bool, int, IssueId]:
         return not self._audience.open(item), -self._state.items[item].updated_at, item

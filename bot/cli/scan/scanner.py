@@ -16,14 +16,12 @@ from bot.github.contents import contents_call, read_contents
 from bot.github.port import Call, Outcome
 from bot.github.reader import GHOST, InstallationRead, NotOffered
 from bot.orchestrator import survey
-from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.import_differences import look_for
 from bot.orchestrator.import_entries import Entries
 from bot.orchestrator.import_pages import Importer, Lists
 from bot.orchestrator.import_piece import Import, Job, source_at
-from bot.orchestrator.plan_work import listed_items
 from bot.orchestrator.recovery import recorded_at
 from bot.record.inbound import (
     Actor,
@@ -37,6 +35,7 @@ from bot.record.policy import OWNERS_HOME, FileKind, FilePlace
 from bot.state.deliveries import LATE
 from bot.state.imports import SCANS, Scan, scan_installation
 from bot.state.model import State
+from bot.state.plans import ENTRIES
 from bot.state.repo_settings import all_aliases
 from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 
@@ -199,8 +198,14 @@ class Scanner:
 
     def _outside(self, repos: Collection[RepoId]) -> set[IssueId]:
         """The items elsewhere that those in ``repos`` list, or have more to do with than a mention."""
-        audience = Audience(self.state, self.context.words, "")
-        listed = cache(partial(listed_items, audience=audience))
+
+        @cache
+        def listed(plan: IssueId) -> set[IssueId]:
+            known = ENTRIES.of(self.state).get(plan)
+            return {
+                one for row in (known.entries if known else ()) for one in row.items + row.requires
+            }
+
         return {
             far
             for link in self.state.links

@@ -13,7 +13,10 @@ from bot.cli.scan.report import Data
 
 PLANS, BLOCKED, READY = 12, 3, 5
 BAR = 10
-_OPEN = (("waiting", "waiting"), ("in_progress", "in progress"), ("ready", "ready"))
+_GROUPS = (
+    *(("waiting", "waiting"), ("in_progress", "in progress"), ("on_hold", "on hold")),
+    *(("ready", "ready"), ("tasks", "without an issue"), ("dropped", "dropped")),
+)
 UNKNOWN = (
     "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
     "scan. A bot or an agent would not act on them."
@@ -63,13 +66,13 @@ def _print(lines: Callable[[int | None], Iterator[Text]]) -> None:
 
 def _roll_up(plan: Data, width: int | None) -> Iterator[Text]:
     yield from _plan(plan, width)
-    for key, words in (*_OPEN, ("done", "done")):
+    for key, words in (*_GROUPS, ("done", "done")):
         if rows := plan["work"][key]:
             yield _heading(words.capitalize(), str(len(rows)))
         for one in rows:
             yield _titled(one, width)
             if "url" in one and key != "done":
-                yield _address(one, _waits(one) or one.get("by", ""))
+                yield _address(one, "; ".join(one["reasons"]))
 
 
 def _lines(data: Data, width: int | None) -> Iterator[Text]:
@@ -88,7 +91,7 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
         yield _heading("Blocked", f"{len(blocked)} of {counts['blocked']:,}")
     for one in blocked:
         yield _titled(one, width)
-        yield _address(one, _waits(one))
+        yield _address(one, "; ".join(one["reasons"]))
     yield _heading("Ready to start", f"{min(READY, counts['ready'])} of {counts['ready']:,}")
     for one in data["ready"][:READY]:
         yield _titled(one, width)
@@ -113,7 +116,7 @@ def _plan(plan: Data, width: int | None) -> Iterator[Text]:
     done, total = plan["done"], plan["total"]
     filled = done * BAR // max(1, total)
     said = [f"{done} of {total} done" if total else "no work is linked yet"]
-    said += [f"{plan[key]} {words}" for key, words in _OPEN if plan[key]]
+    said += [f"{plan[key]} {words}" for key, words in _GROUPS if plan[key]]
     said += [] if plan["state"] == "open" else [plan["state"]]
     yield _titled(plan, width)
     yield Text.assemble(
@@ -135,11 +138,6 @@ def _titled(one: Data, width: int | None) -> Text:
     if width is not None:
         line.truncate(width, overflow="ellipsis")
     return line
-
-
-def _waits(one: Data) -> str:
-    awaited = ", ".join(map(_short, one.get("waits_for", ())))
-    return awaited and f"waits for {awaited}"
 
 
 def _short(item: str) -> str:

@@ -9,16 +9,17 @@ from bot.dashboard.graph import graph
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
-from bot.dashboard.plan import ROWS, STATUSES, Plan, drafts, signal_row
+from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan, drafts, signal_row
 from bot.errors import UserMistake
 from bot.insight.awareness import brief, signals, signals_of
 from bot.orchestrator.recovery import recorded_at
 from bot.orchestrator.wording import day
 from bot.state.repo_settings import masters, masters_in_order
-from bot.vocabulary import Index, Instant, IssueId, TextId
+from bot.vocabulary import Index, Instant, IssueId
 
 LISTED = 100
 """Rows on a page of a list."""
+LISTS = (*STATUSES, INDIRECT)
 STEPS = (86_400, 3_600, 60)
 """Seconds between the positions of the slider: the longest that gives it more than a few."""
 
@@ -61,12 +62,12 @@ def _began(parts: Parts) -> Instant:
 def _master(plan: Plan, as_of: str | None) -> Data:
     """The past has no texts but today's titles: their authors may have taken them back."""
     shown, viewer = plan.picture, plan.viewer
-    tasks = [] if as_of else [*shown.unticked[:ROWS]]
+    tasks = [] if as_of else shown.task_words(plan.audience)[1][:ROWS]
     data = {
         "summary": plan.summary(),
         "graph": graph(plan, {"at": as_of} if as_of else {}),
         "ready": plan.ready(),
-        "tasks": {"rows": tasks, "more": len(shown.unticked) - len(tasks)},
+        "tasks": {"rows": tasks, "more": shown.counts()["tasks"] - len(tasks)},
         "working": plan.working(),
     }
     if as_of:
@@ -85,15 +86,15 @@ def _master(plan: Plan, as_of: str | None) -> Data:
 
 async def work(viewer: Viewer, request: Request) -> Data:
     status, page = request.query.get("status", STATUSES[0]), number(request, "page", 1)
-    if status not in STATUSES:
-        raise UserMistake(f"Choose one of these as the status: {', '.join(STATUSES)}.")
+    if status not in LISTS:
+        raise UserMistake(f"Choose one of these as the status: {', '.join(LISTS)}.")
 
     def listed(plan: Plan, _: str | None) -> Data:
         items = plan.having(status)[(page - 1) * LISTED :]
         return {
             "status": status,
             "page": page,
-            "counts": {one: len(plan.having(one)) for one in STATUSES},
+            "counts": {one: len(plan.having(one)) for one in LISTS},
             "rows": [*map(plan.row, items[:LISTED])],
             "more": len(items[LISTED:]),
         }
@@ -108,11 +109,12 @@ async def _of_plan(
     then = None if at is None else await request.parts.kept(Past).state(item, at)
 
     def compute(today: Viewer) -> Data:
-        erased: set[TextId] = set()
-        plan = Plan(item, looking_back(today, then, at, erased) if then and at else today)
+        plan = Plan(item, looking_back(today, then, at) if then and at else today)
         known = item in plan.audience.state.items
         head = {"item": today.item(item), "path": plan.path, "as_of": iso(at), "known": known}
-        return head | make(plan, iso(at)) | {"erased": bool(erased)}
+        return (
+            head | make(plan, iso(at)) | {"erased": False}
+        )  # kept for programs: counts need no texts
 
     kind = "master" if name == "master" and at is None else "lists and history"
     return await request.parts.kept(Cache).get((name, item, at), viewer, compute, kind)

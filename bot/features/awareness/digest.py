@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from bot.features.awareness.facts import DIGESTS, DigestDue, DigestPlanned
+from bot.features.awareness.facts import DigestDue, DigestPlanned
 from bot.features.awareness.texts import DigestShown
 from bot.frozen import replace
 from bot.insight.awareness import NAMED, brief, signals
@@ -18,7 +18,7 @@ from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
 from bot.state.events import state_of
-from bot.state.repo_settings import masters
+from bot.state.plans import DIGESTS
 from bot.state.silence import silent_until
 from bot.state.visibility import may_know
 from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
@@ -77,12 +77,10 @@ class DigestWriter(FeatureWorker):
                 await changed.wait(at)
 
     async def _propose(self, due: Instant, item: IssueId) -> None:
-        """The rules run in a thread, which cannot read texts: those that they need are read first."""
+        """The rules run in a thread. They read no texts."""
         context, state = self._context, self._context.state
-        bodies = (state.items[one].body for one in masters(state) if one in state.items)
-        words = {body: context.words(body) for body in bodies if body}
         where = state.repositories[item.repo].snapshot
-        readers = Audience(state, words.get, context.pages, where, context.now)
+        readers = Audience(state, lambda _: None, context.pages, where, context.now)
         try:
             lines = await context.in_thread(partial(_lines, readers))
         except Exception as error:  # noqa: BLE001 whatever it is, the other digests go on

@@ -7,11 +7,8 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.state.facts import Fold
 from bot.state.model import State
-from bot.state.tables import FeatureTable
+from bot.state.plans import DIGESTS
 from bot.vocabulary import Index, Instant, IssueId
-
-DIGESTS = FeatureTable("digests", IssueId, Instant)
-"""When the next digest is due in a thread."""
 
 
 @kind("rule-silenced")

@@ -8,15 +8,17 @@ from bot.features.checks.again import FurtherChecks
 from bot.features.checks.asked import NEEDS, asked
 from bot.features.checks.commands import MEANINGS, ROWS
 from bot.features.checks.events import EVENTS
-from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED, WAIVED
+from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED
 from bot.features.checks.messages import SENTENCES, WORDINGS
 from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
-from bot.features.checks.wanted import check, due, preview, rested, shown, worded
+from bot.features.checks.wanted import check, due, outdated, preview, rested, shown, worded
 from bot.github.check_run import idle, settle_check_run
 from bot.orchestrator.feature import Feature
+from bot.orchestrator.follow_up import FollowUp
 from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Refresh
 from bot.state.kept import Kept
+from bot.state.waivers import WAIVED
 
 CHECKS = Feature(
     rows=(*ROWS, PLAN),
@@ -48,6 +50,7 @@ CHECKS = Feature(
     rules=(asked,),
     needs=(NEEDS,),
     works=(FurtherChecks,),
+    follow_ups=(FollowUp(outdated, CHECK),),
     last_rules=(due,),
     previews=(preview,),
     events=EVENTS,

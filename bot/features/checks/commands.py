@@ -6,7 +6,7 @@ from bot.commands.arguments import Slot
 from bot.commands.canonical import remark
 from bot.commands.command import Command, Remark
 from bot.commands.row import IN_THREADS, Group, Row
-from bot.features.checks.facts import WAIVED, DependenciesWaived, WaiverWithdrawn
+from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.findings import needs
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
@@ -19,8 +19,10 @@ from bot.record.mistake import MistakeKind
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.model import State
+from bot.state.waivers import WAIVED
 from bot.text.escape import QUOTE_LIMIT
-from bot.vocabulary import Instant, IssueId, ItemKind, Permission, Relation
+from bot.vocabulary import Instant, IssueId, ItemKind, Permission
+from bot.work.status import merge_grounds
 
 RIGHT = Permission.WRITE
 """GitHub lets the same people merge."""
@@ -79,9 +81,7 @@ def waived(
 
 def reads(item: IssueId, state: State) -> Iterator[str]:
     """The keys that :func:`waived` reads besides that of ``item``."""
-    for link in state.links_of.get(item, ()):
-        if link.relation is Relation.CLOSES and link.source == item:
-            yield keys.item_key(link.target)
+    return map(keys.item_key, merge_grounds(item, state))
 
 
 def withdrawn(item: IssueId, by: Provenance, known: State) -> tuple[WaiverWithdrawn, ...]:

@@ -14,36 +14,13 @@ from bot.state import graph
 from bot.state.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
+from bot.state.waivers import WAIVED, Waiver
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 CHECK = Aspect("dependencies-check")
 """The check on the newest commit of a pull request."""
 QUEUE_CHECK = Aspect("merge-queue-check")
 """The check on the commit with which a merge queue tries it out."""
-
-
-@dataclass(frozen=True, slots=True)
-class Waiver:
-    """Somebody with the right to merge lets a pull request merge before ``targets``. ``reason``: in their words.
-
-    ``body``: the description at that time. Until it changes, its lines that name nothing do not count.
-    """
-
-    targets: tuple[IssueId, ...]
-    by: Provenance
-    at: Instant
-    reason: Span | None = None
-    body: TextId | None = None
-
-    def covers(self, target: IssueId, since: Instant) -> bool:
-        """Whether a dependency on ``target`` is waived that exists ``since`` then."""
-        return target in self.targets and since <= self.at
-
-
-def _moved(waiver: Waiver, item: IssueId, to: IssueId) -> Waiver:
-    if item not in waiver.targets:
-        return waiver
-    return replace(waiver, targets=tuple(to if one == item else one for one in waiver.targets))
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +48,6 @@ class ResultShown(Ended):
     waits: bool
 
 
-WAIVED = FeatureTable("waived", IssueId, Waiver, moved=_moved)
 QUEUED = FeatureTable("queued", IssueId, Group)
 
 

@@ -1,18 +1,18 @@
 """What a pull request waits for, as far as its readers may know it. Pure."""
 
 from collections.abc import Collection, Iterator
-from dataclasses import replace
 
-from bot.features.checks.facts import WAIVED, Waiver
 from bot.features.checks.trailers import Named, named
 from bot.frozen import dataclass
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
-from bot.record.link import Link, Origin
+from bot.record.link import Link
 from bot.state.circles import Path, circle_through
 from bot.state.model import Proof, State
+from bot.state.waivers import WAIVED, Waiver
 from bot.text.mentions import Mention
-from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Relation
+from bot.vocabulary import Instant, IssueId, ItemState, Relation
+from bot.work.status import is_done
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +27,7 @@ class Dependency:
     done: bool
     since: Instant
     closes: IssueId | None = None
+    waived: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +72,7 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
     state, waiver = audience.state, WAIVED.of(audience.state).get(item)
     needed = needs(item, audience, beside)
     left = [one for one in needed if not one.done]
-    waived = tuple(one for one in left if waiver and waiver.covers(one.item, one.since))
+    waived = tuple(one for one in left if one.waived)
     unread = dict(_unread(item, audience))
     known = state.items.get(item)
     excused = waiver is not None and known is not None and waiver.body == known.body
@@ -80,13 +81,7 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
         open=tuple(one for one in left if one not in waived),
         waived=waived,
         done=tuple(one for one in needed if one.done),
-        needed_by=tuple(
-            link.source
-            for link in state.links_at(item)
-            if link.target == item
-            and link.relation is Relation.DEPENDS_ON
-            and _counts(link, item, audience)
-        ),
+        needed_by=tuple(sorted(audience.work.needed_by(item))),
         unread=tuple(unread),
         late=tuple(one for one, late in unread.items() if late),
         misread=() if excused else tuple(one for one in unread if not one.inverse),
@@ -104,57 +99,27 @@ def needs(
 
 def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> Iterator[Dependency]:
     """What the issues that it closes wait for, then what it waits for itself, so that the latter counts."""
-    links = [link for link in audience.state.links_at(item) if link.source == item]
-    for link in links:
-        if link.relation is Relation.CLOSES and _counts(link, item, audience):
-            for other in audience.onward(Relation.DEPENDS_ON)(link.target):
-                if other != item:
-                    through = Link(link.target, Relation.DEPENDS_ON, other)
-                    yield replace(_dependency(through, audience, beside), closes=link.target)
-    for link in links:
-        if link.relation is Relation.DEPENDS_ON and _counts(link, item, audience):
-            yield _dependency(link, audience, beside)
-
-
-def _counts(link: Link, item: IssueId, audience: Audience) -> bool:
-    """Whether ``link`` is shown at its end ``item``. An author may let the own pull request wait, without any right."""
-    other = link.source if link.target == item else link.target
-    if not audience.readable(other):
-        return False
-    record, known = audience.state.links[link], audience.state.items.get(item)
-    return record.confirmed or any(
-        known is not None
-        and proof.origin == Origin(item)
-        and proof.provenance.by == known.author.id
-        for proof in record.live
-        if link.source == item
-    )
-
-
-def _dependency(link: Link, audience: Audience, beside: Collection[IssueId]) -> Dependency:
-    """A pull request that was closed without merging is not done: what was needed of it never came."""
-    item, record = audience.state.items.get(link.target), audience.state.links[link]
-    pull = item is not None and item.kind is ItemKind.PULL_REQUEST
-    done = item is not None and item.state in (
-        (ItemState.MERGED,) if pull else (ItemState.CLOSED, ItemState.MERGED)
-    )
-    said = next((one for one in record.live if audience.readable(one.origin.item)), None)
-    return Dependency(
-        link.target,
-        item.state if item else None,
-        said,
-        done or link.target in beside,
-        record.since,
-    )
+    state = audience.state
+    for one, closes in audience.work.to_merge(item):
+        record = state.links[one.link]
+        done = is_done(one.item, state) or one.item in beside
+        yield Dependency(
+            one.item,
+            audience.state_of(one.item),
+            next((proof for proof in record.live if audience.readable(proof.origin.item)), None),
+            done,
+            record.since,
+            closes,
+            waived=not done and not audience.work.holds_up(item, one),
+        )
 
 
 def _circle(item: IssueId, left: list[Dependency], audience: Audience) -> Path | None:
-    onward = audience.onward(Relation.DEPENDS_ON)
+    def onward(step: IssueId) -> Iterator[IssueId]:
+        return filter(audience.open, (one.item for one in audience.work.dependencies(step)))
+
     for one in left:
-        path = circle_through(
-            Link(item, Relation.DEPENDS_ON, one.item),
-            lambda step: filter(audience.open, onward(step)),
-        )
+        path = circle_through(Link(item, Relation.DEPENDS_ON, one.item), onward)
         if path is not None:
             return path
     return None

@@ -6,7 +6,7 @@ from bot.commands.command import Command
 from bot.commands.row import Group, Row
 from bot.features.checks.facts import CHECK
 from bot.features.checks.plan_order import Step, is_pull, merge_order
-from bot.features.checks.report import NAMES, TEXTS
+from bot.features.checks.report import NAMES, TEXTS, state_words
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.command_answer import Answer, Meaning, Speaker, item_meant
@@ -83,7 +83,7 @@ def _step(step: Step, audience: Audience, *, free: bool = False) -> str:
         say.plan_wait(
             name=audience.name(one.item),
             pull=is_pull(one.item, audience),
-            state=one.state.value if one.state else "",
+            state=state_words(one, audience),
             free=free,
         )
         for one in step.waits[:NAMES]

@@ -3,27 +3,18 @@
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from graphlib import CycleError, TopologicalSorter
 from itertools import islice
 
-from bot.features.checks.findings import Dependency, findings
+from bot.features.checks.findings import Dependency, findings, needs
 from bot.frozen import dataclass
-from bot.orchestrator import name_lookup
-from bot.orchestrator.audience import Audience, other_end
-from bot.state.circles import Onward, Path, circles
-from bot.text.outline import EntryKind, outline
-from bot.text.reader import read
+from bot.orchestrator.audience import Audience
+from bot.state.circles import Path, circles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
+from bot.work.graph import reached
+from bot.work.status import Work
 
-_WORK = {
-    (Relation.PART_OF, False),
-    (Relation.IMPLEMENTS, False),
-    (Relation.CLOSES, False),
-    (Relation.COORDINATES, True),
-}
-"""Which links lead from an issue to the work on it, as (relation, whether the issue is their source)."""
-_CLOSERS, _CLOSED = {(Relation.CLOSES, False)}, {(Relation.CLOSES, True)}
-_WAITING = {(Relation.DEPENDS_ON, False)}
 CIRCLES = 10
 """Circles that are looked for, at most: each takes a search, and the next ones show once these are gone."""
 
@@ -59,11 +50,9 @@ def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
 
     What these depend on is always included.
     """
-    if is_pull(item, audience):
-        around = _linked([item], lambda one: _later(one, audience))
-    else:
-        starts = [item, *_tasks(item, audience)]
-        around = _linked(starts, lambda one: _next(one, _WORK, audience))
+    work = audience.work
+    onward = _later if is_pull(item, audience) else _below
+    around = [item, *reached(item, partial(onward, work=work))]
     steps = _steps(around, audience)
     done = dict.fromkeys(_done(steps, audience))
     left = steps.keys() - done.keys()
@@ -85,47 +74,19 @@ def is_pull(item: IssueId, audience: Audience) -> bool:
     return known is not None and known.kind is ItemKind.PULL_REQUEST
 
 
-def _tasks(issue: IssueId, audience: Audience) -> Iterator[IssueId]:
-    """What the checklists of ``issue`` name: such an entry is a part of it, even if it only mentions an item."""
-    state, known = audience.state, audience.state.items.get(issue)
-    text = audience.words(known.body) if known and known.body else None
-    if text is None or state.app is None or "[" not in text:
-        return
-    home = state.repositories[issue.repo].snapshot
-    grammar = name_lookup.grammar_of(state, state.app, home)
-    for entry in outline(read(text), grammar, limit=1):  # their words are not needed
-        for mention in entry.mentions if entry.kind is EntryKind.TASK else ():
-            found = name_lookup.look_up(mention, home, state)
-            if found is not None and audience.readable(found[1]):
-                yield found[1]
+def _below(item: IssueId, work: Work) -> Iterator[IssueId]:
+    """Its work, the pull requests that its entries cite, and those that close it."""
+    yield from (*work.work_of(item), *work.near(item).closed_by)
+    cited = (one for entry in work.entries(item) for one in entry.cites)
+    known = (work.state.items.get(one) for one in cited if one in work.near(item).named)
+    yield from (one.id for one in known if one and one.is_open_pull)
 
 
-def _linked(starts: list[IssueId], onward: Onward) -> dict[IssueId, None]:
-    """``starts`` and all that ``onward`` leads to, directly or through others."""
-    found: dict[IssueId, None] = {}
-    ahead = starts
-    while ahead:
-        one = ahead.pop()
-        if one not in found:
-            found[one] = None
-            ahead += onward(one)
-    return found
-
-
-def _later(item: IssueId, audience: Audience) -> Iterator[IssueId]:
+def _later(item: IssueId, work: Work) -> Iterator[IssueId]:
     """What waits for ``item``. A pull request also waits for what blocks the issues that it closes."""
-    yield from _next(item, _CLOSED, audience)
-    for one in _next(item, _WAITING, audience):
-        yield one
-        yield from _next(one, _CLOSERS, audience)
-
-
-def _next(
-    item: IssueId, links: set[tuple[Relation, bool]], audience: Audience
-) -> Iterator[IssueId]:
-    for link in audience.shown(item):
-        if (link.relation, link.source == item) in links:
-            yield other_end(link, item)
+    yield from work.near(item).closes
+    for one in {*work.needed_by(item), *work.dependents(item)}:
+        yield from (one, *work.near(one).closed_by)
 
 
 def _steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueId, Step]:
@@ -141,25 +102,14 @@ def _steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueId, Step]
 
 
 def _step(item: IssueId, audience: Audience) -> Step:
-    state = audience.state
-    # each open item has a step of its own, so what is behind it is not looked at here
-    ends = (item, *_next(item, _CLOSED, audience))
-    links = (link for end in ends for link in state.links_of.get(end, ()))
-    beside = {link.target for link in links if audience.open(link.target)}
-    found = findings(item, replace(audience, words=lambda _: None), beside)
-    waiver = found.waiver
-    open_ = (
-        one
-        for one in found.done
-        if one.state is ItemState.OPEN and not (waiver and waiver.covers(one.item, one.since))
-    )
-    waits = (*open_, *found.open)
+    state, work = audience.state, audience.work
+    waits = tuple(one for one in needs(item, audience) if not one.done and not one.waived)
     if not is_pull(item, audience):
-        closers = _next(item, _CLOSERS, audience)
+        closers = work.near(item).closed_by
         return Step(item, waits, 0, tuple(one for one in closers if audience.open(one)))
     # a short name such as #12 means an item of the repository where it was written
     home = replace(audience, where=state.repositories[item.repo].snapshot)
-    misread = findings(item, home, beside).misread
+    misread = findings(item, home, {one.item for one in needs(item, home)}).misread
     return Step(item, waits, len(misread), tuple(wait.item for wait in waits))
 
 

@@ -12,7 +12,8 @@ from bot.orchestrator.wording import minute
 from bot.text.escape import quoted
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown, Texts
-from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState
+from bot.vocabulary import CheckLevel, IssueId
+from bot.work.status import ending, is_dropped
 
 TEXTS = Texts(__file__)
 AGAIN, WAIVE, UNWAIVE = "again", "waive", "unwaive"
@@ -101,8 +102,6 @@ def _list(head: str, rows: Sequence[Row], text: Callable[[Row], str], say: Macro
 
 
 def _dependency(one: Dependency, audience: Audience) -> str:
-    known = audience.state.items.get(one.item)
-    dropped = one.state is ItemState.CLOSED and known and known.kind is ItemKind.PULL_REQUEST
     words = audience.words(one.said.words.text) if one.said else None
     said = words[one.said.words.start : one.said.words.end] if words and one.said else ""
     closes = audience.name(one.closes) if one.closes else ""
@@ -111,12 +110,19 @@ def _dependency(one: Dependency, audience: Audience) -> str:
         TEXTS[audience.language].dependency(
             name=audience.name(one.item),
             title=title,
-            state="dropped" if dropped else one.state.value if one.state else "",
+            state=state_words(one, audience),
             said=Markdown(quoted(said)) if said else "",
             login=one.said.provenance.login if one.said else "",
             closes=closes,
         )
     )
+
+
+def state_words(one: Dependency, audience: Audience) -> str:
+    """For templates: why it was dropped, else its state; empty if it is unknown."""
+    if is_dropped(one.item, audience.state):
+        return str(ending(one.item, audience.state))
+    return one.state.value if one.state else ""
 
 
 def _circle(one: Findings, audience: Audience) -> str:

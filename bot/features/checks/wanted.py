@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.features.checks.asked import beside, closing, merging, on_commit
-from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, WAIVED, CircleShown, ResultShown
+from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, CircleShown, ResultShown
 from bot.features.checks.findings import findings
 from bot.features.checks.report import TEXTS, report
 from bot.github.check_run import CheckRun, check_run
@@ -24,12 +24,19 @@ from bot.orchestrator.readers import ends
 from bot.orchestrator.situation import Situation
 from bot.record.action import Action, Refresh
 from bot.record.detail import CheckKept, Details
-from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
+from bot.record.inbound import (
+    Inbound,
+    InstallationChanged,
+    ItemTransferred,
+    RepositoryChanged,
+    SweepDue,
+)
 from bot.state import window
 from bot.state.imports import SCANS, progress
 from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
+from bot.state.waivers import WAIVED
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
 
@@ -72,6 +79,17 @@ def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
         hidden=hidden,
         details=Details(CircleShown(circle), result),
     )
+
+
+def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
+    own = audience.state.own.get((item, CHECK))
+    known = audience.state.items.get(item)
+    if known is None or not known.is_open_pull or item.repo in audience.state.imports:
+        return None
+    if own is None and not any(audience.work.to_merge(item)):
+        return None
+    run = wanted(Refresh(item, CHECK), audience)
+    return None if run is None or (own and own.text == run.digest()) else SweepDue((item,))
 
 
 def rested(action: Refresh, context: Context) -> Instant:

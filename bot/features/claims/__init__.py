@@ -1,12 +1,12 @@
 """Claims: which issues can start, and who works on each, so that no work is done twice or forgotten.
 
-``ranking`` orders what is ready. ``acts`` decides who may claim, release and finish, for ``commands`` in comments and
+``bot/work`` says what is ready. ``acts`` decides who may claim, release and finish, for ``commands`` in comments and
 for the calls of agents (``bot/agents``). ``activity`` reads signs of life and assignments from webhooks, and ``expiry``
 ends claims. ``writes`` shows them on GitHub, ``filing`` opens the issues that agents discover. ``offers`` records
 to whom ready issues are offered.
 """
 
-from bot.features.claims import activity, acts, expiry, filing, offers, writes
+from bot.features.claims import activity, acts, expiry, filing, offers, transfer, writes
 from bot.features.claims.commands import MEANINGS, ROWS
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, NOTES
@@ -34,8 +34,8 @@ CLAIMING = Feature(
     writes=(*writes.WRITES, filing.WRITE),
     kept=(writes.KEPT,),
     receipts=(filing.RECEIPT,),
-    rules=(acts.called, activity.noticed, expiry.checked, offers.changed),
-    needs=(activity.NEEDS,),
+    rules=(acts.called, activity.noticed, expiry.checked, offers.changed, transfer.copied),
+    needs=(activity.NEEDS, transfer.NEEDS),
     works=(expiry.ClaimWatcher,),
     last_rules=(writes.due,),
     events=EVENTS,

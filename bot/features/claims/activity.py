@@ -50,6 +50,7 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
     state = situation.known
     match inbound:
         case CommentWritten():
+            yield from _given_up(inbound, state)
             claims = CLAIMS.of(state)
             items = [one for one in _concerned(inbound.item, state) if one in claims]
             if items and not inbound.imported and inbound.source.sender.id != situation.me:
@@ -64,6 +65,14 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             yield from _alive(_pushed_for(inbound), source.sender, state)
         case _:
             pass
+
+
+def _given_up(written: CommentWritten, state: State) -> Iterator[Fact]:
+    """If a comment's webhook is the first to show an issue as closed, that must not count as done for a moment."""
+    item, known = written.item.id, marked(written.item.id, state)
+    closed = state_of(state, item) is ItemState.CLOSED and written.item.updated_at >= known.at
+    if written.not_planned and closed and not known.marks.not_planned:
+        yield MarksObserved(item, replace(known, marks=replace(known.marks, not_planned=True)))
 
 
 def _concerned(item: ItemSnapshot, state: State) -> list[IssueId]:

@@ -17,16 +17,17 @@ from bot.features.claims.facts import (
 )
 from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.ranking import is_work
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state.claims import CLAIMS, LAPSES, TERMINAL, Claim, Stage, taken
+from bot.state.claims import CLAIMS, LAPSES, TERMINAL, Claim, Stage, deciding_pull, taken
 from bot.state.model import State
 from bot.state.repo_settings import masters
-from bot.vocabulary import DAY, HOUR, Duration, Instant, Permission, Relation
+from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation
+from bot.work.status import Reason as WorkReason
+from bot.work.status import Status, Why, Work, is_workable
 
 FOR_AGENTS, FOR_PEOPLE, LONGEST = HOUR, Duration(7 * DAY), Duration(30 * DAY)
 """How long a holder may be silent: unless it asks for another time, and at most."""
@@ -60,6 +61,31 @@ def act(
     )
 
 
+def forbidden(call: WorkCalled, work: Work) -> WorkRefused | None:
+    """What the status of the item forbids, as the caller sees it. A person may claim what is not ready."""
+    item, claim = call.item, CLAIMS.of(work.state).get(call.item)
+    if call.verb is Verb.DONE:
+        closes = claim is not None and claim.pull is None and call.pull is None
+        unfinished = closes and deciding_pull(item, work.state) is None and work.obstacles(item)
+        return WorkRefused(item, Reason.UNFINISHED) if unfinished else None
+    if call.verb is not Verb.CLAIM or _is_person(call) or work.status(item) is Status.READY:
+        return None
+    return WorkRefused(item, Reason.BLOCKED if work.obstacles(item) else Reason.NOT_READY)
+
+
+def hindrances(item: IssueId, work: Work) -> list[WorkReason]:
+    """Why ``item`` is not ready, besides that somebody has it."""
+    return [
+        one
+        for one in work.standing(item).reasons
+        if one.taken is None and one.why is not Why.MASTER
+    ]
+
+
+def _is_person(call: WorkCalled) -> bool:
+    return not call.by.agent or call.by == TERMINAL
+
+
 def holds(call: WorkCalled, claim: Claim | None) -> bool:
     return claim is not None and claim.holder.is_same(call.by) and claim.token == call.token
 
@@ -68,7 +94,7 @@ def _facts(
     call: WorkCalled, state: State, now: Instant, maintainer: bool
 ) -> tuple[Fact, ...] | Reason:
     item, claim = call.item, CLAIMS.of(state).get(call.item)
-    held, person = holds(call, claim), not call.by.agent or call.by == TERMINAL
+    held, person = holds(call, claim), _is_person(call)
     cleared = (LapsesCleared(item),) if person and item in LAPSES.of(state) else ()
     if call.token is not None and not held:
         return Reason.NOT_HOLDER
@@ -103,7 +129,7 @@ def _facts(
 
 def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
     """Its own claim refuses an agent, too: another process may have the same name."""
-    if not is_work(call.item, state):
+    if not is_workable(call.item, state):
         return Reason.NO_WORK
     if not person and call.item in masters(state):
         return Reason.MASTER

@@ -5,13 +5,13 @@ from typing import Any
 
 from bot.commands.arguments import Slot
 from bot.commands.canonical import item as item_words
-from bot.commands.canonical import lasting_for
+from bot.commands.canonical import labels, lasting_for
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, Group, Row
-from bot.features.claims.acts import LONGEST, act
+from bot.features.claims.acts import LONGEST, act, forbidden, hindrances
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
-from bot.features.claims.messages import ConsentNoted, ReadyShown, Reason, WorkRefused
+from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
 from bot.frozen import dataclass
 from bot.orchestrator.command_answer import (
     Answer,
@@ -28,16 +28,20 @@ from bot.record.message import MistakeNoted
 from bot.record.mistake import MistakeKind
 from bot.record.snapshots import Actor, RepositorySnapshot
 from bot.state.agents import Consent, agent_named
-from bot.state.claims import CLAIMS, closers
+from bot.state.claims import CLAIMS
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.text.mentions import Mention
+from bot.text.skills import label_digest
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
+from bot.work.status import for_readers, grounds
 
 
 @dataclass(frozen=True, slots=True)
 class Ready(Command):
     target: Mention | None = None
+    labels: tuple[str, ...] = ()
+    without: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,24 +69,38 @@ class Agent(Command):
 OnIssue = Claim | Release | Done
 
 
-def _row(value: Any, example: str, *, acting: bool) -> Row[Any]:
+def _row(value: Any) -> Row[Any]:
     typed = f"/ecos {value.__name__.lower()}"
     return Row(
         value=value,
         group=Group.WORK,
-        permission=Permission.TRIAGE if acting else Permission.READ,
-        acting=acting,
+        permission=Permission.TRIAGE,
+        acting=True,
         slots=(Slot.TARGET,),
         build=lambda filled: value(filled.target),
         words=lambda said: item_words(said.target),
         usage=f"{typed} [<item>]",
-        examples=(typed, f"{typed} {example}"),
+        examples=(typed, f"{typed} WAZAA#31"),
         has_more=value is Release,
     )
 
 
 ROWS = (
-    _row(Ready, "WAZAA#29", acting=False),
+    Row(
+        value=Ready,
+        group=Group.WORK,
+        permission=Permission.READ,
+        acting=False,
+        slots=(Slot.TARGET, Slot.LABEL, Slot.WITHOUT_LABEL),
+        build=lambda filled: Ready(filled.target, filled.label or (), filled.without_label or ()),
+        words=lambda said: (
+            *item_words(said.target),
+            *labels("--label", said.labels),
+            *labels("--without-label", said.without),
+        ),
+        usage="/ecos ready [<item>] [--label <name>] [--without-label <name>]",
+        examples=("/ecos ready", "/ecos ready WAZAA#29", "/ecos ready --without-label docs"),
+    ),
     Row(
         value=Claim,
         group=Group.WORK,
@@ -94,8 +112,8 @@ ROWS = (
         usage="/ecos claim [<item>] [for <hours>h|<days>d]",
         examples=("/ecos claim", "/ecos claim WAZAA#31 for 2d"),
     ),
-    _row(Release, "WAZAA#31", acting=True),
-    _row(Done, "WAZAA#31", acting=True),
+    _row(Release),
+    _row(Done),
     Row(
         value=Agent,
         group=Group.WORK,
@@ -115,7 +133,10 @@ ROWS = (
 def _ready(said: Ready, speaker: Speaker, situation: Situation) -> Answer:
     plan = item_meant(said.target, Slot.TARGET, said, speaker, situation) if said.target else None
     worker = str(holder_of(speaker, situation.known))
-    return Answer(plan if isinstance(plan, MistakeNoted) else ReadyShown(plan, worker))
+    if isinstance(plan, MistakeNoted):
+        return Answer(plan)
+    wanted, unwanted = (tuple(map(label_digest, one)) for one in (said.labels, said.without))
+    return Answer(ReadyShown(plan, worker, wanted, unwanted))
 
 
 def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
@@ -136,13 +157,19 @@ def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     )
     its_user = claim is not None and claim.holder.has_account(by.login)
     done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
-    return Answer(done) if isinstance(done, WorkRefused) else Answer(None, done)
+    if isinstance(done, WorkRefused):
+        return Answer(done)
+    work = for_readers(state, speaker.repository.id if speaker.repository else None, situation.now)
+    if refused := forbidden(call, work):
+        return Answer(refused)
+    early = call.verb is Verb.CLAIM and hindrances(item, work)
+    return Answer(ClaimedEarly(item) if early else None, done)
 
 
 def _reads(said: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
     home = state.repositories.get(here.repo) if here else None
     item = item_named(said.target, here, home.snapshot, state) if here and home else None
-    return map(item_key, closers(item, state) if item else ())
+    return map(item_key, grounds(item, state) if item else ())
 
 
 def _elsewhere(said: OnIssue, where: RepositorySnapshot | None, state: State) -> Iterator[RepoId]:

@@ -8,8 +8,8 @@ from bot.record.comment import anchor
 from bot.record.fact import Fact
 from bot.record.payload import Decided
 from bot.state.claims import CLAIMS, Stage
-from bot.state.events import Change, EventSource, Transition, confirmed, state_of
-from bot.vocabulary import ItemState, Relation
+from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.work.events import work_step
 
 CHANGED, COMMENTED, REVIEWED, BLOCKER = TYPES = tuple(
     f"claim.{name}" for name in ("changed", "commented", "reviewed", "blocker")
@@ -22,22 +22,12 @@ def _changes(step: Transition) -> Iterator[Change]:
         return
     for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
         yield from _of_fact(fact, step)
-    for link in step.links:
-        claim = CLAIMS.of(step.after).get(link.source)
-        if claim is not None and link.relation is Relation.DEPENDS_ON:
-            was, now = (
-                confirmed(state, link) and state_of(state, link.target) is ItemState.OPEN
-                for state in (step.before, step.after)
-            )
-            if was != now:
-                holder = str(claim.holder)
-                yield Change(
-                    BLOCKER,
-                    link.source,
-                    link.target,
-                    {"holder": holder, "blocks": now},
-                    inbox=holder,
-                )
+    for item, before, after in work_step(step).reblocked():
+        claim = CLAIMS.of(step.after).get(item)
+        for one in sorted(before.keys() ^ after.keys()) if claim else ():
+            holder = str(claim and claim.holder)
+            data: dict[str, Scalar] = {"holder": holder, "blocks": one in after}
+            yield Change(BLOCKER, item, one, data, inbox=holder, also=(before | after)[one])
 
 
 def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:

@@ -2,7 +2,6 @@
 
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
 from bot.features.claims.inbounds import ClaimDue
-from bot.features.claims.ranking import is_work
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.situation import Situation
@@ -15,6 +14,7 @@ from bot.state.claims import CLAIMS, TERMINAL, Claim, Holder, Stage, closers, de
 from bot.state.clock import is_ahead
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Instant, IssueId
+from bot.work.status import is_workable
 
 GRACE = Duration(5 * 60_000)
 """For so long after a start no claim expires: its holder could not reach ecos before."""
@@ -35,7 +35,7 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
     pull, wake = deciding_pull(item, state), _next_time(claim)
     if pull is not None and not pull.is_open_pull:
         return (ClaimEnded(item, End.MERGED),)
-    if not is_work(item, state):
+    if not is_workable(item, state):
         return (ClaimEnded(item, End.CLOSED),)
     if not _registered(claim.holder, state):
         return (ClaimEnded(item, End.REMOVED),)

@@ -22,7 +22,7 @@ class Note:
     text: TextId
 
 
-NOTES = FeatureTable("notes", IssueId, tuple[Note, ...])
+NOTES = FeatureTable("notes", IssueId, tuple[Note, ...], carried=lambda old, new: old + (new or ()))
 
 
 class End(StrEnum):
@@ -81,6 +81,15 @@ class NoteAdded(Fact):
     item: IssueId
     by: Holder
     text: TextId
+
+
+@kind("notes-copied")
+@dataclass(frozen=True, slots=True)
+class NotesCopied(Fact):
+    """``item`` was transferred, which erases the texts at its old place. ``texts``: each note's, with its copy."""
+
+    item: IssueId
+    texts: tuple[tuple[TextId, TextId], ...]
 
 
 @kind("holder-addressed")
@@ -158,6 +167,12 @@ def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
     NOTES.put(branch, fact.item, notes, index)
 
 
+def _copy(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
+    copies, notes = dict(fact.texts), NOTES.of(branch).get(fact.item, ())
+    copied = tuple(replace(one, text=copies.get(one.text, one.text)) for one in notes)
+    NOTES.put(branch, fact.item, copied, index)
+
+
 def _register(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:
     if fact.agent is None:
         AGENTS.drop(branch, fact.name, index)
@@ -181,6 +196,7 @@ FOLDS = (
     Fold(ClaimEnded, _end),
     Fold(LapsesCleared, lambda branch, fact, index, now: LAPSES.drop(branch, fact.item, index)),
     Fold(NoteAdded, _note),
+    Fold(NotesCopied, _copy),
     Fold(HolderAddressed, lambda *_: None),
     Fold(
         MarksObserved,

@@ -18,6 +18,8 @@ class Reason(StrEnum):
     MASTER = "master"
     TOO_LONG = "too-long"
     BLOCKED = "blocked"
+    NOT_READY = "not-ready"
+    UNFINISHED = "unfinished"
     NOTES_FULL = "notes-full"
     BUDGET = "budget"
 
@@ -42,10 +44,20 @@ class WorkRefused(Message):
 @kind("ready-shown")
 @dataclass(frozen=True, slots=True)
 class ReadyShown(Message):
-    """``worker``: who asked; the offers to them come first."""
+    """``worker``: who asked; the offers to them come first. ``labels``, ``without``: as in ``Selection``."""
 
     plan: IssueId | None = None
     worker: str = ""
+    labels: tuple[str, ...] = ()
+    without: tuple[str, ...] = ()
+
+
+@kind("claimed-early")
+@dataclass(frozen=True, slots=True)
+class ClaimedEarly(Message):
+    """A person claimed ``item``, which was not ready."""
+
+    item: IssueId
 
 
 @kind("consent-noted")

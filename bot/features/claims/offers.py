@@ -6,7 +6,6 @@ An offer blocks nobody: it only changes what a worker is shown first.
 from collections.abc import Iterator
 from enum import StrEnum
 
-from bot.features.claims.ranking import awaited, is_work
 from bot.frozen import dataclass
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.log_text import LogText, Sentence
@@ -21,9 +20,9 @@ from bot.state.facts import Fold
 from bot.state.model import State
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable
-from bot.state.visibility import may_know
 from bot.teams.model import Algorithm
 from bot.vocabulary import Index, Instant, IssueId, RepoId
+from bot.work.status import TAKEN, Status, Why, for_readers, is_workable
 
 ALL_WORK = IssueId(RepoId(0), 0)
 
@@ -95,13 +94,13 @@ class StaffingChanged(FeatureInbound):
 
 def obstacle(item: IssueId, state: State) -> OfferEnd | None:
     """Why ``item`` can have no offer. Blockers that are hidden from its readers do not count."""
-    if not is_work(item, state):
+    if not is_workable(item, state):
         return OfferEnd.CLOSED
-    if taken(item, state):
-        return OfferEnd.TAKEN
-    blockers = awaited(item, state, state.repositories)
-    known = any(may_know(state, one.repo, item.repo) for one in blockers)
-    return OfferEnd.BLOCKED if known else None
+    standing = for_readers(state, item.repo).standing(item)
+    if standing.status is Status.READY:
+        return None
+    is_taken = standing.status in TAKEN and standing.reasons[0].why is not Why.OPEN_PARTS
+    return OfferEnd.TAKEN if is_taken else OfferEnd.BLOCKED
 
 
 def ended(state: State, now: Instant) -> Iterator[OfferSet]:
@@ -120,7 +119,11 @@ def changed(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, StaffingChanged):
         return NOTHING
     state = situation.known
-    offers = (one for one in inbound.offers if not (one.offer and obstacle(one.item, state)))
+    offers = (
+        one
+        for one in inbound.offers
+        if not one.offer or (is_workable(one.item, state) and not taken(one.item, state))
+    )
     return Decision((*offers, *inbound.rounds, *inbound.profiles, OperatorAnswered(())))
 
 

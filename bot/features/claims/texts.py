@@ -1,24 +1,24 @@
 """The replies in threads, the same sentences for agents, and those of `ecos why`."""
 
-from collections.abc import Callable
+from functools import partial
 
 from bot.features.claims import facts
-from bot.features.claims.acts import MOST_NOTES
+from bot.features.claims.acts import MOST_NOTES, hindrances
 from bot.features.claims.filing import BUDGET
 from bot.features.claims.inbounds import AgentChanged, ClaimDue, ClaimRefused, WorkCalled
-from bot.features.claims.messages import ConsentNoted, ReadyShown, Reason, WorkRefused
+from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
 from bot.features.claims.offers import offered_to
-from bot.features.claims.ranking import COUNTED, Ranked, ranking
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.log_text import LogText, Sentence
-from bot.orchestrator.wording import day, taken_words
+from bot.orchestrator.wording import day
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
+from bot.work.order import COUNTED, Ranked, Selection, Sorted, open_items, sort_out
+from bot.work.status import Work
+from bot.work.texts import Name, reasons_words, taken_words
 
 TEXTS = Texts(__file__)
 ROWS = 10
-
-Name = Callable[[IssueId], Markdown]
 
 
 def why(one: Ranked, name: Name, language: Language = Language.ENGLISH) -> Markdown:
@@ -33,22 +33,32 @@ def why(one: Ranked, name: Name, language: Language = Language.ENGLISH) -> Markd
     )
 
 
-def refusal(said: WorkRefused, name: Name, language: Language = Language.ENGLISH) -> Markdown:
+def refusal(
+    said: WorkRefused, work: Work, name: Name, language: Language = Language.ENGLISH
+) -> Markdown:
+    explains = said.reason in (Reason.BLOCKED, Reason.NOT_READY, Reason.UNFINISHED)
+    reasons = work.obstacles if said.reason is Reason.UNFINISHED else partial(hindrances, work=work)
     return TEXTS[language].refused(
         reason=said.reason.value,
         name=name(said.item),
         status=taken_words(said.taken, language) if said.taken else "",
         stage=said.taken.stage.value if said.taken else "",
+        reasons=reasons_words(reasons(said.item), name, language) if explains else "",
         most=BUDGET if said.reason is Reason.BUDGET else MOST_NOTES,
     )
 
 
-def _ready(plan: IssueId | None, audience: Audience) -> tuple[list[Ranked], int, int]:
-    """What is ready, how many issues are taken, and how many blocked."""
-    state = audience.state
-    found = ranking(state, {*filter(audience.may_name, state.repositories)}, plan)
-    ready = found.ready(state)
-    return ready, len(found.startable) - len(ready), len(found.blocked)
+def early(item: IssueId, work: Work, name: Name, language: Language = Language.ENGLISH) -> Markdown:
+    """For a person who claimed ``item`` although it is not ready."""
+    reasons = reasons_words(hindrances(item, work), name, language)
+    return TEXTS[language].early(name=name(item), reasons=reasons)
+
+
+def _sorted(said: ReadyShown, audience: Audience) -> Sorted:
+    work, wanted = audience.work, Selection(None, said.labels, said.without)
+    return sort_out(
+        (one for one in open_items(work, said.plan) if wanted.has(one, work.state)), work
+    )
 
 
 def _row(one: Ranked, audience: Audience) -> Markdown:
@@ -59,10 +69,10 @@ def _row(one: Ranked, audience: Audience) -> Markdown:
 
 
 def _ready_shown(said: ReadyShown, audience: Audience) -> str:
-    (ready, held, blocked), say = _ready(said.plan, audience), TEXTS[audience.language]
-    ready.sort(key=lambda one: offered_to(one.item, audience.state) != said.worker)
+    found, say = _sorted(said, audience), TEXTS[audience.language]
+    ready = sorted(found.ready, key=lambda one: offered_to(one.item, audience.state) != said.worker)
     rows = (f"{nth}. {_row(one, audience)}" for nth, one in enumerate(ready[:ROWS], 1))
-    head = say.ready(ready=len(ready), taken=held, blocked=blocked)
+    head = say.ready(**found.counts())
     if not ready:
         return head
     return "\n".join((head, "", *rows, "", say.take(first=str(audience.short(ready[0].item)))))
@@ -72,9 +82,9 @@ def _refused(said: WorkRefused, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if not audience.readable(said.item):
         return say.gone()
-    best = _ready(None, audience)[0][:1] if said.reason is Reason.TAKEN else ()
+    best = _sorted(ReadyShown(), audience).ready[:1] if said.reason is Reason.TAKEN else ()
     others = (say.next_best(row=_row(one, audience)) for one in best)
-    return " ".join((refusal(said, audience.name, audience.language), *others))
+    return " ".join((refusal(said, audience.work, audience.name, audience.language), *others))
 
 
 def _marks(fact: facts.MarksObserved, log: LogText) -> str:
@@ -86,6 +96,7 @@ def _marks(fact: facts.MarksObserved, log: LogText) -> str:
 WORDINGS = (
     Wording(ReadyShown, _ready_shown),
     Wording(WorkRefused, _refused),
+    Wording(ClaimedEarly, lambda said, to: early(said.item, to.work, to.name, to.language)),
     Wording(
         ConsentNoted, lambda said, to: TEXTS[to.language].consent(name=said.name, given=said.given)
     ),
@@ -107,6 +118,9 @@ SENTENCES = (
     ),
     Sentence(facts.LapsesCleared, lambda one, log: f"a person looked at {log.item(one.item)}"),
     Sentence(facts.NoteAdded, lambda one, log: f"{one.by} noted {log.text(one.text)}"),
+    Sentence(
+        facts.NotesCopied, lambda one, log: f"the notes of {log.item(one.item)} moved with it"
+    ),
     Sentence(facts.HolderAddressed, lambda one, log: f"the holder of {log.item(one.item)} is told"),
     Sentence(facts.MarksObserved, _marks),
     Sentence(

@@ -6,7 +6,6 @@ https://docs.github.com/rest/issues/assignees
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.features.claims.ranking import is_work
 from bot.frozen import dataclass
 from bot.github.classify import Success, ask, failure
 from bot.github.label import Label, settle_label, stands, write_label
@@ -29,6 +28,7 @@ from bot.state.clock import is_ahead
 from bot.state.kept import Kept
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
+from bot.work.status import is_workable
 
 LABEL = "claimed"
 CLAIM_LABEL = Aspect("claim-label")
@@ -87,7 +87,7 @@ def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
     claim = CLAIMS.of(state).get(item)
     held = claim is not None and not claim.holder.agent and claim.holder.login == action.login
     merged = (pull := deciding_pull(item, state)) is not None and not pull.is_open_pull
-    if action.login not in marked(item, state).ours or merged or not is_work(item, state):
+    if action.login not in marked(item, state).ours or merged or not is_workable(item, state):
         return task
     path, body = f"{thread_path(task)}/assignees", {"assignees": [action.login]}
     return replace(
@@ -97,7 +97,7 @@ def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
 
 def _closing(task: Task, action: Close, audience: Audience) -> Task:
     known = taken(action.item, audience.state)
-    if known is None or known.stage is not Stage.DONE:
+    if known is None or known.stage is not Stage.DONE or audience.work.obstacles(action.item):
         return task
     body = {"state": "closed", "state_reason": "completed"}
     return replace(task, plan=Call(task.installation, "PATCH", thread_path(task), body=body))

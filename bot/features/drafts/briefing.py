@@ -17,6 +17,7 @@ from bot.text.plain import plain
 from bot.text.reader import read
 from bot.text.section import without_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
+from bot.work.status import Why, ending
 
 THEORY_LIMIT = FACT_LIMIT // 2
 """Facts of the plan, so that there is room for work."""
@@ -104,6 +105,7 @@ def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkF
         audience.state.repositories[one.repo].snapshot.visibility,
         pull_request=known is not None and known.kind is ItemKind.PULL_REQUEST,
         body=plain(body or "", WORDS_LIMIT),
+        not_planned=ending(one, audience.state) is Why.NOT_PLANNED,
     )
 
 

@@ -7,18 +7,18 @@ from bot.features.drafts.table import seen_at
 from bot.frozen import dataclass
 from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience, other_end
-from bot.orchestrator.plan_work import plan_work
 from bot.record.link import Link
 from bot.state import repo_settings
-from bot.state.claims import not_planned
-from bot.vocabulary import IssueId, ItemKind, ItemState
+from bot.vocabulary import IssueId
+from bot.work import plan
+from bot.work.status import Why, ending, is_done
 
 
 @dataclass(frozen=True, slots=True)
 class Progress:
     """``done`` and ``total`` as in the roll-up. ``finished``: the newest first, without unmerged pull requests.
 
-    ``dropped``: closed as not planned, so not ``finished``.
+    ``dropped``: closed as not planned, so not ``finished``. ``ended``: both, and its dependencies that ended so.
     ``left``: open work. ``tasks``: unticked entries of checklists that stand for no item.
     """
 
@@ -30,31 +30,28 @@ class Progress:
     dropped: tuple[IssueId, ...]
     left: tuple[IssueId, ...]
     tasks: tuple[str, ...]
+    ended: tuple[IssueId, ...]
 
 
 def progress(item: IssueId, audience: Audience) -> Progress:
-    work, entries = plan_work(item, audience)
+    found, state = plan.progress(item, audience.work), audience.state
+    work, done, total = found.items, found.done, found.total
     left = tuple(sorted(filter(audience.open, work)))
-    tasks = tuple(entry.words for entry in entries if not entry.ticked)
-    blockers = tuple(link.target for link in audience.blockers(item))
-    total = len(work) + len(entries)
-    done = total - len(left) - len(tasks)
+    tasks = tuple(audience.tasks(item, [one for one in found.tasks if not one.ticked]))
+    blockers = tuple(one.item for one in audience.work.blockers(item))
     if not audience.open(item):
         status = Status.CLOSED
     elif blockers:
         status = Status.BLOCKED
     else:
         status = Status.DONE if 0 < total == done else Status.OPEN
-    ended = [one for one in work if _has_ended(one, audience)]
-    ended.sort(key=lambda one: (-audience.since(one), one))
-    finished = tuple(one for one in ended if not not_planned(one, audience.state))
-    dropped = tuple(one for one in ended if not_planned(one, audience.state))
-    return Progress(status, done, total, blockers, finished, dropped, left, tasks)
-
-
-def _has_ended(item: IssueId, audience: Audience) -> bool:
-    known = audience.state.items[item]
-    return known.state is (ItemState.CLOSED if known.kind is ItemKind.ISSUE else ItemState.MERGED)
+    newest = sorted(work, key=lambda one: (-audience.since(one), one))
+    finished = tuple(one for one in newest if is_done(one, state))
+    dropped = tuple(one for one in newest if ending(one, state) is Why.NOT_PLANNED)
+    needed = (one.item for one in audience.work.dependencies(item) if one.item not in work)
+    over = (one for one in needed if ending(one, state) not in (None, Why.UNMERGED))
+    ended = (*finished, *dropped, *over)
+    return Progress(status, done, total, blockers, finished, dropped, left, tasks, ended)
 
 
 def linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:
@@ -74,7 +71,7 @@ def marks(item: IssueId, audience: Audience) -> Iterator[Mark]:
 def _marks_of(master: IssueId, audience: Audience) -> Iterator[Mark]:
     found = progress(master, audience)
     yield Mark(master, master, found.status)
-    yield from (Mark(master, one, Status.DONE) for one in (*found.finished, *found.dropped))
+    yield from (Mark(master, one, Status.DONE) for one in found.ended)
 
 
 def importing(audience: Audience) -> bool:

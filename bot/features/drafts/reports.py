@@ -15,11 +15,11 @@ from bot.features.drafts.texts import TEXTS
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.wording import cut, day, sentence
 from bot.record.draft import Engine, Purpose
-from bot.state.claims import not_planned
 from bot.text.escape import inert
 from bot.text.quotation import borrowed
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId
+from bot.work.status import Why, ending
 
 FEW = 5
 """Rows of a short list; more are counted."""
@@ -89,11 +89,10 @@ class Report:
         )
 
     def _with_reason(self, item: IssueId, state: str) -> str:
-        return "not-planned" if not_planned(item, self._audience.state) else state
+        return "not-planned" if ending(item, self._audience.state) is Why.NOT_PLANNED else state
 
     def _waits_for(self, item: IssueId) -> list[IssueId]:
-        links = self._audience.blockers(item) if self._audience.open(item) else ()
-        return [link.target for link in links]
+        return [one.item for one in self._audience.work.blockers(item)]
 
     def _how(self, item: IssueId, statement: TheoryFact) -> str:
         """Marks a statement that does not name ``item`` itself."""
@@ -150,7 +149,8 @@ class Updates(Report):
     def _work_of(self, master: IssueId) -> list[IssueId]:
         """Its work that is closed or open again, unless that has a part of its own."""
         found = self._progress[master]
-        work = (*(one for one in found.left if one in self._news), *found.finished, *found.dropped)
+        again = dict.fromkeys(one for one in (*found.left, *found.blockers) if one in self._news)
+        work = dict.fromkeys((*again, *found.ended))
         return [one for one in work if one not in self._links]
 
     def _lines(self) -> Iterator[str]:
@@ -177,7 +177,7 @@ class Updates(Report):
         section = SECTIONS[Purpose.UPDATES].of(audience.state).get(self._draft.item)
         approved = (audience.words(section.body) if section else None) or ""
         found = self._progress[master]
-        finished = self._news.intersection((*found.finished, *found.dropped))
+        finished = self._news.intersection(found.ended)
         named = (one for one in finished if audience.name(one) in approved)
         return not self._news.isdisjoint((master, *told, *named))
 
@@ -213,8 +213,8 @@ class Summary(Report):
         self._lists = {
             "finished": [*own.finished],
             "not-planned": [*own.dropped],
-            "blocked": [one for one in own.left if audience.blocked(one)],
-            "open": [one for one in own.left if not audience.blocked(one)],
+            "blocked": [one for one in own.left if audience.work.blockers(one)],
+            "open": [one for one in own.left if not audience.work.blockers(one)],
         }
 
     def subjects(self) -> Iterator[IssueId]:

@@ -6,10 +6,10 @@ from hashlib import sha256
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.table import Draft
 from bot.record.draft import Engine
-from bot.state.claims import not_planned
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId
+from bot.work.status import Why, ending
 
 WORK_LIMIT = 240
 """Items of work that one draft considers."""
@@ -53,7 +53,7 @@ def stamp(item: IssueId, target: IssueId, state: State) -> str:
             if target in (link.source, link.target) and state.links[link].confirmed
         )
         said = f"{known.state} {known.title} {sorted(ties)}"
-        said += " not planned" if not_planned(item, state) else ""
+        said += " not planned" if ending(item, state) is Why.NOT_PLANNED else ""
     return sha256(said.encode()).hexdigest()[:16]
 
 

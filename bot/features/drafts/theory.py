@@ -101,7 +101,8 @@ class _Writer:
             ([work for work in alive if work.state is ItemState.OPEN], "open"),
             ([work for work in alive if work.state is ItemState.MERGED], "merged"),
             ([work for work in alive if work.state is ItemState.CLOSED], "closed"),
-            (dead, "unmerged"),
+            ([work for work in dead if work.not_planned], "not-planned"),
+            ([work for work in dead if not work.not_planned], "unmerged"),
         ):
             if group:
                 some = group if len(group) <= NAMES_LIMIT + 1 else group[:NAMES_LIMIT]

@@ -1,11 +1,12 @@
-"""The "blocked" label on every item that waits for an open one, if the policy names a label."""
+"""The "blocked" label on every item that something blocks, if the policy names a label."""
 
 from bot.features.labels.undo import FOLDS, REVERSAL, SENTENCES, WORDINGS
-from bot.features.labels.wanted import BLOCKED_LABEL, due, preview, shown, worded
+from bot.features.labels.wanted import RECEIPT, due, outdated, preview, shown, worded
 from bot.github.label import settle_label, stands, write_label
 from bot.orchestrator.feature import Feature
+from bot.orchestrator.follow_up import FollowUp
 from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
-from bot.record.action import Refresh
+from bot.record.action import BLOCKED_LABEL, Refresh
 from bot.state.kept import Kept
 
 LABELS = Feature(
@@ -30,6 +31,8 @@ LABELS = Feature(
         ),
     ),
     kept=(Kept(BLOCKED_LABEL, stands),),
+    receipts=(RECEIPT,),
+    follow_ups=(FollowUp(outdated, BLOCKED_LABEL),),
     last_rules=(due,),
     previews=(preview,),
 )

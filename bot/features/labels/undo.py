@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from bot.features.labels.wanted import BLOCKED_LABEL
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.command_answer import Answer, Speaker
 from bot.orchestrator.log_text import Sentence, who
 from bot.orchestrator.reversal import Act, Reversal
 from bot.orchestrator.situation import Situation
+from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Link, Provenance

@@ -3,24 +3,28 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.github.label import Label
+from bot.github.label import Label, stands
 from bot.github.task import Task
 from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.audience import Audience, other_end
 from bot.orchestrator.changes import Changes
 from bot.orchestrator.proposal import Reach
 from bot.orchestrator.readers import ends
 from bot.orchestrator.situation import Situation
-from bot.record.action import Action, Aspect, Refresh
-from bot.record.inbound import Inbound
+from bot.record.action import BLOCKED_LABEL, Action, Refresh
+from bot.record.inbound import Inbound, SweepDue
+from bot.record.payload import Done
 from bot.state import window
+from bot.state.claims import MARKS, marked
 from bot.state.model import State
+from bot.state.owed import Pending
+from bot.state.receipts import Receipt
 from bot.state.repo_settings import label_of, settings_for
 from bot.state.visibility import may_know
+from bot.text.skills import label_digest
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import IssueId, Relation
+from bot.vocabulary import Index, Instant, IssueId, Relation
 
-BLOCKED_LABEL = Aspect("blocked-label")
 TEXTS = Texts(__file__)
 
 
@@ -43,7 +47,36 @@ def shown(action: Refresh, audience: Audience) -> str:
 
 def _labelled(item: IssueId, audience: Audience) -> bool:
     """Whether something blocks ``item``, beyond what did when a person took back the label."""
-    return any(audience.state.links[link].labelled for link in audience.blockers(item))
+    blockers, links = audience.work.blockers(item), audience.state.links
+    return any(links[one.link].labelled for one in blockers)
+
+
+def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
+    """A label that a person set is never outdated."""
+    state, label = audience.state, label_of(audience.state, item.repo)
+    if label is None or not adoption.adopted(item.repo, state):
+        return None
+    ours, wanted = (item, BLOCKED_LABEL) in state.own, _labelled(item, audience)
+    shown = ours or (wanted and label_digest(label) in marked(item, state).marks.labels)
+    return None if shown is wanted else SweepDue((item,))
+
+
+def _written(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+    """A label that ecos removed must not count as a person's hold until the webhook about that comes."""
+    action = pending.action
+    if action == Refresh(action.item, BLOCKED_LABEL) and stands(done) is False:
+        known, gone = (
+            marked(action.item, branch),
+            label_digest(label_of(branch, action.item.repo) or ""),
+        )
+        if gone in known.marks.labels:
+            marks = replace(
+                known.marks, labels=tuple(one for one in known.marks.labels if one != gone)
+            )
+            MARKS.put(branch, action.item, replace(known, marks=marks), index)
+
+
+RECEIPT = Receipt(Refresh, _written)
 
 
 def preview(reach: Reach) -> Markdown | None:
@@ -51,12 +84,10 @@ def preview(reach: Reach) -> Markdown | None:
     audience = reach.audience
     label = settings_for(audience.state, audience.where).blocked_label
     blocked = {
-        link.source
-        for link in reach.confirmed()
-        if link.relation is Relation.DEPENDS_ON
-        and reach.shows(link.source, link)
-        and audience.open(link.target)
-        and label_of(audience.state, link.source.repo) == label
+        item
+        for item in audience.state.links_of
+        if audience.readable(item) and label_of(audience.state, item.repo) == label
+        if any(reach.shows(item, one.link) for one in audience.work.blockers(item))
     }
     if label is None:
         return None
@@ -68,20 +99,17 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     after = changes.after
     for item in changes.again:
         named = label_of(after, item.repo) is not None
-        if (named and _waits(item, after)) or (item, BLOCKED_LABEL) in after.own:
+        if (named and _is_linked(item, after)) or (item, BLOCKED_LABEL) in after.own:
             yield Refresh(item, BLOCKED_LABEL)
     for item in sorted({*_dependants(changes)}):
         if label_of(after, item.repo) is not None:
             yield Refresh(item, BLOCKED_LABEL)
 
 
-def _waits(item: IssueId, state: State) -> bool:
-    return any(
-        link.source == item
-        and link.relation is Relation.DEPENDS_ON
-        and may_know(state, link.target.repo, item.repo)
-        for link in state.links_at(item)
-    )
+def _is_linked(item: IssueId, state: State) -> bool:
+    """Any link that its readers see may pass a blocker on to it."""
+    others = (other_end(link, item) for link in state.links_at(item))
+    return any(may_know(state, one.repo, item.repo) for one in others)
 
 
 def _dependants(changed: Changes) -> Iterator[IssueId]:

@@ -20,6 +20,7 @@ from bot.state.model import Repository, State
 from bot.state.native import MIRRORED
 from bot.state.visibility import may_name
 from bot.vocabulary import IssueId, ItemKind, Relation
+from bot.work.status import for_readers
 
 _SETTLED = {MirrorEnd.MADE, MirrorEnd.THEIRS}
 
@@ -82,7 +83,14 @@ def _fit(link: Link, state: State) -> bool:
         and may_name(first, second, state.policy)
         and may_name(second, first, state.policy)
         and not any(_is_pull_request(end, state) for end in (link.source, link.target))
+        and not _waits_for_its_whole(link, state)
     )
+
+
+def _waits_for_its_whole(link: Link, state: State) -> bool:
+    if link.relation is not Relation.DEPENDS_ON:
+        return False
+    return link.target in for_readers(state, link.source.repo).ancestors(link.source)
 
 
 def worded(task: Task, action: Mirror, audience: Audience) -> Task:

@@ -9,8 +9,9 @@ from bot.features.rollup.due import due
 from bot.features.rollup.events import EVENTS
 from bot.features.rollup.runs import FOLDS, NEEDS, RUNS, observe
 from bot.features.rollup.texts import SENTENCES
-from bot.features.rollup.wanted import preview, rested, worded
+from bot.features.rollup.wanted import outdated, preview, rested, worded
 from bot.orchestrator.feature import Feature
+from bot.orchestrator.follow_up import FollowUp
 from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Refresh
 from bot.state.kept import Kept
@@ -41,6 +42,7 @@ ROLLUP = Feature(
     rules=(observe,),
     needs=(NEEDS,),
     last_rules=(due,),
+    follow_ups=(FollowUp(outdated, ROLL_UP),),
     previews=(preview,),
     sentences=SENTENCES,
     events=EVENTS,

@@ -20,6 +20,7 @@ from bot.record.link import Link
 from bot.state import repo_settings
 from bot.state.claims import HOLDING, closed_by, taken
 from bot.state.model import State
+from bot.state.plans import TRACKED
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, Relation, TextId
 
@@ -46,6 +47,7 @@ def _telling_too_much(state: State) -> Iterator[Refresh]:
 
 def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[IssueId]:
     masters = repo_settings.masters(changed.after)
+    yield from TRACKED.changed(changed.before, changed.after)
     if isinstance(inbound, CommentWritten) and _tampered(inbound, before):
         yield inbound.item.id
     yield from (one for one in masters if _body(one, changed.before) != _body(one, changed.after))

@@ -4,26 +4,30 @@ Pure, and limited in size for any issue: each list has a share of the comment an
 only what its readers may read, and no time except those of its contents, so that it changes only when these do.
 """
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import partial
-from itertools import islice
+from itertools import chain, islice
 
 from bot.features.rollup.picture import Picture, Wait, picture
 from bot.features.rollup.texts import TEXTS
 from bot.orchestrator import mermaid
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.wording import TEXTS as CORE
-from bot.orchestrator.wording import cut, day, phrase, taken_words
+from bot.orchestrator.wording import cut, day, phrase
 from bot.record.inbound import RunSnapshot
-from bot.state.circles import RELATIONS, Onward, Path, circles
+from bot.record.link import Link
+from bot.state.circles import Onward, Path, circles
 from bot.state.places import MOST
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown
-from bot.vocabulary import Instant, IssueId, ItemState, RepoId
+from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
+from bot.work.plan import can_be_closed, progress
+from bot.work.status import STATUS_OF, Status, Why, is_dropped
+from bot.work.texts import reason_words, reasons_words, status_words, taken_words
 
 ROWS = 10
 """Rows of each list that are shown at once; the others are folded."""
-SHARE = 5_500
+SHARE = 3_500
 """Code points of the folded rows of each list, at most; all together stay below the 65,536 that GitHub allows."""
 TITLE, SHORT_TITLE = 80, 50
 """Code points of a title or task, at most; the short ones are for the table, so that it is no wider than a comment."""
@@ -46,14 +50,22 @@ def roll_up(item: IssueId, audience: Audience, changed: Instant | None = None) -
     if shown.empty:
         return None
     say = TEXTS[audience.language]
+    ticked, unticked = shown.task_words(audience)
+    done, dropped = shown.progress.done, len(shown.dropped)
     parts = (
         _head(shown, audience, say, changed or audience.now or audience.state.recorded_at),
-        _in_progress(shown, audience, say),
+        _own_status(item, audience, say),
+        _with_reasons(say.in_progress(), shown.in_progress, audience, say),
         _waits(shown, audience, say),
+        _with_reasons(say.on_hold(), shown.on_hold, audience, say),
         _failing(shown, audience, say),
         _circles(shown, audience, say),
         _ready(shown, audience, say),
-        _fold(say.done(count=shown.finished), _done(shown, audience, say), shown.finished, say),
+        _listed(say.tasks(), _tasks(unticked, say), len(unticked), say),
+        _fold(
+            say.done(count=done), chain(_done(shown, audience, say), _tasks(ticked, say)), done, say
+        ),
+        _fold(say.dropped(count=dropped), _dropped(shown, audience), dropped, say),
         _fold(
             say.related(count=len(shown.related)),
             _related(shown, audience, say),
@@ -72,36 +84,45 @@ def roll_up(item: IssueId, audience: Audience, changed: Instant | None = None) -
 
 
 def _head(shown: Picture, audience: Audience, say: Macros, changed: Instant) -> str:
-    filled = shown.finished * BAR // max(1, shown.total)
+    counts = shown.counts()
+    filled = counts["done"] * BAR // max(1, counts["total"])
     return say.head(
         name=audience.name(shown.item),
-        bar="█" * filled + "░" * (BAR - filled),
-        done=shown.finished,
-        total=shown.total,
-        waiting=len(shown.waits),
-        taken=len(shown.in_progress),
-        ready=shown.startable,
+        bar="█" * filled + "░" * (BAR - filled) if any(counts.values()) else "",
+        **counts,
         changed=day(changed).replace("-", "\u2011"),  # no line breaks there
     )
 
 
+def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
+    work = audience.work
+    if can_be_closed(item, work):
+        return say.closable()
+    if reasons := [
+        one for one in work.standing(item).reasons if STATUS_OF[one.why] is Status.BLOCKED
+    ]:
+        return say.blocked(reasons=reasons_words(reasons, audience.name, audience.language))
+    return ""
+
+
 def _waits(shown: Picture, audience: Audience, say: Macros) -> str:
     head = f"{say.waits_head()}\n|---|---|---|"
-    rows = (_wait(wait, _who(wait.item, shown, audience), audience, say) for wait in shown.waits)
-    return _first_rows(rows, len(shown.waits), say, head)
+    return _first_rows(
+        (_wait(one, audience, say) for one in shown.waits), len(shown.waits), say, head
+    )
 
 
-def _wait(wait: Wait, who: str, audience: Audience, say: Macros) -> str:
-    names = [*map(audience.name, wait.blockers[:BLOCKERS])]
-    names += (say.passing(name=_run(one, wait.item.repo, audience)) for one in wait.runs[:1])
-    more = len(wait.blockers) + len(wait.runs) - len(names)
-    causes = say.some(names=Markdown(", ").join(names), more=more)
-    return f"| {_item(wait.item, audience, SHORT_TITLE)}{who} | {causes} | {day(wait.since)} |"
+def _wait(wait: Wait, audience: Audience, say: Macros) -> str:
+    names = [
+        say.blocker(name=audience.name(one), dropped=is_dropped(one, audience.state))
+        for one in wait.blockers[:BLOCKERS]
+    ]
+    causes = say.some(names=Markdown(", ").join(names), more=len(wait.blockers) - len(names))
+    item = _item(wait.item, audience, SHORT_TITLE) + _remarks(wait.item, audience, say)
+    return f"| {item} | {causes} | {day(wait.since)} |"
 
 
 def _failing(shown: Picture, audience: Audience, say: Macros) -> str:
-    """What fails besides the work itself: default branches, and pull requests that are only related."""
-
     def rows() -> Iterator[str]:
         for item, runs in shown.failing.items():
             names = Markdown(", ").join(_run(one, item.repo, audience) for one in runs[:BLOCKERS])
@@ -133,14 +154,7 @@ def _run(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
 
 def _circles(shown: Picture, audience: Audience, say: Macros) -> str:
     """The circles among the items shown here: whatever changes them changes the roll-up, too."""
-    inside = {
-        shown.item,
-        *shown.ready,
-        *shown.taken,
-        *(wait.item for wait in shown.waits),
-        *shown.related,
-    }
-    inside.update(blocker for wait in shown.waits for blocker in wait.blockers)
+    inside, work = {shown.item, *shown.open, *shown.related}, audience.work
 
     def names(path: Path) -> str:
         names = Markdown(" → ").join(map(audience.name, path[:IN_CIRCLE]))
@@ -148,29 +162,36 @@ def _circles(shown: Picture, audience: Audience, say: Macros) -> str:
 
     paths = [
         path
-        for relation in RELATIONS
-        for path in circles(inside, partial(_steps, audience.onward(relation), inside))
+        for onward in (lambda item: (one.item for one in work.blockers(item)), work.parents)
+        for path in circles(inside, partial(_steps, onward, inside))
     ]
     rows = (f"- {names(path)}" for path in paths)
     return f"{say.circles()}\n\n{_first_rows(rows, len(paths), say)}" if paths else ""
 
 
 def _steps(onward: Onward, inside: Collection[IssueId], item: IssueId) -> Iterator[IssueId]:
-    return (one for one in onward(item) if one in inside)
+    return (one for one in sorted(onward(item)) if one in inside)
 
 
-def _in_progress(shown: Picture, audience: Audience, say: Macros) -> str:
-    items = shown.in_progress
-    rows = (f"- {_item(one, audience)}{_who(one, shown, audience)}" for one in items)
-    return f"{say.in_progress()}\n\n{_first_rows(rows, len(items), say)}" if items else ""
+def _with_reasons(title: str, items: Sequence[IssueId], audience: Audience, say: Macros) -> str:
+    rows = (f"- {_item(one, audience)}{_remarks(one, audience, say)}" for one in items)
+    return _listed(title, rows, len(items), say)
 
 
-def _who(item: IssueId, shown: Picture, audience: Audience) -> str:
-    known = shown.taken.get(item)
-    if known is None:
-        return ""
-    pull = f" · {audience.name(known.pull)}" if known.pull and audience.readable(known.pull) else ""
-    return f" · {taken_words(known, audience.language)}{pull}"
+def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
+    """The progress of an inner plan, and the reasons that the row does not show otherwise."""
+    work, said = audience.work, list[Markdown]()
+    if work.work_of(item) or item in work.masters:
+        inner = progress(item, work)
+        said += [say.inner(done=inner.done, total=inner.total)] if inner.total else []
+    for one in work.standing(item).reasons:
+        if one.taken is not None:
+            said += (taken_words(one.taken, audience.language), *map(audience.name, one.items))
+        elif one.why is Why.OPEN_PULL:
+            said.append(status_words(Status.IN_REVIEW, audience.language))
+        elif one.why not in (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.OPEN_PARTS):
+            said.append(reason_words(one, audience.name, audience.language))
+    return Markdown("").join(Markdown(" · ") + one for one in said)
 
 
 def _ready(shown: Picture, audience: Audience, say: Macros) -> str:
@@ -178,18 +199,27 @@ def _ready(shown: Picture, audience: Audience, say: Macros) -> str:
         for one in shown.ready:
             awaited = say.awaited(count=shown.awaited[one])
             yield f"- {_item(one, audience)}{' · ' if awaited else ''}{awaited}"
-        yield from _tasks(shown.unticked, say)
 
-    return (
-        f"{say.ready()}\n\n{_first_rows(rows(), shown.startable, say)}" if shown.startable else ""
-    )
+    return _listed(say.ready(), rows(), len(shown.ready), say)
 
 
 def _done(shown: Picture, audience: Audience, say: Macros) -> Iterator[str]:
-    for one in shown.done:
-        merged, at = audience.state_of(one) is ItemState.MERGED, audience.since(one)
-        yield f"- {_item(one, audience)} · {say.ended(merged=merged, at=day(at) if at else '')}"
-    yield from _tasks(shown.ticked, say)
+    for items in shown.done:
+        last = max(items, key=audience.since)
+        merged, at = audience.state_of(last) is ItemState.MERGED, audience.since(last)
+        yield f"- {_piece(items, audience, say)} · {say.ended(merged=merged, at=day(at) if at else '')}"
+
+
+def _dropped(shown: Picture, audience: Audience) -> Iterator[str]:
+    for items in shown.dropped:
+        reasons = audience.work.standing(items[0]).reasons
+        why = reasons_words(reasons, audience.name, audience.language)
+        yield f"- {_piece(items, audience, TEXTS[audience.language])} · {why}"
+
+
+def _piece(items: Sequence[IssueId], audience: Audience, say: Macros) -> str:
+    names = [_item(items[0], audience), *map(audience.name, items[1:BLOCKERS])]
+    return say.some(names=Markdown(", ").join(names), more=len(items) - len(names))
 
 
 def _tasks(tasks: Iterable[str], say: Macros) -> Iterator[str]:
@@ -219,26 +249,29 @@ def _graph(shown: Picture, audience: Audience, say: Macros) -> str:
     """The items that wait, with what they wait for; as many as fit."""
     nodes: dict[IssueId, None] = {}
     drawn = 0
-    waits = [wait for wait in shown.waits if wait.blockers]
-    for wait in waits:
+    for wait in shown.waits:
         more = {**nodes, wait.item: None, **dict.fromkeys(wait.blockers[:BLOCKERS])}
         if len(more) > DRAWN:
             break
         nodes, drawn = more, drawn + 1
     if not nodes:
         return ""
-    waiting = {wait.item for wait in shown.waits}
-    links = [link for one in nodes for link in sorted(audience.blockers(one))]
-    block = mermaid.drawing([*nodes], links, audience, blocked=waiting.__contains__)
-    left_out = len(waits) - drawn
+    needed = ((one, by.item) for one in nodes for by in audience.work.blockers(one))
+    links = [Link(one, Relation.DEPENDS_ON, blocker) for one, blocker in needed]
+    block = mermaid.drawing([*nodes], links, audience)
+    left_out = len(shown.waits) - drawn
     more_waits = f"\n\n{say.more(count=left_out)}" if left_out else ""
     return f"<details><summary>{say.graph()}</summary>\n\n{block}{more_waits}\n\n</details>"
 
 
-def _item(item: IssueId, audience: Audience, most: int = TITLE) -> str:
+def _item(item: IssueId, audience: Audience, most: int = TITLE) -> Markdown:
     """The name with the title, which is missing once it is erased."""
     title = shortened((audience.title_words(item) or "").strip(), most)
     return TEXTS[audience.language].item(name=audience.name(item), title=title)
+
+
+def _listed(title: str, rows: Iterator[str], count: int, say: Macros) -> str:
+    return f"{title}\n\n{_first_rows(rows, count, say)}" if count else ""
 
 
 def _first_rows(rows: Iterator[str], count: int, say: Macros, head: str = "") -> str:

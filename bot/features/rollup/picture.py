@@ -1,104 +1,120 @@
-"""What a roll-up shows: each item of the work once, as done, waiting, taken or ready, and what is only related.
-
-Pure. The checklists in the issue are work, too: an entry counts as the linked items that it names, else for itself.
-"""
+"""What a roll-up shows: the progress of a plan, its open items by status, and what is only related. Pure."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Mapping
 
 from bot.features.rollup.runs import failing, home
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Audience, other_end
-from bot.orchestrator.plan_work import plan_work
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
-from bot.state.claims import Taken, taken
 from bot.state.places import MOST
 from bot.vocabulary import Instant, IssueId, Relation
+from bot.work.order import sort_out
+from bot.work.plan import Progress, progress, scope
+from bot.work.status import TAKEN, Status
+
+Pieces = tuple[tuple[IssueId, ...], ...]
+"""Pieces of work, each as the items that it stands for."""
 
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """An open item, the open items and the failing workflows that it waits for, and since when it waits."""
+    """A blocked item, what blocks it, and since when."""
 
     item: IssueId
     blockers: tuple[IssueId, ...]
-    runs: tuple[RunSnapshot, ...]
     since: Instant
 
 
 @dataclass(frozen=True, slots=True)
 class Picture:
-    """``done``: the newest first. ``waits``: the longest first. ``ready``: first what most others wait for.
+    """``done`` and ``dropped``: the newest first. ``waits``: the longest first. ``ready``: the best first.
 
-    ``awaited``: how many of ``waits`` wait for an item. ``ticked``, ``unticked``: entries of checklists, in order.
-    ``mentions``: items of unconfirmed links. ``failing``: pull requests that are no work, and default branches (number
-    0), with the workflows that fail there. ``crowded``: how many relations there are where GitHub allows fewer.
-    ``taken``: open work that somebody has; it is not among ``ready``.
+    ``in_progress`` includes what is in review. ``awaited``: how many of ``waits`` wait for an item. ``mentions``: items
+    of unconfirmed links. ``failing``: linked pull requests, and default branches (number 0), with the workflows that
+    fail there. ``crowded``: how many relations there are where GitHub allows fewer.
     """
 
     item: IssueId
-    done: tuple[IssueId, ...]
+    progress: Progress
+    done: Pieces
+    dropped: Pieces
     waits: tuple[Wait, ...]
+    in_progress: tuple[IssueId, ...]
+    on_hold: tuple[IssueId, ...]
     ready: tuple[IssueId, ...]
     awaited: Counter[IssueId]
-    ticked: tuple[str, ...]
-    unticked: tuple[str, ...]
     related: dict[IssueId, Link]
     mentions: tuple[IssueId, ...]
     failing: Mapping[IssueId, tuple[RunSnapshot, ...]]
     crowded: Mapping[Relation, int]
-    taken: Mapping[IssueId, Taken]
 
     @property
-    def finished(self) -> int:
-        return len(self.done) + len(self.ticked)
-
-    @property
-    def startable(self) -> int:
-        return len(self.ready) + len(self.unticked)
-
-    @property
-    def in_progress(self) -> list[IssueId]:
-        return sorted(self.taken.keys() - {wait.item for wait in self.waits})
-
-    @property
-    def total(self) -> int:
-        return self.finished + len(self.waits) + len(self.in_progress) + self.startable
+    def open(self) -> tuple[IssueId, ...]:
+        return *(one.item for one in self.waits), *self.in_progress, *self.on_hold, *self.ready
 
     @property
     def empty(self) -> bool:
-        return not (self.total or self.related or self.mentions)
+        return not (self.progress.pieces or self.open or self.related or self.mentions)
+
+    def counts(self) -> dict[str, int]:
+        """``tasks``: the unticked entries that stand for no item."""
+        return {
+            "done": self.progress.done,
+            "total": self.progress.total,
+            "waiting": len(self.waits),
+            "in_progress": len(self.in_progress),
+            "ready": len(self.ready),
+            "on_hold": len(self.on_hold),
+            "tasks": sum(not one.ticked for one in self.progress.tasks),
+            "dropped": len(self.dropped),
+        }
+
+    def task_words(self, audience: Audience) -> tuple[list[str], list[str]]:
+        """Of the entries that stand for no item: the ticked ones, and the others."""
+        tasks = self.progress.tasks
+        pairs = [*zip(tasks, audience.tasks(self.item, tasks), strict=True)]
+        ticked = [words for one, words in pairs if one.ticked]
+        return ticked, [words for one, words in pairs if not one.ticked]
 
 
 def picture(item: IssueId, audience: Audience) -> Picture:
-    links = audience.shown(item)
+    work, links = audience.work, audience.shown(item)
     near = {other_end(link, item): link for link in reversed(links)}
     mentions = {other_end(link, item) for link in audience.shown(item, confirmed=False)}
-    work, tasks = plan_work(item, audience)
-    left = {one for one in work if audience.open(one)}
-    waits = sorted(_waits(left, audience), key=lambda wait: (wait.since, wait.item))
-    awaited = Counter(blocker for wait in waits for blocker in wait.blockers)
-    held = {one: known for one in left if (known := taken(one, audience.state))}
-    ready = left - {wait.item for wait in waits} - held.keys()
+    found, left = progress(item, work), scope(item, work)
+    by_status, counted = sort_out(left, work), found.items
+    waits = [_wait(one, audience) for one in by_status.having(Status.BLOCKED)]
     return Picture(
         item,
-        done=tuple(sorted(work - left, key=lambda one: (-audience.since(one), one))),
-        waits=tuple(waits),
-        ready=tuple(sorted(ready, key=lambda one: (-awaited[one], one))),
-        awaited=awaited,
-        taken=held,
-        ticked=tuple(task.words for task in tasks if task.ticked),
-        unticked=tuple(task.words for task in tasks if not task.ticked),
-        related={one: link for one, link in near.items() if one not in work},
+        found,
+        done=_ended(found, Status.DONE, audience),
+        dropped=_ended(found, Status.DROPPED, audience),
+        waits=tuple(sorted(waits, key=lambda wait: (wait.since, wait.item))),
+        in_progress=tuple(sorted(by_status.having(*TAKEN))),
+        on_hold=tuple(sorted(by_status.having(Status.ON_HOLD))),
+        ready=tuple(one.item for one in by_status.ready),
+        awaited=Counter(blocker for wait in waits for blocker in wait.blockers),
+        related={one: link for one, link in near.items() if one not in counted and one not in left},
         mentions=tuple(sorted(mentions - near.keys())),
-        failing=_failing(work, near.keys() - work, audience),
+        failing=_failing(counted & near.keys(), near, audience),
         crowded={
             relation: count
             for relation, count in _native(item, links).items()
             if count > MOST[relation]
         },
     )
+
+
+def _ended(found: Progress, end: Status, audience: Audience) -> Pieces:
+    """Of a piece that is done, only the items that are."""
+    pieces = (
+        tuple(item for item in one.items if audience.work.status(item) is end)
+        for one in found.ended(end)
+        if one.items
+    )
+    return tuple(sorted(pieces, key=lambda items: (-max(map(audience.since, items)), items)))
 
 
 def _native(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:
@@ -108,20 +124,15 @@ def _native(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:
 
 
 def _failing(
-    work: Collection[IssueId], related: Collection[IssueId], audience: Audience
+    work: Collection[IssueId], linked: Collection[IssueId], audience: Audience
 ) -> dict[IssueId, tuple[RunSnapshot, ...]]:
     branches = {home(one.repo) for one in work}
-    found = ((one, failing(audience.state, one)) for one in sorted({*branches, *related}))
+    found = ((one, failing(audience.state, one)) for one in sorted({*branches, *linked}))
     return {one: runs for one, runs in found if runs}
 
 
-def _waits(items: Collection[IssueId], audience: Audience) -> Iterator[Wait]:
-    for one in items:
-        links, runs = sorted(audience.blockers(one)), failing(audience.state, one)
-        if links or runs:
-            times = [
-                max(audience.state.links[link].since, audience.since(link.target)) for link in links
-            ]
-            since = min(times + [run.at for run in runs])
-            blockers = tuple(link.target for link in links)
-            yield Wait(one, blockers, runs, max(since, audience.since(one)))
+def _wait(item: IssueId, audience: Audience) -> Wait:
+    blockers = sorted(audience.work.blockers(item), key=lambda one: one.item)
+    links = audience.state.links
+    since = min(max(links[one.link].since, audience.since(one.item)) for one in blockers)
+    return Wait(item, tuple(one.item for one in blockers), max(since, audience.since(item)))

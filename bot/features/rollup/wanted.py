@@ -13,6 +13,7 @@ from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
 from bot.orchestrator.proposal import Reach, proposal
 from bot.record.action import Refresh
+from bot.record.inbound import SweepDue
 from bot.state import repo_settings
 from bot.state.clock import is_ahead
 from bot.state.model import State
@@ -36,6 +37,15 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
         anew=not all(map(audience.may_name, named)),
         plan=Pin(_pins(action.item, audience.state), ended.end if ended else None),
     )
+
+
+def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
+    state = audience.state
+    if item not in audience.work.masters or not adoption.adopted(item.repo, state):
+        return None
+    if (item, ROLL_UP) in state.own:
+        return None if _as_before(item, audience) else SweepDue((item,))
+    return SweepDue((item,)) if roll_up(item, audience) else None
 
 
 def rested(action: Refresh, context: Context) -> Instant:

@@ -1,7 +1,7 @@
 """Master issues that wait for themselves, and sessions whose strategy does not fit their use."""
 
-from collections import defaultdict
 from collections.abc import Iterator
+from functools import cache
 
 from bot.insight.architecture.model import START_THE_BOT, Finding, Level, Setup, unchecked
 from bot.record.session import SessionId, Strategy
@@ -9,7 +9,8 @@ from bot.state.circles import circles
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.state.sessions import MOST_LOGGED, SESSIONS, WARNING_SHARE, Session
-from bot.vocabulary import IssueId, ItemState, Relation
+from bot.vocabulary import IssueId
+from bot.work.status import for_readers
 
 
 def master_circles(setup: Setup) -> Iterator[Finding]:
@@ -22,8 +23,7 @@ def master_circles(setup: Setup) -> Iterator[Finding]:
     if unknown or state.imports:
         reason = f"ecos has not read {', '.join(unknown) or 'all issues yet'}."
         yield unchecked("circles", reason, "`ecos doctor` says why.")
-    awaited = _awaited(state, plans)
-    for path in circles(plans, lambda item: awaited.get(item, ())):
+    for path in circles(plans, cache(for_readers(state, None).awaited)):
         if names := sorted(_name(one, state) for one in plans.intersection(path)):
             yield Finding(
                 f"circle:{'+'.join(names)}",
@@ -32,24 +32,6 @@ def master_circles(setup: Setup) -> Iterator[Finding]:
                 "Remove one link with `/ecos unlink`, or let it point at the one part that is needed.",
                 Level.WRONG,
             )
-
-
-def _awaited(state: State, plans: frozenset[IssueId]) -> dict[IssueId, list[IssueId]]:
-    """The open blockers and parts of each item. Master issues may coordinate each other."""
-    found = defaultdict[IssueId, list[IssueId]](list)
-    for link, record in state.links.items():
-        if link.relation is Relation.PART_OF:
-            later, first = link.target, link.source
-        elif link.relation is Relation.DEPENDS_ON or (
-            link.relation is Relation.COORDINATES and link.target not in plans
-        ):
-            later, first = link.source, link.target
-        else:
-            continue
-        known = state.items.get(first)
-        if record.confirmed and known is not None and known.state is ItemState.OPEN:
-            found[later].append(first)
-    return found
 
 
 def sessions(setup: Setup) -> Iterator[Finding]:

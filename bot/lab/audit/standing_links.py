@@ -74,12 +74,10 @@ class Standing:
                 self._forget(lambda place: place == place_of(said["item"]))
             case "link-restored":
                 link = _link(said["link"])
-                places = self.silenced.pop(link, set())
-                texts = {
-                    one[link].text
-                    for at, one in self.proofs.items()
-                    if at in places and link in one
-                }
+                places = self.silenced.get(link, set())
+                read = {at for at in places if link in self.proofs.get(at, ())}
+                self.silenced[link] = places - read
+                texts = {self.proofs[at][link].text for at in read}
                 self.overruled[link] = self.overruled.get(link, set()) | texts
             case "repository-removed":
                 self._silence()

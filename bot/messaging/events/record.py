@@ -27,13 +27,16 @@ class Record:
 
     def repositories(self) -> set[RepoId]:
         """All those on which it depends what a reader gets."""
-        return self.change.needs.union(self.change.unless, *self.change.sums.values())
+        change = self.change
+        return change.needs.union(change.unless, *change.unless_all, *change.sums.values())
 
     def event(self, visible: frozenset[RepoId] | None, state: State) -> Event | None:
         """For a reader who sees these repositories, or everything (``None``). Names are the current ones."""
         change = self.change
         seen = self.repositories() if visible is None else visible
         if not change.needs <= seen or not change.unless.isdisjoint(seen):
+            return None
+        if any(group <= seen for group in change.unless_all):
             return None
         sums = {
             name: sum(number for repo, number in numbers.items() if repo in seen)

@@ -18,7 +18,7 @@ from bot.record.plain import to_plain
 from bot.vocabulary import Index, RepoId
 
 VERSION = 1
-"""Raise it when the same log leads to other records: the store is then filled again."""
+"""Raise it when stored records can no longer be read: the store is then filled again, and readers lose their place."""
 
 _REPO = "json_extract(CAST(record AS TEXT), '$.item.repository_id')"
 _TYPE = "json_extract(CAST(record AS TEXT), '$.change.type')"

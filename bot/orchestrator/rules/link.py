@@ -1,14 +1,18 @@
-"""Turns what people write in issues, pull requests and comments into links, each with the words that prove it."""
+"""Turns what people write in issues, pull requests and comments into links, each with the words that prove it.
 
-from collections.abc import Iterator
+It also notes the entries of the lists in an issue's description.
+"""
+
+from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter
 
 from bot.orchestrator import name_lookup
+from bot.orchestrator.audience import other_end
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.incoming_text import IncomingText, item_of, source_of, spoken_in
 from bot.orchestrator.situation import ReadText, Situation
 from bot.orchestrator.text_limits import shortfall
-from bot.record.fact import GONE, EvidenceStated, Fact
+from bot.record.fact import GONE, EntriesRead, EvidenceStated, Fact, PlanEntry
 from bot.record.inbound import (
     CommentDeleted,
     CommentWritten,
@@ -28,7 +32,10 @@ from bot.record.link import (
 )
 from bot.record.text import Span
 from bot.state.model import State
+from bot.state.plans import ENTRIES, Entries
 from bot.text.links import Claim, in_pull_request
+from bot.text.mentions import Mention
+from bot.text.outline import Counts, Outline
 from bot.vocabulary import IssueId, ItemKind, Permission, Relation, TextId
 
 
@@ -42,7 +49,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
     if source is None or source.repository is None or written_in is None:
         return NOTHING
     # the webhook of a deleted comment may be the first that brings a new body
-    facts = [_withdrawn(inbound)] if isinstance(inbound, CommentDeleted) else []
+    facts: list[Fact] = [_withdrawn(inbound)] if isinstance(inbound, CommentDeleted) else []
     edited = isinstance(inbound, CommentWritten) and inbound.edited
     known = situation.known.repositories.get(written_in.id)
     where = known.snapshot if known is not None else written_in
@@ -52,6 +59,8 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
         claims = heard.reading.claims and _claims(heard, inbound, situation.known)
         evidence = tuple(_evidence(claims, heard.incoming, where, situation)) if claims else ()
         origin = heard.incoming.origin
+        if isinstance(inbound, TextDue) and inbound.for_entries:
+            evidence = tuple(_mentions(evidence, origin, situation.known))
         part = bool(shortfall(heard, where, situation))
         known_there = origin in situation.known.statements
         if evidence or part or known_there or (edited and origin.comment):
@@ -60,14 +69,66 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
             if isinstance(inbound, TextDue) and before is not None:
                 # its links count with the author's earlier right, if that was higher
                 right = max(right, before.provenance.right, key=attrgetter("value"))
-                evidence = _added(before.evidence, evidence)
+                evidence = _added(_still_meant(before.evidence, heard), evidence)
             provenance = Provenance(heard.incoming.by.id, heard.incoming.by.login, right)
             facts.append(
                 EvidenceStated(
                     origin, heard.incoming.text, provenance, heard.incoming.at, evidence, part
                 )
             )
+        if not origin.comment:
+            facts += _entries(heard, where, situation.known)
     return Decision(tuple(facts)) if facts else NOTHING
+
+
+def _entries(heard: ReadText, where: RepositorySnapshot, known: State) -> Iterator[Fact]:
+    """The work that a description lists, if that is news."""
+    item, text, outline = heard.incoming.origin.item, heard.incoming.text, heard.reading.outline
+    entries = entries_in(outline, item, where, known) if outline else ()
+    now = Entries(text, entries) if text and entries else None
+    if item in known.items and now != ENTRIES.of(known).get(item):
+        yield EntriesRead(item, text, entries)
+
+
+def entries_in(
+    outline: Outline, plan: IssueId, where: RepositorySnapshot, known: State
+) -> tuple[PlanEntry, ...]:
+    def items(mentions: Iterable[Mention]) -> tuple[IssueId, ...]:
+        found = filter(None, (_target(one, where, known) for one in mentions))
+        return tuple(dict.fromkeys(one for one in found if one != plan))
+
+    return tuple(
+        PlanEntry(
+            one.start,
+            one.ticked,
+            own,
+            items(one.requires),
+            items(other for other in one.mentions if other not in one.stands),
+            one.counts is Counts.IN_MASTERS,
+        )
+        for one in outline.entries
+        if (own := items(one.stands)) or one.ticked is not None
+    )
+
+
+def _mentions(found: Iterable[Evidence], origin: Origin, known: State) -> Iterator[Evidence]:
+    """Plain mentions of the items that the text did not name before, so that nothing new is copied to GitHub."""
+    before = known.statements.get(origin)
+    named = {other_end(one.link, origin.item) for one in (before.evidence if before else ())}
+    for one in found:
+        other = other_end(one.link, origin.item)
+        if one.link.relation is Relation.RELATES or other not in named:
+            yield Evidence(Link(origin.item, Relation.RELATES, other), one.words)
+
+
+def _still_meant(before: tuple[Evidence, ...], heard: ReadText) -> tuple[Evidence, ...]:
+    """Without what earlier versions of ecos took for the plan's own dependency or solution, and is one entry's."""
+    outline = heard.reading.outline
+    ends = {one.end for one in (*outline.aside, *outline.numbers)} if outline else ()
+    wrong = (Relation.DEPENDS_ON, Relation.CLOSES)
+    return tuple(
+        one for one in before if one.words.end not in ends or one.link.relation not in wrong
+    )
 
 
 def _restored(known: State) -> Iterator[Fact]:
@@ -124,7 +185,7 @@ def _evidence(
     typed = set()
     found: list[tuple[Link, Claim]] = []
     for claim in claims:
-        target = _target(claim, where, situation)
+        target = _target(claim.mention, where, situation.known)
         if target is None or target == incoming.origin.item:
             continue
         ends = (incoming.origin.item, target)
@@ -148,7 +209,7 @@ def _distinct(
         yield Evidence(proven, Span(text, claim.start, claim.end))
 
 
-def _target(claim: Claim, where: RepositorySnapshot, situation: Situation) -> IssueId | None:
+def _target(mention: Mention, where: RepositorySnapshot, known: State) -> IssueId | None:
     """The item that is meant, if it exists: the state knows it, or it was fetched and tracked just before."""
-    found = name_lookup.look_up(claim.mention, where, situation.known)
-    return found[1] if found and found[1] in situation.known.items else None
+    found = name_lookup.look_up(mention, where, known)
+    return found[1] if found and found[1] in known.items else None

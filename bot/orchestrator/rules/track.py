@@ -68,7 +68,7 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             moved = to is not None
             if inbound.to is not None and to not in situation.known.items:
                 yield ItemObserved(replace(inbound.to, body=None))  # that webhook brings its text
-            yield ItemRemoved(inbound.item, moved_to=to, followed=moved, linked=moved)
+            yield ItemRemoved(inbound.item, to, followed=moved, linked=moved, carried=moved)
         case _:
             yield from _shown(inbound, source, situation)
     if situation.observed.items:

@@ -10,6 +10,7 @@ from bot.record.fact import (
     GONE,
     BodySeen,
     CommandsHandled,
+    EntriesRead,
     EvidenceStated,
     Fact,
     HeadObserved,
@@ -109,6 +110,12 @@ SENTENCES: tuple[Sentence[Any], ...] = (
     Sentence(BodySeen, _seen),
     Sentence(ItemRemoved, _gone),
     Sentence(EvidenceStated, _stated),
+    Sentence(
+        EntriesRead,
+        lambda fact, say: (
+            f"entries of work in the lists of {say.item(fact.item)}: {len(fact.entries)}"
+        ),
+    ),
     Sentence(
         LinkDeclared, lambda fact, say: f"{who(fact.provenance)} linked: {say.link(fact.link)}"
     ),

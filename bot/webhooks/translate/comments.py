@@ -4,6 +4,7 @@ from bot.frozen import dataclass
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import CommentDeleted, CommentSnapshot, CommentWritten, Inbound
 from bot.record.text import Place
+from bot.text.skills import NOT_PLANNED
 from bot.vocabulary import CommentId, ItemKind, RepoId
 from bot.webhooks.translate.nouns import TextCollector, actor, instant
 from bot.webhooks.translate.shapes import (
@@ -86,4 +87,5 @@ def _written(
         ),
         edited,
         replaced=collector.lay_aside(before, place) if before is not None and kept else None,
+        not_planned=said.item.state_reason in NOT_PLANNED,
     )

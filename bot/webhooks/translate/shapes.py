@@ -92,6 +92,7 @@ class Item(msgspec.Struct):
     updated_at: Time
     body: str | None = None
     state: str | None = None
+    state_reason: str | None = None
     closed_at: str | None = None
     merged_at: str | None = None
     user: Account | None = None
@@ -179,7 +180,6 @@ class MarkedIssue(Item):
 
     assignees: tuple[Account | None, ...] | None = None
     labels: tuple[Label | None, ...] | None = None
-    state_reason: str | None = None
 
 
 class IssueEvent(InRepository, kw_only=True):

@@ -111,7 +111,12 @@ def test_it_removes_a_deleted_repository(run: Shell, hub: Hub, name: str) -> Non
 
     assert found["repositories"] == ["octo/api", f"octo/{name}"]
     assert "api#5 depends-on lib#2" not in links(found)
-    assert found["items"] == run.fresh("octo")["items"]
+    # to a fresh scan, the texts that name lib mean its successor: that changes the status of some
+    ours, fresh = (
+        [one | {"status": "", "reasons": []} for one in each["items"]]
+        for each in (found, run.fresh("octo"))
+    )
+    assert ours == fresh
     assert "Printer" not in run("ready").out
 
 

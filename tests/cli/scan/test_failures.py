@@ -260,8 +260,7 @@ def test_a_bug_in_the_parser_parks_one_text_until_the_next_scan(
 
     whole = run.fresh(target)
     with monkeypatch.context() as patch:
-        for module in (reading.__name__, "bot.cli.scan.plans"):
-            patch.setattr(f"{module}.find_links", broken)
+        patch.setattr(reading, "find_links", broken)
         told = run("scan", target, "--json")
 
     assert "could not be handled: `ecos parked`" in told.err

@@ -1,0 +1,40 @@
+"""Keeps the notes of a transferred issue. The fold moves its rows, but the texts at its old place are erased."""
+
+from bot.features.claims.facts import NOTES, NotesCopied
+from bot.frozen import dataclass
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.situation import Look, Situation
+from bot.record.detail import Detail
+from bot.record.inbound import Inbound, ItemTransferred
+from bot.record.kind import kind
+from bot.record.text import Place, salted
+from bot.text.relations import grammar
+from bot.vocabulary import TextId
+
+
+@kind("note-copies")
+@dataclass(frozen=True, slots=True)
+class NoteCopies(Detail):
+    texts: tuple[tuple[TextId, TextId], ...]
+
+
+async def _ask(asked: Asked, asking: Asking) -> Answers:
+    moved = asked.inbound
+    if not isinstance(moved, ItemTransferred) or moved.to is None:
+        return (), ()
+    if not (texts := tuple(one.text for one in NOTES.of(asked.state).get(moved.item, ()))):
+        return (), ()
+    words, to = (await asking.look(Look(texts, (), grammar()))).contents, moved.to.id
+    copies = {one: salted(words[one], asked.salt(), Place(to.repo, to.number)) for one in words}
+    return (NoteCopies(tuple((old, new.id) for old, new in copies.items())),), (*copies.values(),)
+
+
+def copied(inbound: Inbound, situation: Situation) -> Decision:
+    copies = situation.observed.details.get(NoteCopies)
+    if copies is None or not isinstance(inbound, ItemTransferred) or inbound.to is None:
+        return NOTHING
+    return Decision((NotesCopied(inbound.to.id, copies.texts),))
+
+
+NEEDS = Needs(lambda *_: (), ask=_ask)

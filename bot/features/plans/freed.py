@@ -1,0 +1,112 @@
+"""One comment when nothing blocks an issue or pull request any more, where ``notify_when_free`` is on.
+
+The log notes which items wait. So only those get a comment that waited while it was on, whichever replica leads.
+"""
+
+from bot.frozen import dataclass
+from bot.orchestrator import adoption, reply_limit
+from bot.orchestrator.audience import Audience, Wording
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.log_text import Sentence
+from bot.orchestrator.situation import Situation
+from bot.record.action import Reply
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.record.message import Message
+from bot.record.policy import LOGIN
+from bot.state.claims import marked
+from bot.state.facts import Fold
+from bot.state.model import State
+from bot.state.repo_settings import notifies_when_free
+from bot.state.silence import silent_until
+from bot.state.tables import FeatureTable, unless_newer
+from bot.text.templates import Markdown, Texts
+from bot.vocabulary import Index, Instant, IssueId
+from bot.work.status import Work
+
+TEXTS = Texts(__file__)
+WAITING = FeatureTable("waiting-items", IssueId, bool, carried=unless_newer)
+
+
+@kind("wait-seen")
+@dataclass(frozen=True, slots=True)
+class WaitSeen(FeatureInbound):
+    """``item`` began or ceased to wait. ``free``: it is open, and people are to hear that."""
+
+    item: IssueId
+    waits: bool
+    free: bool = False
+
+
+@kind("wait-noted")
+@dataclass(frozen=True, slots=True)
+class WaitNoted(Fact):
+    item: IssueId
+    waits: bool
+
+
+@kind("freed-told")
+@dataclass(frozen=True, slots=True)
+class FreedTold(Message):
+    item: IssueId
+
+
+def due(item: IssueId, audience: Audience) -> WaitSeen | None:
+    state, work = audience.state, audience.work
+    wanted = notifies_when_free(state, state.repositories[item.repo].snapshot) and work.is_open(
+        item
+    )
+    waits = wanted and _waits(item, work)
+    if waits is (item in WAITING.of(state)):
+        return None
+    return WaitSeen(item, waits, wanted and not waits and not work.dropped_parents(item))
+
+
+def _waits(item: IssueId, work: Work) -> bool:
+    """A pull request waits as long as its check does."""
+    if work.state.items[item].is_open_pull:
+        return any(work.holds_up(item, one) for one, _ in work.to_merge(item))
+    return bool(work.blockers(item))
+
+
+def noted(inbound: Inbound, situation: Situation) -> Decision:
+    state = situation.known
+    if not isinstance(inbound, WaitSeen) or (item := inbound.item) not in state.items:
+        return NOTHING
+    if inbound.waits is (item in WAITING.of(state)):
+        return NOTHING
+    may_write = adoption.adopted(item.repo, state) and silent_until(item, state) <= situation.now
+    tells = inbound.free and may_write and reply_limit.has_room(item, situation)
+    told = (Reply(item, (FreedTold(item),)),) if tells else ()
+    return Decision((WaitNoted(item, inbound.waits),), told)
+
+
+def _fold(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
+    if fact.waits:
+        WAITING.put(branch, fact.item, True, index)
+    else:
+        WAITING.drop(branch, fact.item, index)
+
+
+def _told(said: FreedTold, audience: Audience) -> str:
+    """It mentions the assignees, else the author, so that GitHub notifies them."""
+    known = audience.state.items.get(said.item)
+    author = () if known is None or known.author.bot else (known.author.login,)
+    logins = marked(said.item, audience.state).marks.assignees or author
+    people = (one for one in logins if LOGIN.fullmatch(one) and not one.endswith("]"))
+    return TEXTS[audience.language].freed(
+        people=Markdown(" ").join(Markdown(f"@{one}") for one in people),
+        pull=known is not None and known.is_open_pull,
+    )
+
+
+def _change(one: WaitSeen | WaitNoted) -> str:
+    return "waits" if one.waits else "waits no longer"
+
+
+FOLD = Fold(WaitNoted, _fold)
+WORDING = Wording(FreedTold, _told)
+SENTENCES = (
+    Sentence(WaitSeen, lambda one, log: f"ecos found that {log.item(one.item)} {_change(one)}"),
+    Sentence(WaitNoted, lambda one, log: f"{log.item(one.item)} {_change(one)}"),
+)

@@ -1,0 +1,148 @@
+"""The commands ``/ecos track`` and ``/ecos untrack``."""
+
+from collections.abc import Iterator
+from enum import StrEnum
+from typing import Any
+
+from bot.commands.arguments import Slot
+from bot.commands.canonical import item as item_words
+from bot.commands.command import Command
+from bot.commands.row import Group, Row
+from bot.frozen import dataclass
+from bot.orchestrator import adoption
+from bot.orchestrator.audience import Audience, Wording
+from bot.orchestrator.command_answer import (
+    Answer,
+    Meaning,
+    Speaker,
+    item_meant,
+    other_repository,
+    right_in,
+)
+from bot.orchestrator.log_text import LogText, Sentence, who
+from bot.orchestrator.situation import Situation
+from bot.record.kind import Fact, kind
+from bot.record.link import Provenance
+from bot.record.message import Message, MistakeNoted
+from bot.record.mistake import MistakeKind
+from bot.record.snapshots import RepositorySnapshot
+from bot.state.facts import Fold
+from bot.state.model import State
+from bot.state.plans import TRACKED
+from bot.state.repo_settings import masters_in_files
+from bot.text.mentions import Mention
+from bot.text.templates import Texts
+from bot.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
+
+TEXTS = Texts(__file__)
+RIGHT = Permission.TRIAGE
+
+
+@dataclass(frozen=True, slots=True)
+class Track(Command):
+    target: Mention | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Untrack(Command):
+    target: Mention | None = None
+
+
+@kind("tracking-changed")
+@dataclass(frozen=True, slots=True)
+class TrackingChanged(Fact):
+    item: IssueId
+    tracked: bool
+    provenance: Provenance
+
+
+class Outcome(StrEnum):
+    TRACKED = "tracked"
+    UNTRACKED = "untracked"
+    ALREADY = "already"
+    NEVER = "never"
+    IN_A_FILE = "in-a-file"
+    NO_ISSUE = "no-issue"
+
+
+@kind("tracking-told")
+@dataclass(frozen=True, slots=True)
+class TrackingTold(Message):
+    item: IssueId
+    outcome: Outcome
+
+
+def _row(value: Any) -> Row[Any]:
+    typed = f"/ecos {value.__name__.lower()}"
+    return Row(
+        value=value,
+        group=Group.WORK,
+        permission=RIGHT,
+        acting=True,
+        slots=(Slot.TARGET,),
+        build=lambda filled: value(filled.target),
+        words=lambda said: item_words(said.target),
+        usage=f"{typed} [<item>]",
+        examples=(typed, f"{typed} WAZAA#29"),
+    )
+
+
+def _answer(said: Track | Untrack, speaker: Speaker, situation: Situation) -> Answer:
+    item = item_meant(said.target, Slot.TARGET, said, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return Answer(item)
+    if not right_in(item.repo, speaker, situation).covers(RIGHT):
+        name = type(said).__name__.lower()
+        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, RIGHT.name.lower()))
+    outcome = _outcome(item, situation.known, wanted=isinstance(said, Track))
+    changes = outcome in (Outcome.TRACKED, Outcome.UNTRACKED)
+    facts = (TrackingChanged(item, isinstance(said, Track), speaker.provenance),) if changes else ()
+    failed = outcome in (Outcome.IN_A_FILE, Outcome.NO_ISSUE)
+    return Answer(TrackingTold(item, outcome), facts, failed=failed)
+
+
+def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
+    tracked, in_a_file = item in TRACKED.of(state), item in masters_in_files(state)
+    if not wanted:
+        untracked = Outcome.UNTRACKED if tracked else Outcome.NEVER
+        return Outcome.IN_A_FILE if in_a_file else untracked
+    if tracked or in_a_file:
+        return Outcome.ALREADY
+    known, served = state.items.get(item), state.repositories[item.repo].installation is not None
+    return (
+        Outcome.TRACKED if served and known and known.kind is ItemKind.ISSUE else Outcome.NO_ISSUE
+    )
+
+
+def _elsewhere(
+    said: Track | Untrack, where: RepositorySnapshot | None, state: State
+) -> Iterator[RepoId]:
+    return other_repository(said.target, where, state)
+
+
+def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
+    if fact.tracked:
+        TRACKED.put(branch, fact.item, True, index)
+    else:
+        TRACKED.drop(branch, fact.item, index)
+
+
+def _told(said: TrackingTold, audience: Audience) -> str:
+    adopted = adoption.adopted(said.item.repo, audience.state)
+    name = audience.name(said.item)
+    return TEXTS[audience.language].tracking(name=name, outcome=said.outcome.value, adopted=adopted)
+
+
+def _sentence(fact: TrackingChanged, log: LogText) -> str:
+    role = "a master issue" if fact.tracked else "an ordinary issue again"
+    return f"{who(fact.provenance)} made {log.item(fact.item)} {role}"
+
+
+ROWS = (_row(Track), _row(Untrack))
+MEANINGS = (
+    Meaning(Track, _answer, elsewhere=_elsewhere, in_order=True),
+    Meaning(Untrack, _answer, elsewhere=_elsewhere, in_order=True),
+)
+FOLD = Fold(TrackingChanged, _fold)
+WORDING = Wording(TrackingTold, _told)
+SENTENCE = Sentence(TrackingChanged, _sentence)

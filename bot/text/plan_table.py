@@ -1,0 +1,101 @@
+"""The rows of a table in a plan: which item each one is, and what it waits for."""
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.text.document import Line
+from bot.text.mentions import Mention
+from bot.text.relations import Grammar, folded
+from bot.text.roles import Named, Role, roles
+from bot.text.tables import column_of
+
+_NUMBERS = re.compile(r"#|n[or°]?\.?|id|step|order|etape|ordre")
+_ISSUES = re.compile(
+    r"\b(?:(?:sub ?)?issues?|tickets?|prs?|pull requests?|tracking|suivi|epics?)\b"
+)
+_REQUIRES = re.compile(
+    r"\b(?:blocked (?:by|on)|blockers?|depend\w*|deps|requires|needs|after|waits for|prerequi\w+|bloquee? par|apres)\b"
+)
+_REMARKS = re.compile(
+    r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|remarques?)\b"
+)
+_NUMBER = re.compile(r"#?([0-9]{1,4})\.?")
+_OWN = (Role.FIRST, Role.APART)
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """``named``: the items that it names, without ``numbers``, which look like items but mean rows."""
+
+    cells: Sequence[Line]
+    named: tuple[Named, ...]
+    numbers: tuple[Mention, ...]
+    requires: tuple[Mention, ...]
+
+
+def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -> list[Row]:
+    """The first row of ``table`` is its header. Only mentions in the column of issues get the role ``FIRST``."""
+    header = {column_of(cell, source): folded(cell.text) for cell in table[0]}
+    rows = [{column_of(cell, source): cell for cell in row} for row in table[1:]]
+    named = [{at: [*roles(cell, source, grammar)] for at, cell in row.items()} for row in rows]
+    numbered = _row_numbers(header, rows)
+    waits = {at for at, words in header.items() if _REQUIRES.search(words)}
+    column = _issue_column(header, named, waits | ({0} if numbered else set()))
+    own = [[one for one, role in row.get(column, ()) if role in _OWN] for row in named]
+    issues = {one for row in own for one in row}
+    found = [Row(table[0], (), (), ())]
+    for nth, row in enumerate(named):
+        said = [(one, _role(role, at, column, waits)) for at in row for one, role in row[at]]
+        numbers = [
+            one
+            for at in row
+            for one, _ in row[at]
+            if one.repo is None and one.number in numbered and at != column
+            if at == 0 or one not in issues
+        ]
+        starts = {one.start for one in numbers}
+        after = [one.number for one, role in said if role is Role.REQUIRED and one.start in starts]
+        after += (number for at in waits & rows[nth].keys() for number in _bare(rows[nth][at]))
+        kept = tuple(one for one in said if one[0].start not in starts)
+        requires = (one for number in after if number in numbered for one in own[numbered[number]])
+        found.append(Row(table[nth + 1], kept, tuple(numbers), tuple(requires)))
+    return found
+
+
+def _role(role: Role, at: int, column: int, waits: set[int]) -> Role:
+    if at in waits or role is Role.REQUIRED:
+        return Role.REQUIRED
+    return Role.FIRST if at == column and role in _OWN else Role.CITED
+
+
+def _row_numbers(header: dict[int, str], rows: Sequence[dict[int, Line]]) -> dict[int, int]:
+    """Number → row, if the first column numbers them: with ``1``, ``2`` …, or with ``#1``, ``#2`` … from one on."""
+    cells = [row[0].text if 0 in row else "" for row in rows]
+    numbers = {
+        int(found[1]): nth for nth, one in enumerate(cells) if (found := _NUMBER.fullmatch(one))
+    }
+    if not _NUMBERS.fullmatch(header.get(0, "#")):
+        return {}
+    signed = any(cells[nth].startswith("#") for nth in numbers.values())
+    counting = len(numbers) > 1 and [*numbers] == [*range(1, len(numbers) + 1)]
+    return numbers if counting or not signed else {}
+
+
+def _issue_column(
+    header: dict[int, str], rows: Sequence[dict[int, list[Named]]], others: set[int]
+) -> int:
+    """The first that its header calls so, else the first with an item in most rows; -1 if there is none."""
+    filled = Counter(at for row in rows for at in row if any(role in _OWN for _, role in row[at]))
+    columns = [
+        at for at in sorted(filled.keys() - others) if not _REMARKS.search(header.get(at, ""))
+    ]
+    called = (at for at in columns if _ISSUES.search(header.get(at, "")))
+    return next(called, next((at for at in columns if 2 * filled[at] >= len(rows)), -1))
+
+
+def _bare(cell: Line) -> list[int]:
+    """The numbers of a cell that contains nothing else: ``1, 2``."""
+    words = cell.text.replace(",", " ").split()
+    return [*map(int, words)] if all(re.fullmatch("[0-9]{1,4}", one) for one in words) else []

@@ -1,0 +1,135 @@
+"""Why an entry of a plan names an item: it is the work, the work waits for it, or it is only cited."""
+
+import re
+from collections.abc import Iterator
+from enum import Enum
+
+from bot.text.document import Line
+from bot.text.mentions import Mention, Sighting, sightings
+from bot.text.phrases import LABELS, LONGEST, PHRASES
+from bot.text.relations import LONGEST_WORD, Grammar, folded
+from bot.vocabulary import Relation
+
+
+class Role(Enum):
+    FIRST = "first"
+    """The entry begins with it: ``#11 Accept the design``, ``A1 (#11) — Accept the design``."""
+    APART = "apart"
+    """It stands alone in brackets, or at the end: ``Accept the design (#11)``."""
+    IN_PROSE = "in prose"
+    """In the first sentence: ``Finish #11 and tell the team``."""
+    CITED = "cited"
+    """``see #3``, ``solved by #3``, or the address of a comment."""
+    REQUIRED = "required"
+    """``(requires #3)``."""
+    NOT_MEANT = "not meant"
+    """``part of #3``, ``unlike #3``."""
+
+
+_KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
+_JOINED = re.compile(r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE)
+_FIRST = re.compile(
+    rf"\W*(?:(?:[a-z]+[ -]?)?[0-9][0-9a-z.]{{0,5}}\W+|[a-z][.):]\W*)?{_KIND}", re.IGNORECASE
+)
+_BRACKET = re.compile(rf"[(\[]\s*{_KIND}\Z", re.IGNORECASE)
+_AT_THE_END = re.compile(r"\W*\Z")
+_KIND_AT_THE_END = re.compile(rf"\b{_KIND}\Z", re.IGNORECASE)
+_COMMENT = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]*)?#[a-z])")
+_SUBJECT = re.compile(
+    r"['’]s\b|\s+(?:is|isn['’]t|has|was|did|does|shows|explains|est|a)\b", re.IGNORECASE
+)
+_SENTENCE = re.compile(r"[.!?]\s+[A-Z]")
+_REQUIRES = re.compile(r"\b(?:after|once|apres|une fois)\Z")
+_DENIED = re.compile(r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z")
+_NOT_MEANT = re.compile(r"\b(?:unlike|not|instead of|pas|au lieu de)\Z")
+_STANDS = re.compile(r"\b(?:(?:tracked|implemented|handled|covered|suivie?) \w+|moved to)\Z")
+_CITES = re.compile(
+    r"""\b(?:
+        (?:see|cf\.?|voir)(?:\s[^\s;()]+){0,3}
+      | per|via|refs?|re|like|from|since|of|by|about|than|with|before|when|if|because|until|blocks|unblocks
+      | context|background|details|source|related|was|e\.g\.,?|example
+      | comme|selon|depuis|de|du|par|avec|avant|bloque|debloque
+      | (?:\w+(?:ed|ee?s?)|made|done|found|seen|shown|as|discussion|comments?|context|details|idea)\s(?:in|dans)
+      | (?:up|related|similar|due|according|compared)\s(?:to|on)|suite\sa
+    )\Z""",
+    re.VERBOSE,
+)
+_ONLY_THIS = re.compile(r"\W*(?:(?:this|it)(?: issue)?(?: is)?\W*)?", re.IGNORECASE)
+
+Named = tuple[Mention, Role]
+
+
+def roles(line: Line, source: str, grammar: Grammar) -> Iterator[Named]:
+    """Each mention of ``line``. Those in one list, such as ``#3 and #4``, have the same role."""
+    for group in _groups(line, source, grammar):
+        role = _role(line.text, group[0].begin, group[-1].end, grammar)
+        for one in (seen.mention for seen in group):
+            of_comment = role is not Role.REQUIRED and _COMMENT.search(source, one.start, one.end)
+            yield one, Role.CITED if of_comment else role
+
+
+def is_statement(line: Line, source: str, grammar: Grammar) -> bool:
+    """Whether ``line`` begins like ``Blocked by #3`` or ``Part of #3``, and so names no work."""
+    first = sightings(line, source, grammar)[:1]
+    words = _last_words(line.text, first[0].begin) if first else []
+    found = _relation(words, grammar)
+    return found is not None and bool(_ONLY_THIS.fullmatch(" ".join(words[: -found[1]])))
+
+
+def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
+    groups: list[list[Sighting]] = []
+    for seen in sightings(line, source, grammar):
+        end = groups[-1][-1].end if groups else 0
+        if groups and _JOINED.fullmatch(line.text, end, max(end, seen.begin)):
+            groups[-1].append(seen)
+        else:
+            groups.append([seen])
+    return groups
+
+
+def _role(text: str, begin: int, end: int, grammar: Grammar) -> Role:
+    before, after = text[max(0, begin - LONGEST_WORD) : begin], text[end : end + LONGEST_WORD]
+    if (said := _said(_last_words(text, begin), grammar)) is not None:
+        return said
+    if begin <= LONGEST_WORD and _FIRST.fullmatch(before) and "\x01" not in before:
+        return Role.FIRST
+    if _SUBJECT.match(after):
+        return Role.CITED
+    in_brackets = _BRACKET.search(before) and after.lstrip().startswith((")", "]", ",", ";"))
+    if in_brackets or _AT_THE_END.match(after):
+        return Role.APART
+    return Role.CITED if _SENTENCE.search(text, 0, begin) else Role.IN_PROSE
+
+
+def _said(words: list[str], grammar: Grammar) -> Role | None:
+    """The role that the ``words`` before a mention give it."""
+    tail = " ".join(words)
+    if (found := _relation(words, grammar)) is not None:
+        denied = _DENIED.search(" ".join(words[: -found[1]]))
+        return Role.NOT_MEANT if denied else found[0]
+    if _NOT_MEANT.search(tail):
+        return Role.NOT_MEANT
+    if _STANDS.search(tail):
+        return Role.APART
+    return Role.CITED if _CITES.search(tail) else None
+
+
+def _last_words(text: str, begin: int) -> list[str]:
+    before = text[max(0, begin - LONGEST_WORD) : begin].rstrip(" :：`[(")
+    before = _KIND_AT_THE_END.sub("", before).rstrip(" :(")
+    return folded(before.replace("(", " ( ").replace(":", " ")).split()
+
+
+def _relation(words: list[str], grammar: Grammar) -> tuple[Role, int] | None:
+    """If the last ``words`` say "depends on" or "part of": the role, and how many words say it."""
+    for length in range(min(LONGEST, len(words)), 0, -1):
+        tail = " ".join(words[-length:]).lstrip("[,;")
+        known = grammar.words.get(tail) or PHRASES.get(tail) or LABELS.get(tail)
+        if _REQUIRES.fullmatch(tail):
+            return Role.REQUIRED, length
+        if known is not None and not known.inverse:
+            if known.relation is Relation.DEPENDS_ON:
+                return Role.REQUIRED, length
+            if known.relation is Relation.PART_OF:
+                return Role.NOT_MEANT, length
+    return None

@@ -1,0 +1,96 @@
+"""Which answers of the model a change of the state may have changed, without computing all of them again."""
+
+from collections.abc import Callable, Iterable, Iterator
+
+from bot.record.action import BLOCKED_LABEL
+from bot.record.payload import Decided, Done, Payload
+from bot.state import keys
+from bot.state.claims import HOLDING, marked
+from bot.state.model import State
+from bot.state.plans import DIGESTS, ENTRIES, TRACKED
+from bot.state.waivers import WAIVED
+from bot.vocabulary import DAY, IssueId
+from bot.work.status import OUTSIDER_DAYS, Work, ending
+
+TABLES = (*HOLDING, ENTRIES, DIGESTS, WAIVED)
+
+
+def setting(state: State) -> tuple[object, ...]:
+    """What may concern every item. Compare its elements by identity."""
+    return state.repositories, state.policy, state.files, TRACKED.of(state)
+
+
+def touched(before: State, payload: Payload | None) -> Iterable[IssueId]:
+    """The items that an entry may change, besides the other ends of their links."""
+    if isinstance(payload, Decided) and payload.facts:
+        return filter(None, (keys.parse_item_key(one.key) for one in payload.based_on))
+    pending = before.outbox.get(payload.action) if isinstance(payload, Done) else None
+    return () if pending is None else (pending.action.item,)
+
+
+def changed(items: Iterable[IssueId], before: State, after: State) -> set[IssueId]:
+    """Those of ``items`` that differ in what the model reads, and both ends of their links that differ."""
+    found, links = set[IssueId](), before.links is not after.links
+    for item in items:
+        key = keys.item_key(item)
+        if before.version(key) == after.version(key):
+            continue
+        if _facts(item, before) != _facts(item, after):
+            found.add(item)
+        for state in (before, after) if links else ():
+            for link in state.links_of.get(item, ()):
+                if before.links.get(link) is not after.links.get(link):
+                    found.update((link.source, link.target))
+    return found
+
+
+def _facts(item: IssueId, state: State) -> object:
+    known = state.items.get(item)
+    return (
+        known and (known.state, known.title, known.updated_at // DAY, state.since.get(item)),
+        [table.of(state).get(item) for table in TABLES],
+        (item, BLOCKED_LABEL) in state.own,
+    )
+
+
+def shape(item: IssueId, work: Work) -> object:
+    """All about ``item`` on which the status or the rank of another item can depend."""
+    state, near = work.state, work.near(item)
+    known = state.items.get(item)
+    return (
+        known and (known.kind, ending(item, state), marked(item, state).marks.priority),
+        known and known.is_open_pull and work.idle_days(item) < OUTSIDER_DAYS,
+        (work.original(item), ending(work.original(item), state), [*near.originals]),
+        (work.ancestors(item), [*work.wholes(item)], work.dropped_parents(item)),
+        (work.needs(item), work.dependencies(item), work.unmet(item)),
+        (ENTRIES.of(state).get(item), work.entries(item)),
+    )
+
+
+def affected(
+    items: Iterable[IssueId], before: Callable[[IssueId], object], work: Work
+) -> dict[IssueId, bool]:
+    """The items whose status may differ after ``items`` have :func:`changed`, and whether their shape does.
+
+    ``before`` returns the earlier :func:`shape` of an item.
+    """
+    found: dict[IssueId, bool] = {}
+    ahead = [*items]
+    while ahead:
+        if (item := ahead.pop()) not in found and work.sees(item.repo):
+            found[item] = before(item) != shape(item, work)
+            ahead += _neighbours(item, work) if found[item] else ()
+    return found
+
+
+def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
+    near = work.near(item)
+    for ends in (near.parents, near.parts, near.serves, near.served_by, near.named, near.named_by):
+        yield from ends
+    for ends in (near.originals, near.duplicates, near.closes, near.closed_by):
+        yield from ends
+    for one in work.stood_for(item):
+        for waiting in work.needed_by(one):
+            # Whether the parts of what waits are blocked also depends on what ``item`` belongs to.
+            yield from (waiting, *work.parts(waiting))
+    yield from (end for link in near.unconfirmed for end in (link.source, link.target))

@@ -1,0 +1,54 @@
+"""What one entry of the log changes in the model, for the features that tell other programs of it."""
+
+from collections.abc import Iterator
+from functools import partial
+
+from bot.frozen import dataclass
+from bot.state.events import Transition
+from bot.vocabulary import IssueId, RepoId
+from bot.work.changes import affected, changed, shape, touched
+from bot.work.status import Dependency, Work, for_readers
+
+Blockers = dict[IssueId, frozenset[RepoId]]
+"""Each with the repositories that one must see to know that it blocks the item."""
+
+
+@dataclass(frozen=True, slots=True)
+class WorkStep:
+    """For a viewer who sees everything. ``items``, sorted: those whose status may have changed."""
+
+    before: Work
+    after: Work
+    items: list[IssueId]
+
+    def reblocked(self) -> Iterator[tuple[IssueId, Blockers, Blockers]]:
+        """The items that have other blockers, with those before and after. Closing an item does not free it."""
+        for item in filter(self.after.state.items.__contains__, self.items):
+            before, after = (_blockers(item, work) for work in (self.before, self.after))
+            if before.keys() != after.keys():
+                yield item, before, after
+
+
+_LAST: list[tuple[Transition, WorkStep]] = []
+
+
+def work_step(step: Transition) -> WorkStep:
+    """Several features ask about one entry in a row, so the last answer is kept."""
+    if not _LAST or _LAST[0][0] is not step:
+        before, after = for_readers(step.before, None), for_readers(step.after, None)
+        seeds = changed(touched(step.before, step.payload), step.before, step.after)
+        items = sorted(affected(seeds, partial(shape, work=before), after))
+        _LAST[:] = [(step, WorkStep(before, after, items))]
+    return _LAST[0][1]
+
+
+def _blockers(item: IssueId, work: Work) -> Blockers:
+    return {one.item: frozenset(_way(item, one, work)) for one in work.unmet(item)}
+
+
+def _way(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
+    link, at = dependency.link, dependency.of
+    yield from (one.repo for one in (item, dependency.item, link.source, link.target))
+    while at != item:
+        yield at.repo
+        at = work.ancestors(item)[at]

@@ -1,0 +1,221 @@
+"""Which items are parts, work and dependencies of which, by confirmed links and by the entries of plans."""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from functools import cache, cached_property
+
+from bot.frozen import dataclass, replace
+from bot.record.fact import PlanEntry
+from bot.record.link import Link, Origin
+from bot.state.model import State
+from bot.state.plans import ENTRIES
+from bot.state.repo_settings import masters
+from bot.vocabulary import IssueId, Relation, RepoId
+
+Ends = Mapping[IssueId, Link]
+"""Items, each with the link that leads to it."""
+NONE: Ends = {}
+
+_ROLES = {
+    Relation.PART_OF: ("parents", "parts"),
+    Relation.IMPLEMENTS: ("serves", "served_by"),
+    Relation.COORDINATES: ("served_by", "serves"),
+    Relation.DEPENDS_ON: ("needs", "needed_by"),
+    Relation.DUPLICATES: ("originals", "duplicates"),
+    Relation.CLOSES: ("closes", "closed_by"),
+}
+"""For each relation that matters to work, the field of :class:`Near` at its source, and that at its target."""
+
+
+@dataclass(frozen=True, slots=True)
+class Near:
+    """The other ends of one item's confirmed links. ``served_by``: its work besides parts.
+
+    ``named``: what its description names, and ``named_by`` the reverse; both only for descriptions with entries.
+    ``unconfirmed``: links that only the description of their source states, by somebody without the right.
+    """
+
+    parents: Ends
+    parts: Ends
+    serves: Ends
+    served_by: Ends
+    needs: Ends
+    needed_by: Ends
+    originals: Ends
+    duplicates: Ends
+    closes: Ends
+    closed_by: Ends
+    named: Ends
+    named_by: Ends
+    unconfirmed: Sequence[Link]
+
+
+_FIELDS = (*(name for pair in _ROLES.values() for name in pair), "named", "named_by")
+_UNLINKED = Near(**dict.fromkeys(_FIELDS, NONE), unconfirmed=())
+
+
+@dataclass(frozen=True, slots=True)
+class _Listed:
+    """The entries of one plan. ``requires``: for each item that they stand for, what they say it waits for."""
+
+    entries: tuple[PlanEntry, ...]
+    requires: Mapping[IssueId, Ends]
+    required_by: Mapping[IssueId, Sequence[IssueId]]
+
+
+_NO_ENTRIES = _Listed((), {}, {})
+
+
+class Graph:
+    """For somebody who ``sees`` some repositories: the others change nothing. It reads each item once, when asked."""
+
+    def __init__(self, state: State, sees: Callable[[RepoId], bool]) -> None:
+        self.state, self.sees = state, cache(sees)
+        self._entries = ENTRIES.of(state)
+        self._near: dict[IssueId, Near] = {}
+        self._listed: dict[IssueId, _Listed] = {}
+        self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
+
+    def reuse(self, earlier: "Graph", changed: Iterable[IssueId]) -> None:
+        """Take what was read for the same viewer in an earlier state, except for the items that ``changed``."""
+        self._near = near = earlier._near.copy()  # noqa: SLF001 of the same class
+        for item in changed:
+            near.pop(item, None)
+            for link in self.state.links_of.get(item, ()) if item in self._entries else ():
+                near.pop(link.target if link.source == item else link.source, None)
+
+    @property
+    def consulted(self) -> Collection[IssueId]:
+        """The items that the answers so far depend on."""
+        return self._near.keys()
+
+    @cached_property
+    def masters(self) -> frozenset[IssueId]:
+        return frozenset(one for one in masters(self.state) if self.sees(one.repo))
+
+    def near(self, item: IssueId) -> Near:
+        if (known := self._near.get(item)) is None:
+            links = self.state.links_of.get(item)
+            known = self._near[item] = self._read(item, links) if links else _UNLINKED
+        return known
+
+    def entries(self, plan: IssueId) -> tuple[PlanEntry, ...]:
+        """Those that count. They name only visible items, as far as somebody with the right confirmed that."""
+        return self._list(plan).entries
+
+    def parts(self, item: IssueId) -> Ends:
+        near, listed = self.near(item), self._list(item).requires
+        return {one: near.named[one] for one in listed} | {**near.parts} if listed else near.parts
+
+    def parents(self, item: IssueId) -> Ends:
+        near = self.near(item)
+        if not near.named_by:
+            return near.parents
+        named = near.named_by.items()
+        return {one: link for one, link in named if item in self._list(one).requires} | {
+            **near.parents
+        }
+
+    def work_of(self, item: IssueId) -> Ends:
+        """Its parts, what implements it, and what it coordinates."""
+        parts, others = self.parts(item), self.near(item).served_by
+        return {**others, **parts} if others else parts
+
+    def wholes(self, item: IssueId) -> Ends:
+        """The items whose work it is."""
+        parents, others = self.parents(item), self.near(item).serves
+        return {**others, **parents} if others else parents
+
+    def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
+        """Its parents at any height, the nearest first, each with the part through which it is reached."""
+        if (known := self._ancestors.get(item)) is None:
+            found: dict[IssueId, IssueId] = {}
+            for part in (queue := [item]):
+                for parent in sorted(self.parents(part)):
+                    if parent != item and parent not in found:
+                        found[parent] = part
+                        queue.append(parent)
+            known = self._ancestors[item] = found
+        return known
+
+    def needs(self, item: IssueId) -> Ends:
+        """What it is said to depend on: by links, and by the entries that stand for it."""
+        near = self.near(item)
+        found = near.needs
+        for plan in near.named_by:
+            if more := self._list(plan).requires.get(item):
+                found = {**more, **found}
+        return found
+
+    def needed_by(self, item: IssueId) -> Collection[IssueId]:
+        near = self.near(item)
+        listed = (self._list(plan).required_by.get(item, ()) for plan in near.named_by)
+        return {*near.needed_by}.union(*listed) if near.named_by else near.needed_by
+
+    def _read(self, item: IssueId, links: Iterable[Link]) -> Near:
+        records, entries, sees = self.state.links, self._entries, self.sees
+        found, unconfirmed = defaultdict[str, dict[IssueId, Link]](dict), list[Link]()
+        lists = item in entries
+        for link in links:
+            outward = link.source == item
+            other = link.target if outward else link.source
+            roles, listing = _ROLES.get(link.relation), other in entries
+            if not (roles or lists or listing) or not sees(other.repo):
+                continue
+            record = records[link]
+            if roles and record.confirmed:
+                found[roles[0] if outward else roles[1]][other] = link
+            elif roles and any(one.origin == Origin(link.source) for one in record.live):
+                unconfirmed.append(link)
+            if lists and record.confirmed_at(Origin(item)):
+                found["named"][other] = link
+            if listing and record.confirmed_at(Origin(other)):
+                found["named_by"][other] = link
+        return replace(_UNLINKED, **found, unconfirmed=unconfirmed)
+
+    def _list(self, plan: IssueId) -> _Listed:
+        if (known := self._listed.get(plan)) is None:
+            known = self._listed[plan] = self._read_list(plan)
+        return known
+
+    def _read_list(self, plan: IssueId) -> _Listed:
+        near, known = self.near(plan), self._entries.get(plan)
+        if known is None:
+            return _NO_ENTRIES
+        entries: list[PlanEntry] = []
+        requires, required_by = dict[IssueId, dict[IssueId, Link]](), defaultdict(list)
+        for entry in known.entries:
+            if entry.loose and plan not in self.masters:
+                continue
+            items = tuple(one for one in entry.items if self._may_be_part(one, plan))
+            needed = {one: near.named[one] for one in entry.requires if one in near.named}
+            needed = {one: link for one, link in needed.items() if one not in items}
+            for item in filter(near.named.__contains__, items):
+                requires.setdefault(item, {}).update(needed)
+                for one in needed:
+                    required_by[one].append(item)
+            if items or entry.ticked is not None:
+                entries.append(replace(entry, items=items, requires=tuple(needed)))
+        return _Listed(tuple(entries), requires, required_by)
+
+    def _may_be_part(self, item: IssueId, plan: IssueId) -> bool:
+        """A list may also name the issue's own parent, or siblings that have the same list."""
+        near = self.near(plan)
+        if item in near.parts or item in near.served_by:
+            return True
+        if item not in near.named or item in near.parents:
+            return False
+        theirs = self._entries.get(item) if item in near.named_by else None
+        mutual = theirs is not None and any(plan in one.items for one in theirs.entries)
+        return not mutual or plan in self.masters
+
+
+def reached(start: IssueId, onward: Callable[[IssueId], Iterable[IssueId]]) -> Iterator[IssueId]:
+    """Each item once, the nearest first, without ``start``."""
+    found, queue = {start}, [start]
+    for item in queue:
+        for one in onward(item):
+            if one not in found:
+                found.add(one)
+                queue.append(one)
+                yield one

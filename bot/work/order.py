@@ -1,0 +1,151 @@
+"""The order of ready work, and open items sorted by their status."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from functools import cache
+from itertools import islice
+
+from bot.frozen import dataclass
+from bot.record.snapshots import USUAL_PRIORITY
+from bot.state.circles import components
+from bot.state.claims import marked
+from bot.state.model import State
+from bot.state.plans import DIGESTS
+from bot.vocabulary import Instant, IssueId, RepoId
+from bot.work.graph import reached
+from bot.work.plan import scope
+from bot.work.status import TAKEN, Status, Work, is_workable
+
+COUNTED = 100
+"""Of the items that wait for one, so many are counted."""
+IDLE_DAYS = 365
+
+
+@dataclass(frozen=True, slots=True)
+class Ranked:
+    """``frees``: the open items that it blocks, also through others. ``path``: the steps of its longest way to a
+    master issue, which is ``plan``. ``priority``: its own, or a higher one of something that waits for it. ``idle``:
+    nothing happened in it for a year.
+    """
+
+    item: IssueId
+    frees: int
+    path: int
+    plan: IssueId | None
+    priority: int
+    created: Instant
+    idle: bool = False
+
+    def urgency(self) -> tuple[int, ...]:
+        """The order without age."""
+        return self.priority > 0, -self.frees, -self.path, self.priority
+
+    def order(self) -> tuple[int, ...]:
+        return *self.urgency(), self.idle, self.created, self.item.repo, self.item.number
+
+
+@dataclass(frozen=True, slots=True)
+class Sorted:
+    """Open items: the ``ready`` ones, the best first, and the ``others`` with their status."""
+
+    ready: Sequence[Ranked]
+    others: Mapping[IssueId, Status]
+
+    def having(self, *statuses: Status) -> list[IssueId]:
+        return [item for item, status in self.others.items() if status in statuses]
+
+    def counts(self) -> dict[str, int]:
+        """As replies and tools show them; ``on_hold`` only if there are any."""
+        statuses = [*self.others.values()]
+        held = statuses.count(Status.ON_HOLD)
+        return {
+            "ready": len(self.ready),
+            "taken": sum(map(statuses.count, TAKEN)),
+            "blocked": statuses.count(Status.BLOCKED),
+            **({"on_hold": held} if held else {}),
+        }
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The items in ``repos`` that have all ``labels`` and none of those ``without``; labels are digests."""
+
+    repos: Collection[RepoId] | None = None
+    labels: tuple[str, ...] = ()
+    without: tuple[str, ...] = ()
+
+    def has(self, item: IssueId, state: State) -> bool:
+        if self.repos is not None and item.repo not in self.repos:
+            return False
+        if not self.labels and not self.without:
+            return True
+        marks = marked(item, state).marks
+        own = {*marks.labels, *marks.skills}
+        return own.issuperset(self.labels) and own.isdisjoint(self.without)
+
+    def of(self, found: Sorted, state: State) -> Sorted:
+        if self == Selection():
+            return found
+        ready = [one for one in found.ready if self.has(one.item, state)]
+        return Sorted(
+            ready, {one: its for one, its in found.others.items() if self.has(one, state)}
+        )
+
+
+_Way = tuple[int, IssueId]
+"""The steps to a master issue, and that one."""
+
+
+class Ranker:
+    """Urgency passes from an item to its work, and to what it waits for. Ways within a cycle do not count."""
+
+    def __init__(self, work: Work) -> None:
+        self._work = work
+        self._dependents = cache(work.dependents)
+        self._later = cache(lambda item: (*self._dependents(item), *work.served(item)))
+        self._numbered: dict[IssueId, int] = {}
+        self._passed: dict[IssueId, tuple[int, _Way | None]] = {}
+
+    def ranked(self, item: IssueId) -> Ranked:
+        state, frees = self._work.state, 0
+        priority, way = marked(item, state).marks.priority, None
+        if item in state.links_of:
+            for group in components((item,), self._later, self._numbered):
+                self._pass_on(group)
+            passed, way = self._passed[item]
+            priority = passed if passed < USUAL_PRIORITY else priority
+            frees = len([*islice(reached(item, self._dependents), COUNTED)])
+        idle = self._work.idle_days(item) > IDLE_DAYS
+        path, plan = way or (0, None)
+        return Ranked(item, frees, path, plan, priority, state.items[item].created_at, idle)
+
+    def _pass_on(self, group: list[IssueId]) -> None:
+        work, passed = self._work, self._passed
+        later = {
+            item: [passed[one] for one in self._later(item) if one in passed] for item in group
+        }
+        own = (marked(item, work.state).marks.priority for item in group)
+        priority = min([*own, *(one for found in later.values() for one, _ in found)])
+        for item, found in later.items():
+            ways = [(way[0] + 1, way[1]) for _, way in found if way]
+            passed[item] = priority, max(ways, default=(0, item) if item in work.masters else None)
+
+
+def is_backlog(item: IssueId, work: Work) -> bool:
+    """Whether it counts where no plan is named: an open issue that is neither a master issue nor for digests."""
+    special = item in work.masters or item in DIGESTS.of(work.state)
+    return not special and is_workable(item, work.state) and work.sees(item.repo)
+
+
+def open_items(work: Work, plan: IssueId | None = None) -> Iterable[IssueId]:
+    """Those of ``plan``; without one, all issues."""
+    if plan is not None:
+        return scope(plan, work)
+    return (one for one in work.state.items if is_backlog(one, work))
+
+
+def sort_out(items: Iterable[IssueId], work: Work) -> Sorted:
+    ranker, statuses = Ranker(work), {one: work.status(one) for one in items}
+    ready = [ranker.ranked(one) for one, status in statuses.items() if status is Status.READY]
+    for one in ready:
+        del statuses[one.item]
+    return Sorted(sorted(ready, key=Ranked.order), statuses)

@@ -1,0 +1,111 @@
+"""The work of a plan: its pieces, how many are done, and all open items that stand between it and its end."""
+
+from collections.abc import Iterable, Iterator
+
+from bot.frozen import dataclass
+from bot.record.fact import PlanEntry
+from bot.vocabulary import IssueId, ItemKind
+from bot.work.graph import reached
+from bot.work.status import Status, Work, is_done, is_dropped
+
+
+@dataclass(frozen=True, slots=True)
+class Piece:
+    """One piece of work: an ``entry``, or a linked item. It stands for ``items``; without any, its box decides.
+
+    ``end``: done, dropped, or ``None`` while it is open.
+    """
+
+    items: tuple[IssueId, ...]
+    end: Status | None
+    entry: PlanEntry | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Progress:
+    pieces: tuple[Piece, ...]
+
+    def ended(self, end: Status | None) -> list[Piece]:
+        return [one for one in self.pieces if one.end is end]
+
+    @property
+    def done(self) -> int:
+        return len(self.ended(Status.DONE))
+
+    @property
+    def dropped(self) -> int:
+        return len(self.ended(Status.DROPPED))
+
+    @property
+    def total(self) -> int:
+        """What was dropped is no part of it."""
+        return len(self.pieces) - self.dropped
+
+    @property
+    def items(self) -> set[IssueId]:
+        return {item for one in self.pieces for item in one.items}
+
+    @property
+    def tasks(self) -> list[PlanEntry]:
+        """The entries that stand for no item."""
+        return [one.entry for one in self.pieces if one.entry and not one.items]
+
+
+def progress(plan: IssueId, work: Work) -> Progress:
+    """The entries in their order, then the other linked work, then the duplicates that something else stands for."""
+    entries, pieces = work.entries(plan), list[Piece]()
+    counted = {plan}
+
+    def add(named: Iterable[IssueId], entry: PlanEntry | None) -> None:
+        items = tuple(dict.fromkeys(map(work.original, named)))
+        # one pull request may do what several entries ask for
+        if not counted.issuperset(items) or (entry and all(_is_pull(one, work) for one in items)):
+            pieces.append(Piece(items, _end(items, work), entry))
+            counted.update(items)
+
+    for entry in entries:
+        if named := [one for one in entry.items if one in work.state.items]:
+            add(named, entry)
+        elif entry.ticked is not None:
+            pieces.append(Piece((), Status.DONE if entry.ticked else None, entry))
+    linked = sorted(one for one in work.work_of(plan) if one in work.state.items)
+    issues = {work.original(one) for one in linked if not _is_pull(one, work)}
+    cited = {one for entry in entries for one in entry.cites}
+    for item in linked:
+        solves = item in cited or not issues.isdisjoint(work.near(item).closes)
+        if not (solves and _is_pull(item, work)):
+            add((item,), None)
+    pieces += (Piece((one,), Status.DROPPED) for one in linked if work.original(one) != one)
+    return Progress(tuple(pieces))
+
+
+def scope(plan: IssueId, work: Work) -> set[IssueId]:
+    """The open items of its work at any depth, and all that these or the plan wait for."""
+
+    def onward(item: IssueId) -> Iterator[IssueId]:
+        yield from progress(item, work).items if work.work_of(item) else ()
+        yield from (one.item for one in work.blockers(item) if work.is_open(one.item))
+        for entry in work.entries(item) if item == plan or work.is_open(item) else ():
+            if not entry.items and not entry.ticked:
+                yield from filter(work.is_open, map(work.original, entry.requires))
+
+    return {*filter(work.is_open, reached(plan, onward))}
+
+
+def can_be_closed(plan: IssueId, work: Work) -> bool:
+    """Whether it is open although it has work, all of it is done, and it waits for nothing."""
+    found = progress(plan, work)
+    finished = work.is_open(plan) and 0 < found.total == found.done
+    return finished and not work.blockers(plan) and not scope(plan, work)
+
+
+def _end(items: tuple[IssueId, ...], work: Work) -> Status | None:
+    wanted = [one for one in items if not is_dropped(one, work.state)]
+    if not wanted:
+        return Status.DROPPED
+    return Status.DONE if all(is_done(one, work.state) for one in wanted) else None
+
+
+def _is_pull(item: IssueId, work: Work) -> bool:
+    known = work.state.items.get(item)
+    return known is not None and known.kind is ItemKind.PULL_REQUEST

@@ -1,0 +1,428 @@
+"""The status of an item, and the reasons for it. Every rule that changes a status is in this file.
+
+:data:`STATUS_OF` says which status each reason leads to. An item has the first status that one of its reasons gives.
+"""
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from enum import StrEnum
+from itertools import islice
+from operator import attrgetter
+
+from bot.frozen import dataclass
+from bot.record.action import BLOCKED_LABEL
+from bot.record.link import Link
+from bot.state import repo_settings
+from bot.state.claims import Stage, Taken, marked, taken
+from bot.state.model import State
+from bot.state.plans import DIGESTS
+from bot.state.visibility import may_know
+from bot.state.waivers import WAIVED
+from bot.text.skills import label_digest
+from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.work.graph import Graph, reached
+
+OUTSIDER_DAYS = 14
+"""An outsider's pull request counts as work on an issue until it was idle for so long."""
+MOST_READ = 200
+"""Dependencies of one item that a decision reads. To it, the others are not done."""
+
+
+class Status(StrEnum):
+    DONE = "done"
+    DROPPED = "dropped"
+    ON_HOLD = "on hold"
+    BLOCKED = "blocked"
+    IN_REVIEW = "in review"
+    IN_PROGRESS = "in progress"
+    READY = "ready"
+
+
+TAKEN = (Status.IN_PROGRESS, Status.IN_REVIEW)
+
+
+class Why(StrEnum):
+    COMPLETED = "completed"
+    MERGED = "merged"
+    NOT_PLANNED = "not-planned"
+    UNMERGED = "unmerged"
+    REPLACED = "replaced"
+    """Closed as a duplicate."""
+    LABEL = "label"
+    DUPLICATE = "duplicate"
+    PARENT_DROPPED = "parent-dropped"
+    ARCHIVED = "archived"
+    WAITS = "waits"
+    WAITS_FOR_DROPPED = "waits-for-dropped"
+    OPEN_PULL = "open-pull"
+    HAS_PULL = "has-pull"
+    TAKEN = "taken"
+    OPEN_PARTS = "open-parts"
+    MASTER = "master"
+    DIGEST = "digest"
+    UPSTREAM = "upstream"
+
+
+STATUS_OF = {
+    Why.COMPLETED: Status.DONE,
+    Why.MERGED: Status.DONE,
+    Why.NOT_PLANNED: Status.DROPPED,
+    Why.UNMERGED: Status.DROPPED,
+    Why.REPLACED: Status.DROPPED,
+    Why.LABEL: Status.ON_HOLD,
+    Why.DUPLICATE: Status.ON_HOLD,
+    Why.PARENT_DROPPED: Status.ON_HOLD,
+    Why.ARCHIVED: Status.ON_HOLD,
+    Why.WAITS: Status.BLOCKED,
+    Why.WAITS_FOR_DROPPED: Status.BLOCKED,
+    Why.OPEN_PULL: Status.IN_REVIEW,
+    Why.HAS_PULL: Status.IN_REVIEW,
+    Why.TAKEN: Status.IN_PROGRESS,
+    Why.OPEN_PARTS: Status.IN_PROGRESS,
+    Why.MASTER: Status.IN_PROGRESS,
+    Why.DIGEST: Status.IN_PROGRESS,
+    Why.UPSTREAM: Status.IN_PROGRESS,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Reason:
+    """``items``: the blockers, parts, pull request, parent or original that it is about. ``through``: the parent that
+    depends on them, if the item does not itself. ``taken``: who has it. ``label``: as the configuration spells it.
+    """
+
+    why: Why
+    items: tuple[IssueId, ...] = ()
+    through: IssueId | None = None
+    taken: Taken | None = None
+    label: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Standing:
+    """``reasons``: all that apply, those for ``status`` first. A ready item has none."""
+
+    status: Status
+    reasons: tuple[Reason, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Dependency:
+    """``of`` depends on ``item``, or on its duplicate ``named``. ``link``: the one whose evidence states that."""
+
+    of: IssueId
+    item: IssueId
+    named: IssueId
+    link: Link
+
+
+_READY = Standing(Status.READY)
+_ORDER = {why: nth for nth, why in enumerate(STATUS_OF)}
+
+
+def ending(item: IssueId, state: State) -> Why | None:
+    """How ``item`` ended; ``None`` while it is open or unknown."""
+    known = state.items.get(item)
+    if known is None or known.state is ItemState.OPEN:
+        return None
+    if known.kind is ItemKind.PULL_REQUEST:
+        return Why.MERGED if known.state is ItemState.MERGED else Why.UNMERGED
+    return Why.NOT_PLANNED if marked(item, state).marks.not_planned else Why.COMPLETED
+
+
+def is_done(item: IssueId, state: State) -> bool:
+    return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DONE
+
+
+def is_dropped(item: IssueId, state: State) -> bool:
+    return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DROPPED
+
+
+def is_workable(item: IssueId, state: State) -> bool:
+    """Whether it is an open issue in which people can work, and of which ecos hears."""
+    known, home = state.items.get(item), state.repositories.get(item.repo)
+    if known is None or home is None or home.installation is None or home.snapshot.archived:
+        return False
+    return known.kind is ItemKind.ISSUE and known.state is ItemState.OPEN
+
+
+class Work(Graph):
+    """All answers for one viewer, state and day. ``now`` absent: the time of the newest entry."""
+
+    def __init__(
+        self, state: State, sees: Callable[[RepoId], bool], now: Instant | None = None
+    ) -> None:
+        super().__init__(state, sees)
+        self.today = (now or state.recorded_at) // DAY
+        self._dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
+        self._unmet: dict[IssueId, tuple[Dependency, ...]] = {}
+        self._standings: dict[IssueId, Standing] = {}
+        self._holds: dict[RepoId, Mapping[str, str]] = {}
+
+    def is_open(self, item: IssueId) -> bool:
+        known = self.state.items.get(item)
+        return known is not None and known.state is ItemState.OPEN
+
+    def status(self, item: IssueId) -> Status:
+        return self.standing(item).status
+
+    def standing(self, item: IssueId) -> Standing:
+        if (known := self._standings.get(item)) is None:
+            reasons = tuple(sorted(self._reasons(item), key=lambda one: _ORDER[one.why]))
+            known = Standing(STATUS_OF[reasons[0].why], reasons) if reasons else _READY
+            self._standings[item] = known
+        return known
+
+    def _reasons(self, item: IssueId) -> Iterator[Reason]:
+        original = self.original(item)
+        if (ended := ending(item, self.state)) is not None:
+            yield Reason(ended) if original == item else Reason(Why.REPLACED, (original,))
+        elif item not in self.state.items:
+            yield Reason(Why.UPSTREAM)
+        else:
+            yield from self._on_hold(item)
+            yield from self._blocked(item)
+            yield from self._under_way(item)
+
+    def _on_hold(self, item: IssueId) -> Iterator[Reason]:
+        yield from (Reason(Why.LABEL, label=one) for one in self._hold_labels(item))
+        originals = sorted(self.near(item).originals)
+        if standing := tuple(one for one in originals if self._outlives(one, item)):
+            yield Reason(Why.DUPLICATE, standing)
+        if dropped := self.dropped_parents(item):
+            yield Reason(Why.PARENT_DROPPED, dropped)
+        if self.state.repositories[item.repo].snapshot.archived:
+            yield Reason(Why.ARCHIVED)
+
+    def _blocked(self, item: IssueId) -> Iterator[Reason]:
+        groups: dict[tuple[Why, IssueId], list[IssueId]] = {}
+        for one in self.blockers(item):
+            why = Why.WAITS_FOR_DROPPED if is_dropped(one.item, self.state) else Why.WAITS
+            groups.setdefault((why, one.of), []).append(one.item)
+        for (why, holder), items in groups.items():
+            yield Reason(why, tuple(items), None if holder == item else holder)
+
+    def _under_way(self, item: IssueId) -> Iterator[Reason]:
+        state = self.state
+        if state.items[item].kind is ItemKind.PULL_REQUEST:
+            yield Reason(Why.OPEN_PULL)
+        if (held := taken(item, state)) is not None:
+            reviewed = held.stage in (Stage.IN_REVIEW, Stage.MERGED)
+            pull = (held.pull,) if held.pull and self.sees(held.pull.repo) else ()
+            yield Reason(Why.HAS_PULL if reviewed else Why.TAKEN, pull, taken=held)
+        if not (held and held.pull) and (pulls := tuple(self._other_pulls(item))):
+            yield Reason(Why.HAS_PULL, pulls)
+        if parts := self.open_work(item):
+            yield Reason(Why.OPEN_PARTS, parts)
+        if item in self.masters:
+            yield Reason(Why.MASTER)
+        if item in DIGESTS.of(state):
+            yield Reason(Why.DIGEST)
+        if state.repositories[item.repo].installation is None:
+            yield Reason(Why.UPSTREAM)
+
+    def _hold_labels(self, item: IssueId) -> Iterator[str]:
+        """Ecos sets the label for blocked items too. That is no hold while it is ecos's, or has a cause."""
+        labels, home = marked(item, self.state).marks.labels, self.state.repositories[item.repo]
+        if not labels:
+            return
+        if item.repo not in self._holds:
+            names = repo_settings.hold_labels(self.state, home.snapshot)
+            own = repo_settings.label_of(self.state, item.repo)
+            self._holds[item.repo] = {label_digest(one): one for one in (*names, own) if one}
+        for name in filter(None, map(self._holds[item.repo].get, labels)):
+            ours = self.state.own.get((item, BLOCKED_LABEL))
+            if ours is not None and label_digest(ours.text or "") == label_digest(name):
+                continue
+            if name != repo_settings.label_of(self.state, item.repo) or not self.blockers(item):
+                yield name
+
+    def _outlives(self, original: IssueId, item: IssueId) -> bool:
+        """Of two issues that are duplicates of each other, one stays work: the open one, else the older."""
+        if self.original(original) == item:
+            return False
+        mutual = item in self.near(original).originals and self.is_open(original)
+        created = attrgetter("created_at", "id")
+        return not mutual or created(self.state.items[original]) < created(self.state.items[item])
+
+    def _other_pulls(self, item: IssueId) -> Iterator[IssueId]:
+        """The open pull requests that close ``item`` and hold no claim: those of outsiders, and private ones."""
+        near = self.near(item)
+        said = (one for one in near.unconfirmed if one.relation is Relation.CLOSES)
+        for pull in sorted({*near.closed_by, *(one.source for one in said if one.target == item)}):
+            known = self.state.items.get(pull)
+            recent = pull in near.closed_by or self.idle_days(pull) < OUTSIDER_DAYS
+            if known is not None and known.is_open_pull and recent:
+                yield pull
+
+    def idle_days(self, item: IssueId) -> int:
+        known = self.state.items.get(item)
+        return self.today - known.updated_at // DAY if known else 0
+
+    def original(self, item: IssueId) -> IssueId:
+        """What stands for an item that was closed as a duplicate; for any other, the item itself."""
+        at, seen = item, {item}
+        while (originals := self.near(at).originals) and is_dropped(at, self.state):
+            at = min(originals)
+            if at in seen:
+                return item
+            seen.add(at)
+        return at
+
+    def dropped_parents(self, item: IssueId) -> tuple[IssueId, ...]:
+        """The dropped ones among its ancestors, unless it also belongs to something that is still wanted."""
+
+        def given_up(one: IssueId) -> bool:
+            return is_dropped(self.original(one), self.state)
+
+        dropped = tuple(filter(given_up, self.ancestors(item)))
+        if not dropped:
+            return ()
+        alive = reached(item, lambda one: (up for up in self.parents(one) if not given_up(up)))
+        return () if any(not self.parents(one) for one in alive) else dropped
+
+    def dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
+        """Its own, done or not. A part never waits for its whole."""
+        if (known := self._dependencies.get(item)) is None:
+            known = self._dependencies[item] = self._resolved(item, self.needs(item))
+        return known
+
+    def _resolved(self, item: IssueId, needs: Mapping[IssueId, Link]) -> tuple[Dependency, ...]:
+        if not needs:
+            return ()
+        wholes, found = self.ancestors(item), dict[IssueId, Dependency]()
+        for named in sorted(needs):
+            target = self.original(named)
+            if target != item and target not in wholes and (named == target or target not in found):
+                found[target] = Dependency(item, target, named, needs[named])
+        return tuple(found.values())
+
+    def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
+        """Only an open item is blocked."""
+        return self.unmet(item) if self.is_open(item) else ()
+
+    def unmet(self, item: IssueId) -> tuple[Dependency, ...]:
+        """What it, or an open ancestor, depends on, as far as that is neither done nor waived."""
+        if (known := self._unmet.get(item)) is None:
+            needed = self._inherited(item)
+            known = self._unmet[item] = tuple(one for one in needed if self.holds_up(item, one))
+        return known
+
+    def _inherited(self, item: IssueId) -> Sequence[Dependency]:
+        """Its own dependencies, then those of its ancestors. An ancestor's own work blocks none of its parts."""
+        found, wholes = {one.item: one for one in self.dependencies(item)}, self.ancestors(item)
+        for whole in filter(self.is_open, wholes):
+            for one in self.dependencies(whole):
+                inside = whole in self.ancestors(one.item) or whole in self.wholes(one.item)
+                if not inside and one.item not in wholes:
+                    found.setdefault(one.item, one)
+        return [*found.values()]
+
+    def holds_up(self, item: IssueId, dependency: Dependency) -> bool:
+        waiver = WAIVED.of(self.state).get(item)
+        if waiver is not None:
+            since = self.state.links[dependency.link].since
+            if any(waiver.covers(one, since) for one in (dependency.item, dependency.named)):
+                return False
+        return not is_done(dependency.item, self.state)
+
+    def to_merge(self, pull: IssueId) -> Iterator[tuple[Dependency, IssueId | None]]:
+        """What a pull request needs before it merges, done or not, each with the issue for which it needs that.
+
+        That is more than its status says: also what the issues that it closes need, and what its author wrote without
+        the right to confirm it.
+        """
+        near, known = self.near(pull), self.state.items.get(pull)
+        author = known.author.id if known else None
+        own = [
+            link
+            for link in near.unconfirmed
+            if link.source == pull
+            if any(
+                one.provenance.by == author and one.origin.item == pull and not one.origin.comment
+                for one in self.state.links[link].live
+            )
+        ]
+        closes = (link.target for link in own if link.relation is Relation.CLOSES)
+        for issue in sorted({*near.closes, *closes}):
+            yield from ((one, issue) for one in self._inherited(issue) if one.item != pull)
+        needs = {link.target: link for link in own if link.relation is Relation.DEPENDS_ON}
+        for one in (*self._resolved(pull, needs), *self._inherited(pull)):
+            yield one, None
+
+    def open_work(self, item: IssueId) -> tuple[IssueId, ...]:
+        """The open items that its work stands for, except those that wait for it. Master issues may coordinate each
+        other, so that is none of it.
+        """
+        if not (work := self.work_of(item)):
+            return ()
+        parts, needed_by = self.parts(item), self.needed_by(item)
+        peers = self.masters if item in self.masters else ()
+        own = (one for one in work if one in parts or not (one in needed_by or one in peers))
+        return tuple(sorted(filter(self.is_open, {*map(self.original, own)} - {item})))
+
+    def awaited(self, item: IssueId) -> list[IssueId]:
+        """The open items that must end before an open ``item`` can: its blockers and its work."""
+        if not self.is_open(item):
+            return []
+        blockers = (one.item for one in self.blockers(item) if self.is_open(one.item))
+        return [*dict.fromkeys((*blockers, *self.open_work(item)))]
+
+    def stood_for(self, item: IssueId) -> Collection[IssueId]:
+        """``item`` and the duplicates that it stands for."""
+        if not self.near(item).duplicates:
+            return (item,)
+        duplicates = reached(item, lambda one: self.near(one).duplicates)
+        return (item, *(one for one in duplicates if self.original(one) == item))
+
+    def dependents(self, item: IssueId) -> list[IssueId]:
+        """The open items that ``item`` blocks, with the parts that it blocks through them."""
+        said = {other for one in self.stood_for(item) for other in self.needed_by(one)}
+        for one in [*said]:
+            said.update(reached(one, self.parts))
+        return sorted(one for one in said if any(by.item == item for by in self.blockers(one)))
+
+    def served(self, item: IssueId) -> list[IssueId]:
+        """The open items whose :meth:`open_work` includes an open ``item``."""
+        found = set[IssueId]()
+        for one in self.stood_for(item):
+            parents, needs = self.parents(one), self.needs(one)
+            peers = self.masters if one in self.masters else ()
+            wholes = filter(self.is_open, self.wholes(one))
+            found.update(up for up in wholes if up in parents or not (up in needs or up in peers))
+        return sorted(found - {item})
+
+    def obstacles(self, item: IssueId) -> tuple[Reason, ...]:
+        """Why it must not be closed as done."""
+        stopping = (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.OPEN_PARTS)
+        return tuple(one for one in self.standing(item).reasons if one.why in stopping)
+
+
+def for_readers(state: State, where: RepoId | None, now: Instant | None = None) -> Work:
+    """For the readers of the repository ``where``; without one, for the terminal, which sees everything."""
+    if where is None:
+        return Work(state, state.repositories.__contains__, now)
+    return Work(state, lambda repo: may_know(state, repo, where), now)
+
+
+def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
+    """The items that a decision must read to know the status of ``item``; of many open parts, only the first."""
+    work = for_readers(state, None)
+    for one in (item, *work.ancestors(item)):
+        yield one
+        yield from work.near(one).named_by
+        for named in islice(work.needs(one), MOST_READ):
+            for target in (named, *reached(named, lambda at: work.near(at).originals)):
+                yield from (target, *work.ancestors(target), *work.near(target).named_by)
+        yield from reached(one, lambda at: work.near(at).originals)
+    near = work.near(item)
+    yield from (*near.closed_by, *(one.source for one in near.unconfirmed[:MOST_READ]))
+    unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
+    for one in islice(unfinished, MOST_READ):
+        yield from (one, *reached(one, lambda at: work.near(at).originals))
+
+
+def merge_grounds(pull: IssueId, state: State) -> Iterator[IssueId]:
+    """The same for :meth:`Work.to_merge`."""
+    links = (one for one in state.links_of.get(pull, ()) if one.relation is Relation.CLOSES)
+    for item in (pull, *islice((one.target for one in links if one.source == pull), MOST_READ)):
+        yield from grounds(item, state)
