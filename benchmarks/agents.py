@@ -26,7 +26,9 @@ from bot.work.status import for_readers
 
 PACES = {"one a second": 1, "no pause": 0}
 AIMED = 100
-"""The aim is for so many agents, so their paced row runs longer. Rows with more take long, and run once."""
+"""The aim is for up to so many agents, so their paced rows run longer. Rows with more take long, and run once."""
+SETTLE = 0.5
+"""Seconds in which the bot does what follows the answers."""
 SQLITE = "SQLite, "
 
 
@@ -45,8 +47,8 @@ def run(size: Size) -> dict[str, Any]:
             agents = uvloop.run(_registered(terminal, size))
             for count in size.agents:
                 for _ in range(size.repetitions if count <= AIMED else 1):
-                    uvloop.run(_compare(rows, agents[:count], bot, table, size))
-            notes = {"all ask for one item": uvloop.run(_race(agents))}
+                    uvloop.run(_compare(rows, agents[: 1 + count], bot, table, size))
+            notes = {"all ask for one item": uvloop.run(_race(agents[1:]))}
         notes["ranking_us_an_item"] = _ranking(read_settings(environment).ledger)
         floor = {"sync": machine.sync_latency(folder, size.syncs)}
     names = [one for one in rows.samples if not one.startswith(SQLITE)]
@@ -65,12 +67,12 @@ def run(size: Size) -> dict[str, Any]:
 
 
 async def _registered(terminal: Caller, size: Size) -> list[Caller]:
-    wanted = {"ready": ready(size.items), "taken": 0, "blocked": size.items - ready(size.items)}
     agents = []
     with closing(terminal):
         counts = (await terminal.call("work.ready"))["counts"]
-        assert counts == wanted, counts
-        for nth in range(max(size.agents)):
+        assert counts["taken"] == size.items // 10, counts
+        assert counts["ready"] >= ready(size.items), counts
+        for nth in range(1 + max(size.agents)):
             added = await terminal.call(
                 "agents.add", name=f"agent-{nth}", repositories=REPOSITORIES
             )
@@ -79,28 +81,22 @@ async def _registered(terminal: Caller, size: Size) -> list[Caller]:
 
 
 async def _compare(
-    rows: Rows, agents: Sequence[Caller], bot: Process, table: Table, size: Size
+    rows: Rows, callers: Sequence[Caller], bot: Process, table: Table, size: Size
 ) -> None:
+    reader, *agents = callers
     for pace, period in PACES.items():
-        seconds = 6 if period and len(agents) == AIMED else 2
+        seconds = 6 if period and len(agents) <= AIMED else 2
         name, times = f"{len(agents):,} agents, {pace}", (seconds * size.tempo, period * size.tempo)
         before, others = bot.cpu_seconds(), machine.Others.watch(bot.pid)
-        found = await measure(agents, *times)
+        found = await measure(agents, reader, *times)
         found["refused_connections"] = _disconnect(agents)
+        reader.close()
         found["other_cores"] = others.cores()
-        spent = await _idle(bot) - before
+        await asyncio.sleep(SETTLE * size.tempo)
+        spent = bot.cpu_seconds() - before
         found["cpu_ms_a_claim_and_release"] = spent * 1000 / (found["claims"] + len(agents))
         rows.add(name, found)
-        rows.add(SQLITE + name, await measure([table] * len(agents), *times))
-
-
-async def _idle(bot: Process) -> float:
-    """Its CPU time, when it has done what follows the answers."""
-    before = 0.0
-    while (now := bot.cpu_seconds()) - before > 0.015:
-        before = now
-        await asyncio.sleep(0.1)
-    return now
+        rows.add(SQLITE + name, await measure([table] * len(agents), table, *times))
 
 
 async def _race(agents: Sequence[Caller]) -> dict[str, float]:

@@ -17,6 +17,8 @@ from benchmarks.report import Measures, percentile
 
 RETRY, ATTEMPTS = 0.25, 100
 """After how many seconds, on average, and how often an agent connects again when it is refused."""
+LOOKS = 10
+"""How often a second one more agent asks what is ready."""
 
 
 class Held(NamedTuple):
@@ -33,6 +35,8 @@ class Claimant(Protocol):
 
     async def release(self, item: str, token: int) -> None: ...
 
+    async def ready(self) -> None: ...
+
 
 def doubles(claims: Iterable[Held]) -> int:
     """How many were given while somebody held the item."""
@@ -43,12 +47,21 @@ def doubles(claims: Iterable[Held]) -> int:
     return found
 
 
-async def measure(agents: Sequence[Claimant], seconds: float, period: float) -> Measures:
+async def measure(
+    agents: Sequence[Claimant], reader: Claimant, seconds: float, period: float
+) -> Measures:
     """Each claims an item and then releases its previous one, once a ``period`` or without pause.
 
     With a period, a delay counts from when the claim was due, so that an agent that falls behind hides nothing.
     """
-    delays, claims = list[float](), list[Held]()
+    delays, looks, claims = list[float](), list[float](), list[Held]()
+
+    async def look() -> None:
+        while not looks or monotonic() < start + seconds:
+            asked = monotonic()
+            await reader.ready()
+            looks.append((monotonic() - asked) * 1000)
+            await asyncio.sleep(random.uniform(0, 2 / LOOKS))
 
     async def take(agent: Claimant) -> tuple[str, int, float]:
         return *await agent.claim(), monotonic()
@@ -69,15 +82,18 @@ async def measure(agents: Sequence[Claimant], seconds: float, period: float) -> 
 
     held = await asyncio.gather(*map(take, agents))
     start = monotonic()
-    await asyncio.gather(*(work(*one) for one in enumerate(agents)))
+    await asyncio.gather(look(), *(work(*one) for one in enumerate(agents)))
     spent = max(seconds, monotonic() - start)
     await asyncio.gather(*(give(agent, *one) for agent, one in zip(agents, held, strict=True)))
     delays.sort()
+    looks.sort()
     return {
         "claims": len(delays),
         "claims_a_second": len(delays) / spent,
         "p50_ms": percentile(delays, 0.5),
         "p99_ms": percentile(delays, 0.99),
+        "ready_p50_ms": percentile(looks, 0.5),
+        "ready_p99_ms": percentile(looks, 0.99),
         "double_claims": doubles(claims),
     }
 
@@ -99,6 +115,10 @@ class Caller:
     async def release(self, item: str, token: int) -> None:
         result = await self.call("work.release", item=item, token=token)
         assert result["ok"], result
+
+    async def ready(self) -> None:
+        result = await self.call("work.ready")
+        assert result["counts"]["ready"], result
 
     async def call(self, method: str, **params: object) -> Any:
         body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params})
@@ -160,6 +180,9 @@ class Table:
 
     async def release(self, item: str, token: int) -> None:
         await self._run("UPDATE items SET held = 0 WHERE id = ? AND token = ?", int(item), token)
+
+    async def ready(self) -> None:
+        await self._run("SELECT id FROM items WHERE ready AND NOT held ORDER BY id LIMIT 10")
 
     def close(self) -> None:
         self._thread.shutdown()

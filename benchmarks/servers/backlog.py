@@ -1,11 +1,14 @@
 """The whole bot with ``argv[1]`` linked issues, for ``agents``.
 
 They enter the log as in an import, but many at once, which saves minutes. GitHub has only their repositories.
+Then they keep changing.
 """
 
 import asyncio
 import os
+import random
 import sys
+from collections import Counter
 
 import structlog
 import uvloop
@@ -27,6 +30,8 @@ from bot.state.model import Repository
 from bot.vocabulary import DeliveryId, IssueId, ItemKind, ItemState
 
 REPOSITORIES = tuple(f"part-{nth}" for nth in range(10))
+CHANGES = 10
+"""A second."""
 
 
 def ready(items: int) -> int:
@@ -34,18 +39,20 @@ def ready(items: int) -> int:
     return items * 7 // 10
 
 
-def _issue(home: Repository, other: Repository, number: int) -> Proposal:
+def _issue(home: Repository, other: Repository, number: int, change: int = 0) -> Proposal:
+    """An odd ``change`` closes the sixth issue of ten, and takes the dependency from the seventh."""
     repo, words, last = home.snapshot, "To do.", number % 10
     if last in (2, 3, 4, 5):
         words = f"Part of #{number - last + 1}"
-    elif last in (6, 7):
+    elif last == 6 or (last == 7 and not change % 2):
         words = f"Depends on {other.snapshot.name}#{number - 1}"
     title, body = (salted(one, salt(), Place(repo.id, number)) for one in (f"Step {number}", words))
     at, by, now = IssueId(repo.id, number), Actor(repo.owner, repo.name.owner), wall_clock()
-    item = ItemSnapshot(at, ItemKind.ISSUE, ItemState.OPEN, title.id, body.id, by, now, now)
+    state = ItemState.CLOSED if last == 6 and change % 2 else ItemState.OPEN
+    item = ItemSnapshot(at, ItemKind.ISSUE, state, title.id, body.id, by, now, now)
     source = Source(DeliveryId("import"), home.installation, repo, by)
     written = ItemWritten(source, item, ItemChange.OTHER, imported=True)
-    return codec.encode(Received(written), f"import:{repo.id}/{number}", (title, body))
+    return codec.encode(Received(written), f"import:{repo.id}/{number}/{change}", (title, body))
 
 
 async def _decided(bot: Bot) -> None:
@@ -65,11 +72,25 @@ async def _fill(bot: Bot, items: int) -> None:
             await _decided(bot)
 
 
+async def _change(bot: Bot, items: int) -> None:
+    """Close, reopen, link and unlink issues. Each change alters which are ready, or their order."""
+    homes = [home for _, home in sorted(bot.state.repositories.items())]
+    made = Counter[tuple[int, int]]()
+    while True:
+        nth, ten = random.randrange(len(homes)), random.randrange(items // len(homes) // 10)
+        number = ten * 10 + random.choice((6, 7))
+        made[nth, number] += 1
+        await bot.agreement.append([_issue(homes[nth], homes[nth - 1], number, made[nth, number])])
+        await asyncio.sleep(1 / CHANGES)
+
+
 async def serve(items: int) -> None:
     async with running(read_settings(os.environ), UNPACED) as replica, asyncio.TaskGroup() as tasks:
         broken = tasks.create_task(replica.broken())
         await _fill(replica.bot, items)
+        changing = tasks.create_task(_change(replica.bot, items))
         await until_told()
+        changing.cancel()
         broken.cancel()
 
 

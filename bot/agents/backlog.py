@@ -15,6 +15,7 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.board import Board
 from bot.work.changes import touched
 from bot.work.order import Ranked, Selection, Sorted
+from bot.work.status import Work
 
 KEPT = 64
 """Boards that are kept up to date."""
@@ -35,6 +36,9 @@ class Backlog:
     def sorted(self, caller: Caller, plan: IssueId | None, wanted: Selection) -> Sorted:
         """Use it before the next ``await``."""
         return wanted.of(self._board(caller).sorted(plan), caller.state)
+
+    def work(self, caller: Caller) -> Work:
+        return self._board(caller).work
 
     def best(self, caller: Caller, plan: IssueId | None, wanted: Selection) -> Ranked | None:
         """The first that is ready and that nobody is asking for: offers to the caller first, those to others last."""

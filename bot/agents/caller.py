@@ -123,7 +123,7 @@ class Caller:
             if work.status(item) is Status.READY and not obstacle(item, state)
         )
 
-    def status(self, item: IssueId) -> dict[str, Any]:
+    def status(self, item: IssueId, work: Work | None = None) -> dict[str, Any]:
         """Who has ``item``, without the token. ``status`` is the stage of that; ``work_status`` that of the item."""
         known, claim = taken(item, self.state), CLAIMS.of(self.state).get(item)
         pull = known.pull if known and known.pull and known.pull.repo in self.sees else None
@@ -134,7 +134,7 @@ class Caller:
             **({"last_seen": timestamp(claim.seen)} if claim else {}),
             **({"until": timestamp(claim.until)} if claim and claim.until else {}),
             **({"pull_request": str(self.name(pull))} if pull else {}),
-            **as_data(self.work().standing(item), self.name, "work_status"),
+            **as_data((work or self.work()).standing(item), self.name, "work_status"),
         }
 
 

@@ -18,10 +18,11 @@ async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.R
     free, counts = [*found.ready], found.counts()
     if own := {*caller.offers()}:
         free.sort(key=lambda one: one.item not in own)
+    work = backlog.work(caller)
     held = nsmallest(asked.limit, found.having(*TAKEN), key=lambda one: (one not in claims, one))
     return {
         "ok": True,
-        "taken": [*map(caller.status, held)],
+        "taken": [caller.status(one, work) for one in held],
         "counts": counts,
         "ready": await asyncio.gather(*map(caller.ranked, free[: asked.limit])),
     }

@@ -113,6 +113,8 @@ class LinkRecord:
     @property
     def live(self) -> tuple[Proof, ...]:
         """The proofs that nobody overruled."""
+        if not self.declined:
+            return self.proofs
         return tuple(proof for proof in self.proofs if proof.words.text not in self.declined)
 
     @property

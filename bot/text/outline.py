@@ -254,10 +254,11 @@ class _Reader:
 
     def _topic(self) -> Topic:
         """That of the nearest heading, unless a line before the list says something."""
-        for level, topic in reversed(self.topics):
-            if topic is not Topic.OTHER or level < _LABEL:
-                return topic
-        return Topic.OTHER
+        found = Topic.OTHER
+        for level, topic in self.topics:
+            weaker = topic is Topic.OTHER or (topic, found) == (Topic.MAYBE_WORK, Topic.WORK)
+            found = found if weaker and level >= _LABEL else topic
+        return found
 
     def _plain(self, *, sure: bool) -> Counts:
         """Where an entry without a box counts. ``sure``: it begins with an item, or names none.

@@ -42,12 +42,12 @@ class Texts:
         self._folder = Path(file).parent
 
     def __getitem__(self, language: Language) -> Macros:
-        return _read(self._folder / f"texts.{language.value}.md")
+        return _read(self._folder, language)
 
 
 @cache
-def _read(file: Path) -> Macros:
-    return Macros(file)
+def _read(folder: Path, language: Language) -> Macros:
+    return Macros(folder / f"texts.{language.value}.md")
 
 
 def _shown(value: object) -> Markdown:

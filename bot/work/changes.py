@@ -1,18 +1,19 @@
 """Which answers of the model a change of the state may have changed, without computing all of them again."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
 from bot.state import keys
-from bot.state.claims import HOLDING, marked
+from bot.state.claims import CLAIMS, LAPSES, MARKS, marked
 from bot.state.model import State
 from bot.state.plans import DIGESTS, ENTRIES, TRACKED
 from bot.state.waivers import WAIVED
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 
-TABLES = (*HOLDING, ENTRIES, DIGESTS, WAIVED)
+_SPREADING, _OWN = (MARKS, ENTRIES, DIGESTS, WAIVED), (CLAIMS, LAPSES)
+TABLES = (*_SPREADING, *_OWN)
 
 
 def setting(state: State) -> tuple[object, ...]:
@@ -28,19 +29,24 @@ def touched(before: State, payload: Payload | None) -> Iterable[IssueId]:
     return () if pending is None else (pending.action.item,)
 
 
-def changed(items: Iterable[IssueId], before: State, after: State) -> set[IssueId]:
-    """Those of ``items`` that differ in what the model reads, and both ends of their links that differ."""
-    found, links = set[IssueId](), before.links is not after.links
+def changed(items: Iterable[IssueId], before: State, after: State) -> dict[IssueId, bool]:
+    """Those of ``items`` that differ in what the model reads, and both ends of their links that differ.
+
+    With each: whether that can concern other items. A claim cannot.
+    """
+    found, links = dict[IssueId, bool](), before.links is not after.links
     for item in items:
         key = keys.item_key(item)
         if before.version(key) == after.version(key):
             continue
         if _facts(item, before) != _facts(item, after):
-            found.add(item)
+            found[item] = True
+        elif any(one.of(before).get(item) != one.of(after).get(item) for one in _OWN):
+            found.setdefault(item, False)
         for state in (before, after) if links else ():
             for link in state.links_of.get(item, ()):
                 if before.links.get(link) is not after.links.get(link):
-                    found.update((link.source, link.target))
+                    found[link.source] = found[link.target] = True
     return found
 
 
@@ -48,7 +54,7 @@ def _facts(item: IssueId, state: State) -> object:
     known = state.items.get(item)
     return (
         known and (known.state, known.title, known.updated_at // DAY, state.since.get(item)),
-        [table.of(state).get(item) for table in TABLES],
+        [table.of(state).get(item) for table in _SPREADING],
         (item, BLOCKED_LABEL) in state.own,
     )
 
@@ -68,19 +74,19 @@ def shape(item: IssueId, work: Work) -> object:
 
 
 def affected(
-    items: Iterable[IssueId], before: Callable[[IssueId], object], work: Work
+    seeds: Mapping[IssueId, bool], before: Callable[[IssueId], object], work: Work
 ) -> dict[IssueId, bool]:
-    """The items whose status may differ after ``items`` have :func:`changed`, and whether their shape does.
+    """The items whose status may differ after ``seeds`` have :func:`changed`, and whether their shape does.
 
     ``before`` returns the earlier :func:`shape` of an item.
     """
     found: dict[IssueId, bool] = {}
-    ahead = [*items]
+    ahead = [item for item, spreads in seeds.items() if spreads]
     while ahead:
         if (item := ahead.pop()) not in found and work.sees(item.repo):
             found[item] = before(item) != shape(item, work)
             ahead += _neighbours(item, work) if found[item] else ()
-    return found
+    return {item: False for item in seeds if work.sees(item.repo)} | found
 
 
 def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:

@@ -15,15 +15,16 @@ Blockers = dict[IssueId, frozenset[RepoId]]
 
 @dataclass(frozen=True, slots=True)
 class WorkStep:
-    """For a viewer who sees everything. ``items``, sorted: those whose status may have changed."""
+    """For a viewer who sees everything. ``items``, sorted: what :func:`affected` gives."""
 
     before: Work
     after: Work
-    items: list[IssueId]
+    items: dict[IssueId, bool]
 
     def reblocked(self) -> Iterator[tuple[IssueId, Blockers, Blockers]]:
         """The items that have other blockers, with those before and after. Closing an item does not free it."""
-        for item in filter(self.after.state.items.__contains__, self.items):
+        known = self.after.state.items
+        for item in (one for one, reshaped in self.items.items() if reshaped and one in known):
             before, after = (_blockers(item, work) for work in (self.before, self.after))
             if before.keys() != after.keys():
                 yield item, before, after
@@ -37,7 +38,7 @@ def work_step(step: Transition) -> WorkStep:
     if not _LAST or _LAST[0][0] is not step:
         before, after = for_readers(step.before, None), for_readers(step.after, None)
         seeds = changed(touched(step.before, step.payload), step.before, step.after)
-        items = sorted(affected(seeds, partial(shape, work=before), after))
+        items = dict(sorted(affected(seeds, partial(shape, work=before), after).items()))
         _LAST[:] = [(step, WorkStep(before, after, items))]
     return _LAST[0][1]
 

@@ -2,7 +2,8 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from functools import cache, cached_property
+from functools import cached_property
+from typing import NamedTuple
 
 from bot.frozen import dataclass, replace
 from bot.record.fact import PlanEntry
@@ -27,31 +28,29 @@ _ROLES = {
 """For each relation that matters to work, the field of :class:`Near` at its source, and that at its target."""
 
 
-@dataclass(frozen=True, slots=True)
-class Near:
+class Near(NamedTuple):
     """The other ends of one item's confirmed links. ``served_by``: its work besides parts.
 
     ``named``: what its description names, and ``named_by`` the reverse; both only for descriptions with entries.
     ``unconfirmed``: links that only the description of their source states, by somebody without the right.
     """
 
-    parents: Ends
-    parts: Ends
-    serves: Ends
-    served_by: Ends
-    needs: Ends
-    needed_by: Ends
-    originals: Ends
-    duplicates: Ends
-    closes: Ends
-    closed_by: Ends
-    named: Ends
-    named_by: Ends
-    unconfirmed: Sequence[Link]
+    parents: Ends = NONE
+    parts: Ends = NONE
+    serves: Ends = NONE
+    served_by: Ends = NONE
+    needs: Ends = NONE
+    needed_by: Ends = NONE
+    originals: Ends = NONE
+    duplicates: Ends = NONE
+    closes: Ends = NONE
+    closed_by: Ends = NONE
+    named: Ends = NONE
+    named_by: Ends = NONE
+    unconfirmed: Sequence[Link] = ()
 
 
-_FIELDS = (*(name for pair in _ROLES.values() for name in pair), "named", "named_by")
-_UNLINKED = Near(**dict.fromkeys(_FIELDS, NONE), unconfirmed=())
+_UNLINKED = Near()
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,15 +69,16 @@ class Graph:
     """For somebody who ``sees`` some repositories: the others change nothing. It reads each item once, when asked."""
 
     def __init__(self, state: State, sees: Callable[[RepoId], bool]) -> None:
-        self.state, self.sees = state, cache(sees)
+        self.state, self.sees = state, sees
         self._entries = ENTRIES.of(state)
         self._near: dict[IssueId, Near] = {}
         self._listed: dict[IssueId, _Listed] = {}
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
 
-    def reuse(self, earlier: "Graph", changed: Iterable[IssueId]) -> None:
+    def reuse(self, earlier: "Graph", changed: Collection[IssueId]) -> None:
         """Take what was read for the same viewer in an earlier state, except for the items that ``changed``."""
-        self._near = near = earlier._near.copy()  # noqa: SLF001 of the same class
+        near = earlier._near  # noqa: SLF001 of the same class
+        self._near = near = near.copy() if changed else near
         for item in changed:
             near.pop(item, None)
             for link in self.state.links_of.get(item, ()) if item in self._entries else ():
@@ -171,7 +171,7 @@ class Graph:
                 found["named"][other] = link
             if listing and record.confirmed_at(Origin(other)):
                 found["named_by"][other] = link
-        return replace(_UNLINKED, **found, unconfirmed=unconfirmed)
+        return Near(**found, unconfirmed=unconfirmed)
 
     def _list(self, plan: IssueId) -> _Listed:
         if (known := self._listed.get(plan)) is None:

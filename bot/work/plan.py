@@ -59,7 +59,7 @@ def progress(plan: IssueId, work: Work) -> Progress:
     def add(named: Iterable[IssueId], entry: PlanEntry | None) -> None:
         items = tuple(dict.fromkeys(map(work.original, named)))
         # one pull request may do what several entries ask for
-        if not counted.issuperset(items) or (entry and all(_is_pull(one, work) for one in items)):
+        if not counted.issuperset(items) or (entry and all(is_pull(one, work) for one in items)):
             pieces.append(Piece(items, _end(items, work), entry))
             counted.update(items)
 
@@ -69,11 +69,11 @@ def progress(plan: IssueId, work: Work) -> Progress:
         elif entry.ticked is not None:
             pieces.append(Piece((), Status.DONE if entry.ticked else None, entry))
     linked = sorted(one for one in work.work_of(plan) if one in work.state.items)
-    issues = {work.original(one) for one in linked if not _is_pull(one, work)}
+    issues = {work.original(one) for one in linked if not is_pull(one, work)}
     cited = {one for entry in entries for one in entry.cites}
     for item in linked:
         solves = item in cited or not issues.isdisjoint(work.near(item).closes)
-        if not (solves and _is_pull(item, work)):
+        if not (solves and is_pull(item, work)):
             add((item,), None)
     pieces += (Piece((one,), Status.DROPPED) for one in linked if work.original(one) != one)
     return Progress(tuple(pieces))
@@ -106,6 +106,6 @@ def _end(items: tuple[IssueId, ...], work: Work) -> Status | None:
     return Status.DONE if all(is_done(one, work.state) for one in wanted) else None
 
 
-def _is_pull(item: IssueId, work: Work) -> bool:
+def is_pull(item: IssueId, work: Work) -> bool:
     known = work.state.items.get(item)
     return known is not None and known.kind is ItemKind.PULL_REQUEST

@@ -5,6 +5,7 @@
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from enum import StrEnum
+from functools import cache
 from itertools import islice
 from operator import attrgetter
 
@@ -401,7 +402,7 @@ def for_readers(state: State, where: RepoId | None, now: Instant | None = None) 
     """For the readers of the repository ``where``; without one, for the terminal, which sees everything."""
     if where is None:
         return Work(state, state.repositories.__contains__, now)
-    return Work(state, lambda repo: may_know(state, repo, where), now)
+    return Work(state, cache(lambda repo: may_know(state, repo, where)), now)
 
 
 def grounds(item: IssueId, state: State) -> Iterator[IssueId]:

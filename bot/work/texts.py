@@ -29,7 +29,7 @@ def reason_words(reason: Reason, name: Name, language: Language = Language.ENGLI
     names = Markdown(", ").join(map(name, reason.items[:NAMED]))
     return say.reason(
         why=reason.why.value,
-        names=say.some(names=names, more=len(reason.items[NAMED:])),
+        names=say.some(names=names, more=len(reason.items[NAMED:])) if names else "",
         several=len(reason.items) > 1,
         through=name(reason.through) if reason.through else "",
         taken=taken_words(reason.taken, language) if reason.taken else "",

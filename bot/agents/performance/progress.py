@@ -72,7 +72,7 @@ class Progress:
             return
         earlier, self._work = self._work, for_readers(state, None)
         self._work.reuse(earlier, self._items)
-        found = affected(self._items, self._shapes.get, self._work)
+        found = affected(dict.fromkeys(self._items, True), self._shapes.get, self._work)
         for item in {*found, *self._items}:
             self._shapes[item] = shape(item, self._work) if item in state.links_of else None
             before, after = self.status.get(item, NO_WORK), _status(item, self._work)

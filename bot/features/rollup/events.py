@@ -1,12 +1,12 @@
 """The event that the progress of a master issue changed: how many pieces of its work are done, of how many."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from bot.state.events import Change, EventSource, Transition
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import work_step
-from bot.work.plan import progress
+from bot.work.plan import is_pull, progress
 from bot.work.status import Status, Work
 
 PROGRESSED = "plan.progressed"
@@ -26,9 +26,9 @@ def _progressed(step: Transition) -> Iterator[Change]:
             yield Change(PROGRESSED, item, through=repo, unless=frozenset(changed[:nth]), sums=sums)
 
 
-def _plans(items: list[IssueId], work: Work) -> list[IssueId]:
+def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
     """The master issues among ``items``, and those in which a pull request may now solve another piece."""
-    pulls = (one for one in items if one in work.state.links_of and work.near(one).closes)
+    pulls = (one for one in items if is_pull(one, work) and work.near(one).closes)
     near = {*items}.union(*map(work.wholes, pulls))
     return sorted(one for one in near & work.masters if one in work.state.items) if near else []
 

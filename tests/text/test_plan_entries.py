@@ -1,0 +1,111 @@
+"""Which lines of a description are work, which items they stand for, and what they wait for."""
+
+import pytest
+
+from bot.orchestrator.reading import reading_of
+from bot.text.outline import Counts
+from bot.text.relations import grammar
+
+
+def work(source: str) -> str:
+    """Each entry as its numbers, then ``<`` and those that it requires; ``?`` if it counts in master issues only."""
+    outline = reading_of(source, grammar(), plan=True).outline
+    return " ".join(
+        ("+".join(str(one.number) for one in entry.stands) or "box")
+        + "".join(f"<{one.number}" for one in entry.requires)
+        + "?" * (entry.counts is Counts.IN_MASTERS)
+        for entry in (outline.entries if outline else ())
+    )
+
+
+def typed(source: str) -> list[str]:
+    claims = reading_of(source, grammar(), plan=True).claims
+    return [f"{one.relation} {one.mention.number}" for one in claims if one.relation != "relates"]
+
+
+@pytest.mark.parametrize(
+    ("entry", "found"),
+    [
+        ("#1 The parser, like in #2", "1"),
+        ("A1 (#1) — Accept the design", "1"),
+        ("**Step 2:** #1 the lexer (PR #2)", "1"),
+        ("[The parser](https://github.com/a/b/issues/1)", "1"),
+        ("The parser (#1 and #2)", "1+2"),
+        ("The parser: #1", "1"),
+        ("Finish #1 before the release", "1"),
+        ("The parser, tracked in #1", "1"),
+        ("The parser; solved by #1", "box"),
+        ("The parser (see the discussion in #1)", "box"),
+        ("Document the changes made in #1 and in #2", "box"),
+        ("Keep it visible (e.g., #1)", "box"),
+        ("Be fast. It may be that #1 helps here.", "box"),
+        ("The parser (https://github.com/a/b/pull/1#issuecomment-7)", "box"),
+        ("Analyseur (voir #1)", "box"),
+        ("#1 (requires: #2, #3)", "1<2<3"),
+        ("#1 — after #2", "1<2"),
+        ("#1, bloqué par #2", "1<2"),
+        ("#1 (no longer depends on #2)", "1"),
+        ("#1\n  - blocked by #2", "1<2"),
+        ("Phase one\n  - #1\n  - #2\n  - see #3", "1+2"),
+        ("Write it (requires #2)", "box<2"),
+        ("~~#1~~ #2", "2"),
+        ("~~Not needed~~ (#1)", ""),
+        ("Depends on #1", ""),
+        ("I have read the pinned issue #1", ""),
+    ],
+)
+def test_an_entry_of_a_checklist(entry: str, found: str) -> None:
+    assert work(f"- [ ] {entry}") == found
+
+
+@pytest.mark.parametrize(
+    ("source", "found"),
+    [
+        ("## Sub-issues\n- **Track A:**\n  - A1 (#1) — x\n  - A2 (#2)\n- #3", "1 2 3"),
+        ("## Phase 2: links\n1. #1\n2. The lexer #2\n3. Tell people", "1 2"),
+        ("**Tâches :**\n- #1", "1"),
+        ("## Tasks\n- #1\n  - see #2\n### Related\n- #3", "1"),
+        ("## Tasks\n- #1\n\nRelated:\n- #2", "1"),
+        ("## Tasks\n- #1\n- Notes:\n  - #2\n- #3", "1 3"),
+        ("## Tasks\n### Backend\n- #1", "1?"),
+        ("## Plan\n- #1\n- reuse what #2 added there", "1?"),
+        ("We need these:\n- #1\n- #2", "1? 2?"),
+        ("## Inspiration\n- #1\n## Birds\n- #2", ""),
+        ("## Steps to reproduce\n1. Check out #1", ""),
+        ("## Tasks\n- [ ] #1\n- #2", "1"),
+        ("## Depends on\n- [ ] #1\n## Out of scope\n- [ ] #2", ""),
+        ("## Release blockers\n- [ ] #1", "1?"),
+        ("```[tasklist]\n### Blockers\n- [ ] #1\n- [x] Ask\n```\n\n```\n- [ ] #2\n```", "1 box"),
+        ("````\n```[tasklist]\n- [ ] #1\n```\n````", ""),
+        (
+            "## Tasks\n| What | Issue | Blocked by |\n|-|-|-|\n| a | #7 | |\n| b | #8 | #7 |",
+            "7 8<7",
+        ),
+        (
+            "| # | Issue | After | Notes |\n|-|-|-|-|\n| 1 | #7 | | #9 |\n| 2 | #8 | 1 | |",
+            "7? 8<7?",
+        ),
+        ("## Tasks\n| # | Cut |\n|-|-|\n| #1 | a |\n| #2 | b |", ""),
+        ("## Tasks\n| # | Cut |\n|-|-|\n| #7 | a |\n| #9 | b |", "7 9"),
+        ("## Related\n| Issue | Why |\n|-|-|\n| #1 | x |", ""),
+    ],
+)
+def test_lists_and_tables(source: str, found: str) -> None:
+    assert work(source) == found
+
+
+@pytest.mark.parametrize(
+    ("source", "links"),
+    [
+        ("## Sub-issues\n- #1 (requires: #2)", ["part-of 1"]),
+        ("- [x] Warnings; solved by #1", []),
+        ("- [ ] #1\nDepends on #2", ["depends-on 2"]),
+        ("- [x] Depends on #2", ["depends-on 2"]),
+        ("- [ ] #1 (requires #2)\n\nThis issue depends on #2.", ["depends-on 2"]),
+        ("| # | Cut | Remarks |\n|-|-|-|\n| 2 | a | |\n| 3 | b | depends on #2 |", []),
+    ],
+)
+def test_what_an_entry_says_of_its_work_is_no_link_of_the_plan(
+    source: str, links: list[str]
+) -> None:
+    assert typed(source) == links

@@ -1,0 +1,211 @@
+"""Random plans with all statuses: every surface gives one viewer the same answer, also after each change."""
+
+import random
+import re
+from collections import Counter
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.agents import tools
+from bot.features.claims import texts
+from bot.features.rollup import picture
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.refusal import Refusal
+from bot.orchestrator import follow_up
+from bot.record.policy import Agent
+from bot.vocabulary import RepoName
+from bot.work import board
+from bot.work.order import open_items, sort_out
+from bot.work.status import Status, Work, for_readers
+from tests.agents.office import Office
+from tests.conftest import LONG
+from tests.dashboard.visitor import Visitor
+from tests.messaging.heard import as_user, heard
+from tests.replica.village import place, policy
+
+PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
+PUBLIC = ("WAZAA", "FLUENCE", "DevTools", "Extension", "ECOYSTEM")
+AGENT = Agent("ada", tuple(RepoName("gerivdb", name) for name in PUBLIC))
+SEEDS = range(150 if LONG else 2)
+ITEMS, STEPS = 9, 24
+
+
+class Play:
+    """The viewer sees all but the private repository, in which a part of the work is."""
+
+    def __init__(self, seed: int) -> None:
+        self.dice = dice = random.Random(seed)
+        self.office = Office(replace(policy(checks="gate"), agents=(AGENT,)))
+        homes = dice.choices(("WAZAA", "FLUENCE", "Vault"), (5, 3, 1), k=ITEMS)
+        self.items = [
+            self.office.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)
+        ]
+        self.pulls: list[str] = []
+        self.statuses = set[Status]()
+        self.office.settle()
+        self.list_in(PLAN, 5)
+
+    def one(self) -> str:
+        return "gerivdb/" + self.dice.choice(self.items + self.pulls[:1])
+
+    def list_in(self, plan: str, count: int) -> None:
+        forms = (
+            "- [ ] {}",
+            "- [x] Do it ({})",
+            "- [ ] {} (requires: {})",
+            "- [x] Think",
+            "- [ ] Ask",
+        )
+        chosen = self.dice.choices(forms, (5, 2, 2, 1, 1), k=count)
+        self.office.rewrite(
+            "anna", plan, "\n".join(one.format(self.one(), self.one()) for one in chosen)
+        )
+
+    def step(self) -> None:
+        office, dice, item = self.office, self.dice, self.dice.choice(self.items)
+        at = place(item).repo, place(item).number
+        match dice.choice("PPPDDDUILCCXXOHHRKFFM"):
+            case "P":
+                office.say("anna", item, f"Part of {dice.choice((self.one(), 'gerivdb/' + PLAN))}")
+            case "D":
+                office.say("anna", item, f"Depends on {self.one()}")
+            case "U":
+                office.say("anna", item, f"Duplicate of {self.one()}")
+            case "I":
+                office.say(
+                    "anna", item, f"{dice.choice(('Implements', 'Coordinates'))} {self.one()}"
+                )
+            case "L":
+                self.list_in(dice.choice((item, item, PLAN)), dice.randrange(4))
+            case "C" | "X" as how:
+                office.act(acts.CloseIssue("anna", *at, how == "C"))
+            case "O":
+                office.act(acts.ReopenIssue("anna", *at))
+            case "H" | "R" as how:
+                office.act(acts.AddLabel("anna", *at, "on hold" if how == "H" else "P0"))
+            case "K":
+                office.say("anna", item, "/ecos claim")
+            case "F":
+                by, home = dice.choice(("anna", "stranger")), place(PLAN).repo
+                opened = acts.OpenPull(by, home, "Fix", f"Fixes gerivdb/{item}", fork=True)
+                self.pulls.append(f"WAZAA#{office.act(opened).number}")
+            case _:
+                for pull in map(place, self.pulls[-1:]):
+                    office.act(acts.MergePull("anna", pull.repo, pull.number))
+
+    def work(self) -> Work:
+        return for_readers(self.office.state, self.office.id(PLAN).repo, self.office.now)
+
+    def named(self, items: Any) -> list[str]:
+        return [self.office.written(one) for one in items]
+
+
+def in_text(text: str, head: str, row: str) -> list[str]:
+    rows = text.replace("\\", "").partition(head)[2].strip().partition("\n\n")[0]
+    return re.findall(rf"^{row} \[(\w+#\d+)\]", rows, re.MULTILINE)
+
+
+def numbers(line: str, *words: str) -> list[int]:
+    return [int(found[1]) if (found := re.search(rf"(\d+) {one}", line)) else 0 for one in words]
+
+
+def check_what_is_kept(play: Play) -> None:
+    """The roll-up and the labels on GitHub, and the agents' board, against a model that is computed anew."""
+    office, work = play.office, play.work()
+    found = sort_out(open_items(work, office.id(PLAN)), work)
+    (text,) = office.shown(PLAN) or ("",)
+    assert in_text(text, "**Ready**", "-") == play.named(one.item for one in found.ready), "roll-up"
+    shown = numbers(text.partition("\n")[0], "in progress", "waiting", "on hold")
+    assert shown == [found.counts().get(one, 0) for one in ("taken", "blocked", "on_hold")], (
+        "roll-up"
+    )
+    every = sort_out((one for one in open_items(work) if "Shop" not in office.written(one)), work)
+    answer = office.call("ada", tools.Ready(limit=100))
+    assert office.ready(limit=100) == play.named(one.item for one in every.ready), "board"
+    assert answer["counts"] == every.counts(), "board"
+    for name in (one for one in play.items + play.pulls if not one.startswith("Vault")):
+        play.statuses.add(work.status(office.id(name)))
+        assert ("blocked" in office.labels(name)) == bool(work.blockers(office.id(name))), "label"
+
+
+def check_what_is_asked(play: Play) -> None:
+    office, plan = play.office, f"gerivdb/{PLAN}"
+    (text,) = office.shown(PLAN) or ("",)
+    head, ready = text.partition("\n")[0], in_text(text, "**Ready**", "-")
+    counts = numbers(head, "ready", "in progress", "waiting", "on hold")
+    progress = numbers(head, "of", "done")
+
+    office.says("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
+    reply = office.said("ECOYSTEM#236")[-1]
+    assert numbers(reply.partition("\n")[0], "ready", "taken", "blocked", "on hold") == counts, (
+        "reply"
+    )
+    assert in_text(reply, "\n", r"\d+\.") == ready, "reply"
+
+    told = office.call("ada", tools.Ready(plan))["counts"]
+    assert [told.get(one, 0) for one in ("ready", "taken", "blocked", "on_hold")] == counts, "tool"
+    assert office.ready(plan=plan) == ready, "tool"
+
+    page = Visitor(office).json(PAGE)
+    keys = ("ready", "in_progress", "waiting", "on_hold", "done", "total")
+    assert [page["summary"][one] for one in keys] == counts + progress, "dashboard"
+    assert [one["item"]["name"] for one in page["ready"]["rows"]] == ready, "dashboard"
+    assert [*page["summary"]["trend"][-1].values()] == progress, "forecast"
+
+    office.says("anna", "ECOYSTEM#236", f"/ecos status {plan}")
+    said = office.said("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
+    assert numbers(said, "of", "done") == progress, "status"
+
+    events = heard(office, as_user(office, "rita"), "type=plan.progressed") or ["done=0 total=0"]
+    assert events[-1].endswith("done={} total={}".format(*progress)), "event"
+
+    anywhere = office.ready(limit=100)
+    assert [one for one in anywhere if one in ready] == ready, "order"
+    for name in (one for one in play.items if not one.startswith("Vault")):
+        claimed = office.call("ada", tools.Claim(f"gerivdb/{name}"))
+        assert claimed["ok"] == (name in anywhere), "claim"
+
+
+def compare(seed: int) -> Play:
+    play = Play(seed)
+    for _ in range(STEPS):
+        with suppress(Refusal):
+            play.step()
+        play.office.settle()
+        check_what_is_kept(play)
+    check_what_is_asked(play)
+    return play
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_all_surfaces_agree(seed: int) -> None:
+    statuses = compare(seed).statuses
+
+    assert seed != 1 or statuses == {*Status}, "the quick seeds meet every status"
+
+
+def reversed_order(items: Any, work: Work) -> Any:
+    found = sort_out(items, work)
+    return replace(found, ready=found.ready[::-1])
+
+
+BUGS: dict[str, tuple[object, str, object, str]] = {
+    "another order": (texts, "sort_out", reversed_order, "reply"),
+    "only direct work": (picture, "scope", lambda plan, work: {*work.open_work(plan)}, "roll-up"),
+    "a stale board": (board, "affected", lambda items, *_: dict.fromkeys(items, False), "board"),
+    "no follow-ups": (follow_up, "_rows", tuple, "roll-up|label"),
+}
+
+
+@pytest.mark.parametrize(
+    "bug", [pytest.param(one, marks=[pytest.mark.long] * bool(nth)) for nth, one in enumerate(BUGS)]
+)
+def test_a_difference_in_one_surface_shows(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    *planted, surface = BUGS[bug]
+    monkeypatch.setattr(*planted)  # type: ignore[call-overload]
+
+    with pytest.raises(AssertionError, match=surface):
+        Counter(map(compare, SEEDS))
