@@ -21,7 +21,7 @@ from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Decided, Received
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
-from bot.work.changes import affected, changed, setting, shape, touched
+from bot.work.changes import affected, changed, setting, shape, shown, touched
 from bot.work.status import for_readers
 
 PREFIX = "follow-up"
@@ -93,9 +93,13 @@ class FollowUps(FeatureWorker):
         day, self._day = self._day, now // DAY
         if before is not None and (seeds := changed(items, before, state)):
             work, earlier = (for_readers(one, None, now) for one in (state, before))
-            found = {*affected(seeds, partial(shape, work=earlier), work)}
+            reshaped = affected(seeds, partial(shape, work=earlier), work)
+            found = {*reshaped}
+            news = {
+                one for one in found if reshaped[one] or shown(one, earlier) != shown(one, work)
+            }
             found.update(one for item in [*found] for one in work.near(item).closed_by)
-            found.update([one for one in work.masters if self._may_show(one, found)])
+            found.update([one for one in work.masters if self._may_show(one, news)])
             since = max(index for item, index in items.items() if item in seeds)
             self._dirty |= dict.fromkeys(found, since)
         if before is None or day != self._day or not all(map(is_, setting(before), setting(state))):
@@ -106,7 +110,7 @@ class FollowUps(FeatureWorker):
 
     def _may_show(self, master: IssueId, items: Collection[IssueId]) -> bool:
         consulted = self._consulted.get(master)
-        return consulted is None or any(map(consulted.__contains__, items))
+        return bool(items) if consulted is None else any(map(consulted.__contains__, items))
 
     async def _ask(self) -> None:
         if not self._dirty:

@@ -51,12 +51,18 @@ def changed(items: Iterable[IssueId], before: State, after: State) -> dict[Issue
 
 
 def _facts(item: IssueId, state: State) -> object:
+    tables = [table.of(state).get(item) for table in _SPREADING]
+    return _face(item, state), tables, (item, BLOCKED_LABEL) in state.own
+
+
+def _face(item: IssueId, state: State) -> object:
     known = state.items.get(item)
-    return (
-        known and (known.state, known.title, known.updated_at // DAY, state.since.get(item)),
-        [table.of(state).get(item) for table in _SPREADING],
-        (item, BLOCKED_LABEL) in state.own,
-    )
+    return known and (known.state, known.title, known.updated_at // DAY, state.since.get(item))
+
+
+def shown(item: IssueId, work: Work) -> object:
+    """What a list of work says about ``item``, besides its :func:`shape`."""
+    return _face(item, work.state), work.standing(item)
 
 
 def shape(item: IssueId, work: Work) -> object:

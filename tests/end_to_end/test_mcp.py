@@ -112,7 +112,7 @@ async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: 
             reading = ("ready", "context", "session_show", "session_list")
             assert reads == {name: name in reading for name in TOOLS}
             fields = [one for t in listed.tools for one in t.inputSchema["properties"].values()]
-            assert {one["type"] for one in fields} == {"string", "integer", "boolean"}
+            assert {one["type"] for one in fields} == {"string", "integer", "boolean", "array"}
 
             assert len((await use(call, "ready", limit=None))["ready"]) == 2
             first = await use(call, "next")

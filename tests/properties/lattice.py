@@ -4,7 +4,7 @@
 """
 
 import json
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 
 from bot.config.document import Entry
@@ -178,11 +178,15 @@ class Ledger:
         return self.links() - self.confirmed()
 
     def mirrored(self) -> set[Link]:
-        """What GitHub itself knows: two issues of one owner, whose readers may all know of both."""
+        """What GitHub itself knows: two issues of one owner, whose readers may all know of both.
+
+        No part is blocked by its whole.
+        """
         return {
             one
             for one in self.confirmed()
             if one[1] in (DEPENDS, PART)
+            and (one[1] == PART or one[2] not in self.reached(one[0], (PART,), ITEMS[one[0]][0]))
             and PULL not in (one[0], one[2])
             and self.ground.see_each_other(ITEMS[one[0]][0], ITEMS[one[2]][0])
             and 2 not in (ITEMS[one[0]][0], ITEMS[one[2]][0])
@@ -190,14 +194,29 @@ class Ledger:
 
     def blocked(self, readers: int | None = None) -> set[int]:
         """Who waits, as the readers of a repository see it, by default of each one's own. All items are open."""
-        return {
-            source
-            for source, relation, target in self.confirmed()
-            if relation == DEPENDS
-            and self.ground.may_be_named(
-                ITEMS[target][0], ITEMS[source][0] if readers is None else readers
-            )
-        }
+        homes = (home if readers is None else readers for home, _ in ITEMS)
+        return {item for item, home in enumerate(homes) if self._waits(item, home)}
+
+    def _waits(self, item: int, readers: int) -> bool:
+        """For itself or a parent. Nothing waits for its whole, and no part for what belongs to the parent that does."""
+        wholes = self.reached(item, (PART,), readers)
+        return any(
+            other not in wholes
+            and (one == item or one not in self.reached(other, (PART,), readers))
+            for one in (item, *wholes)
+            for other in self.reached(one, (DEPENDS,), readers, steps=1)
+            if other not in self.reached(one, (PART,), readers)
+        )
+
+    def reached(
+        self, item: int, relations: Collection[str], readers: int, steps: int = 9
+    ) -> set[int]:
+        """Along confirmed links, through what may be named to ``readers``."""
+        found = {item}
+        for _ in range(steps):
+            ends = (b for a, said, b in self.confirmed() if a in found and said in relations)
+            found |= {one for one in ends if self.ground.may_be_named(ITEMS[one][0], readers)}
+        return found - {item}
 
     def shown(self, links: set[Link]) -> set[int]:
         """The other ends of ``links`` that may be named at the master issue."""

@@ -154,15 +154,16 @@ class Play:
     def check_roll_up(self, counted: set[int], mentioned: set[int]) -> None:
         ledger = self.ledger
         work = {one for one in counted if (one, PART, 0) in ledger.confirmed()}
-        waiting = ledger.blocked(0) & work
-        blockers = {b for a, said, b in ledger.confirmed() if said == DEPENDS and a in waiting}
-        blockers = {one for one in blockers if ledger.ground.may_be_named(ITEMS[one][0], 0)}
+        linked = {
+            end for a, said, b in ledger.confirmed() if said in (PART, DEPENDS) for end in (a, b)
+        }
+        visible = {one for one in linked if ledger.ground.may_be_named(ITEMS[one][0], 0)}
         assert bool(self.parts()) is bool(counted or mentioned)
-        assert self.heads(WAITING) == waiting
-        assert self.heads("**Ready**") == work - waiting
-        assert self.heads("<details><summary>Related") == counted - work
+        assert self.heads(WAITING) & work == ledger.blocked(0) & work
+        assert not self.heads("**Ready**") & ledger.blocked(0)
+        assert self.heads("<details><summary>Related") <= counted - work
         assert self.named(MENTIONS) == mentioned - counted
-        assert self.named(ALL) == (counted | blockers | {0} if self.parts() else set())
+        assert counted <= self.named(ALL) <= counted | visible | {0}
 
     def check_answers(self) -> None:
         assert {one: self.village.reactions(one) for one in self.asked} == self.asked

@@ -142,6 +142,15 @@ def test_siblings_with_the_same_list_are_no_parts_of_each_other() -> None:
     assert [standing(office, one) for one in (CHORE, FLUENCE)] == ["ready", "ready"]
 
 
+def test_an_entry_that_was_written_before_its_issue_counts_once() -> None:
+    office = Office()
+    office.rewrite("anna", PLAN, "- [ ] The first agent (FLUENCE#21)")
+    office.settle()
+    office.says("anna", office.open("anna", "FLUENCE", "Agent"), f"Part of {PLAN}")
+
+    assert "0 of 1 done · 0 waiting · 1 ready · changed" in office.shown(PLAN)[0]
+
+
 def test_labels_choose_among_ready_issues() -> None:
     office = Office()
     for where, label in ((CHORE, "Good first issue"), (CHORE, "docs"), (TOOLS, "good first issue")):

@@ -93,9 +93,11 @@ def _entries(heard: ReadText, where: RepositorySnapshot, known: State) -> Iterat
 def entries_in(
     outline: Outline, plan: IssueId, where: RepositorySnapshot, known: State
 ) -> tuple[PlanEntry, ...]:
+    """Also with items that do not exist yet: they count once they are linked to the plan."""
+
     def items(mentions: Iterable[Mention]) -> tuple[IssueId, ...]:
-        found = filter(None, (_target(one, where, known) for one in mentions))
-        return tuple(dict.fromkeys(one for one in found if one != plan))
+        found = filter(None, (name_lookup.look_up(one, where, known) for one in mentions))
+        return tuple(dict.fromkeys(one for _, one in found if one != plan))
 
     return tuple(
         PlanEntry(
