@@ -49,9 +49,15 @@ def with_entries(state: State, history: Reading) -> State:
     view = state.branch()
     for item, outline in filter(None, _outlines(state.items, state, history.text)):
         entries = entries_in(outline, item.id, state.repositories[item.id.repo].snapshot, state)
-        if item.body is not None and entries:
-            ENTRIES.put(view, item.id, Entries(item.body, entries), None)
+        if entries and (text := _description(item, state)):
+            ENTRIES.put(view, item.id, Entries(text, entries), None)
     return view
+
+
+def _description(item: ItemSnapshot, state: State) -> TextId | None:
+    """The one whose links count. A later webhook may have stored the same words under another id."""
+    statement = state.statements.get(Origin(item.id))
+    return item.body and (statement.text if statement else item.body)
 
 
 def _outlines(
@@ -61,9 +67,10 @@ def _outlines(
     plans = masters(state)
     for item in filter(None, map(state.items.get, sorted(items))):
         may_be = item.kind is ItemKind.ISSUE or item.id in plans
-        if not may_be or item.body is None or state.app is None or item.id in ENTRIES.of(state):
+        body = _description(item, state)
+        if not may_be or body is None or state.app is None or item.id in ENTRIES.of(state):
             continue
-        text, where = words(item.body) or "", state.repositories[item.id.repo].snapshot
+        text, where = words(body) or "", state.repositories[item.id.repo].snapshot
         grammar = name_lookup.grammar_of(state, state.app, where)
         outline = reading_of(text, grammar, plan=True).outline if may_list_work(text) else None
         yield None if outline is None else (item, outline)
@@ -98,9 +105,9 @@ class EarlierEntries(FeatureWorker):
 
 
 def _due(item: ItemSnapshot, state: State) -> TextDue | None:
-    home = state.repositories[item.id.repo]
-    if item.body is None or home.installation is None or state.suspended(home.installation):
+    home, text = state.repositories[item.id.repo], _description(item, state)
+    if text is None or home.installation is None or state.suspended(home.installation):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, item.author)
     origin, at = Origin(item.id), item.updated_at
-    return TextDue(source, origin, item.body, item.author, at, home.snapshot, for_entries=True)
+    return TextDue(source, origin, text, item.author, at, home.snapshot, for_entries=True)

@@ -227,7 +227,7 @@ def _again(due: TextDue, known: State) -> tuple[IncomingText, ...]:
     statement = known.statements.get(origin)
     if item is None or (statement is not None and statement.text != due.text):
         return ()
-    if not origin.comment and item.body != due.text:
+    if statement is None and not origin.comment and item.body != due.text:
         return ()
     by, at = due.by, due.at
     if statement is not None:

@@ -40,7 +40,8 @@ _TOPICS = (
     (
         Topic.REMARKS,
         _words(
-            r"""related, see also, references?, background, context, prior, previous, earlier, history, notes?,
+            r"""related, ^\W*(see|voir), see also, discussions?, suggestions, references?,
+            background, context, prior, previous, earlier, history, notes?,
             links?, resources, similar, duplicates?, alternatives?, questions?, risks?, motivation, why,
             inspiration, reproduce, known, future, later, voir aussi, connexes?, lie(e|s|es), liens?, contexte,
             historique, remarques?, doublons?, risques?, pourquoi, reproduire, plus tard"""

@@ -107,3 +107,11 @@ async def test_a_draft_that_was_under_way_comes_to_its_proposal(
     assert draft.comment is not None
     assert "“Rivers of events”" in proposal
     assert "“A theory of everything”" in proposal
+
+
+@pytest.mark.parametrize("left", ["72cb5ce3-ecosystem"])
+async def test_plans_count_their_entries_before_any_server_has_upgraded_the_log(data: Path) -> None:
+    environment = {"ECOS_DATA_DIR": str(data)}
+
+    assert (await ecos(environment, "log", "verify"))[:2] == (0, "3545 entries, all intact\n")
+    assert "2 of 8 done" in (await ecos(environment, "status", "WAZAA#29"))[1]

@@ -70,6 +70,7 @@ def test_an_entry_of_a_checklist(entry: str, found: str) -> None:
         ("## Tasks\n### Backend\n- #1", "1?"),
         ("## Plan\n- #1\n- reuse what #2 added there", "1?"),
         ("We need these:\n- #1\n- #2", "1? 2?"),
+        ("See these threads:\n- #1\n\nSuggestions in open PRs:\n- #2", ""),
         ("## Inspiration\n- #1\n## Birds\n- #2", ""),
         ("## Steps to reproduce\n1. Check out #1", ""),
         ("## Tasks\n- [ ] #1\n- #2", "1"),

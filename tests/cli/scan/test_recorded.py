@@ -52,4 +52,6 @@ def test_what_a_scan_costs(recorded: str, run: Shell) -> None:
     assert counts[1] - counts[0] <= 20
     assert requests() - counts[1] <= 60
     assert contents(second) == contents(first)
-    assert one["roll_ups"][0]["total"] > 0
+    plans = {plan["item"][-4:]: (plan["done"], plan["total"]) for plan in first["plans"]}
+    assert (plans["1235"], plans["1392"], plans["1065"]) == ((12, 14), (13, 17), (4, 5))
+    assert (one["roll_ups"][0]["done"], one["roll_ups"][0]["total"]) == (12, 14)
