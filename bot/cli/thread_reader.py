@@ -15,7 +15,7 @@ from bot.github.contents import contents_call, read_contents
 from bot.github.listing import CommentRead
 from bot.github.port import Call, Outcome
 from bot.github.reader import ItemRead, NotOffered
-from bot.github.standing import standing_call
+from bot.github.standing import read_related, standing_call
 from bot.orchestrator import name_lookup
 from bot.orchestrator.import_piece import Texts
 from bot.record.inbound import (
@@ -43,13 +43,14 @@ from bot.vocabulary import (
     IssueId,
     IssueRef,
     ItemKind,
-    ItemState,
     Relation,
     RepoName,
 )
+from bot.work.status import is_done
 
 MOST_THREADS = 20
-"""Threads that are read to find a circle, at most."""
+"""Threads that are read besides those of the items that the pull request names, at most."""
+_FOLLOWED = (Relation.DEPENDS_ON, Relation.CLOSES, Relation.PART_OF, Relation.DUPLICATES)
 MOST_NAMES = 50
 """Repositories that are looked up for one text, at most."""
 _NAMED = re.compile(
@@ -112,57 +113,64 @@ class ThreadReader:
             return None
         item = self._item(home, found)
         if item.kind is ItemKind.ISSUE:
-            self._relations(home, item)
+            self._relations(home, item, Relation.DEPENDS_ON)
+            if found.relatives.parent is not None:
+                self._relations(home, item, Relation.PART_OF)
         for comment in at_once(listing.thread(self.rehearsal.send, _installation(home), found)):
             if not comment.author.bot and comment.body is not None:
                 self._comment(home, item, comment, comment.body)
         return item
 
     def dependencies(self, item: IssueId) -> None:
-        """Read the threads of what ``item`` waits for or closes, and of what these wait for: there may be a circle."""
+        """Read what decides whether ``item`` waits: blockers, parents and originals, at any depth."""
         read, due = {item}, [*self._onward(item)]
-        while due and len(read) <= MOST_THREADS:
+        most = len(due) + MOST_THREADS
+        while due and len(read) <= most:
             one = due.pop(0)
             known = self.rehearsal.state.repositories.get(one.repo)
             if one not in read and known is not None:
                 read.add(one)
                 self.thread(known.snapshot, one.number)
-                due += self._onward(one)
+                due += () if is_done(one, self.rehearsal.state) else self._onward(one)
 
     def _onward(self, item: IssueId) -> Iterator[IssueId]:
+        """Also closed issues: only their threads say whether they were dropped."""
         state = self.rehearsal.state
         for link in state.links_at(item):
             known = state.items.get(link.target)
-            follows = link.relation in (Relation.DEPENDS_ON, Relation.CLOSES)
-            if link.source == item and follows and known and known.state is ItemState.OPEN:
+            telling = known is not None and (known.kind is ItemKind.ISSUE or known.is_open_pull)
+            if link.source == item and link.relation in _FOLLOWED and telling:
                 yield link.target
 
     def _item(self, home: RepositorySnapshot, found: ItemRead) -> ItemSnapshot:
         self._look_up(home, found.body or "")
         texts = _texts(Place(home.id, found.number))
         item = texts.item(found)
-        written = ItemWritten(_source(home, found.author), item, ItemChange.OPENED)
+        marks = found.marks if found.kind is ItemKind.ISSUE else None
+        written = ItemWritten(_source(home, found.author), item, ItemChange.OPENED, marks=marks)
         self.rehearsal.decide(f"item:{home.id}/{found.number}", written, texts.all)
         return item
 
-    def _relations(self, home: RepositorySnapshot, item: ItemSnapshot) -> None:
-        """GitHub's own dependencies of an issue. Only people with triage rights can make them, and it names nobody."""
-        first = standing_call(
-            _installation(home), IssueRef(home.name, item.id.number), Relation.DEPENDS_ON
-        )
+    def _relations(self, home: RepositorySnapshot, item: ItemSnapshot, relation: Relation) -> None:
+        """GitHub's own blockers or parent of an issue. They take triage rights, and GitHub names nobody."""
+        first = standing_call(_installation(home), IssueRef(home.name, item.id.number), relation)
         try:
-            blockers = at_once(listing.whole(self.rehearsal.send, first, listing.read_items))
+            others = (
+                read_related(self._ask(first))
+                if relation is Relation.PART_OF
+                else at_once(listing.whole(self.rehearsal.send, first, listing.read_items))
+            )
         except NotOffered:
             return  # an older GitHub Enterprise Server has none
-        for found in blockers:
+        for found in others:
             there = self.repository(found.repository)
             if there is not None:
                 texts = _texts(Place(there.id, found.number))
                 other = texts.item(replace(found, body=None))
-                link = Link(item.id, Relation.DEPENDS_ON, other.id)
+                link = Link(item.id, relation, other.id)
                 source = _source(home, reader.GHOST)
                 made = RelationChanged(source, link, True, (item, other), there)
-                self.rehearsal.decide(f"relation:{item.id}/{other.id}", made, texts.all)
+                self.rehearsal.decide(f"{relation.value}:{item.id}/{other.id}", made, texts.all)
 
     def _comment(
         self, home: RepositorySnapshot, item: ItemSnapshot, found: CommentRead, words: str

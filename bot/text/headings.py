@@ -16,10 +16,12 @@ class Topic(Enum):
     """Such as "Plan" or "Issues": in a master issue its work, but not in a bug report."""
     BLOCKERS = "blockers"
     """What the issue waits for. A master issue that ticks them off tracks them as its work."""
+    STUCK = "stuck"
+    """Only "Blocked": work beside "In progress", and else what the issue waits for."""
     EXCLUDED = "excluded"
-    """Such as "Depends on" or "Out of scope": no work, even with boxes."""
+    """Such as "Depends on" or "Related": no work, even with boxes."""
     REMARKS = "remarks"
-    """Such as "Related" or "Notes"."""
+    """Such as "Background" or "Notes"."""
     OTHER = "other"
 
 
@@ -28,22 +30,24 @@ def _words(patterns: str) -> re.Pattern[str]:
 
 
 _TOPICS = (
+    (Topic.STUCK, _words(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
     (
         Topic.EXCLUDED,
         _words(
             r"""depends? (on|de), blocked (by|on), waits? for, waiting (for|on), ^\W*(hard )?dependenc(y|ies)\W*$,
             ^\W*(requires|needs|blocks|parent|part of)\W*$, prerequisites?, out of scope, non goals?,
             not (in scope|planned|included), wont (do|fix), ^\W*dependances?\W*$, prerequis, prealables?,
-            bloquee? par, hors (du )?perimetre, non objectifs?"""
+            bloquee? par, hors (du )?perimetre, non objectifs?,
+            ^\W*(related|similar)( issues| prs| work)?\W*$, see also, voir aussi, connexes?"""
         ),
     ),
     (
         Topic.REMARKS,
         _words(
-            r"""related, ^\W*(see|voir), see also, discussions?, suggestions, references?,
+            r"""related, ^\W*(see|voir), discussions?, suggestions, references?,
             background, context, prior, previous, earlier, history, notes?,
             links?, resources, similar, duplicates?, alternatives?, questions?, risks?, motivation, why,
-            inspiration, reproduce, known, future, later, voir aussi, connexes?, lie(e|s|es), liens?, contexte,
+            inspiration, reproduce, known, future, later, lie(e|s|es), liens?, contexte,
             historique, remarques?, doublons?, risques?, pourquoi, reproduire, plus tard"""
         ),
     ),
@@ -69,6 +73,12 @@ _TOPICS = (
 """The first that matches counts: "Related tasks" are remarks."""
 
 
+_COLUMN = re.compile(
+    r"^[#*]+\W{0,9}(?:in progress|done|backlog|to ?do|ready|en cours|[àa] faire)\W{0,9}$",
+    re.IGNORECASE | re.MULTILINE,
+)
+
+
 def topic_of(words: str) -> Topic:
     """Only the words before a colon or dash count if they say something: "Phase 2: links" is a phase."""
     first = re.split(r"[:(—–]| - ", words[:LONGEST], maxsplit=1)[0]
@@ -77,3 +87,8 @@ def topic_of(words: str) -> Topic:
             if pattern.search(said):
                 return topic
     return Topic.OTHER
+
+
+def is_board(source: str) -> bool:
+    """Whether its headings sort work by status."""
+    return bool(_COLUMN.search(source))

@@ -5,9 +5,11 @@ It never checks whether something is done: a tick is a person's statement. docs/
 """
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum, StrEnum
+from functools import cached_property
 from html import unescape
 from itertools import groupby
 
@@ -60,6 +62,7 @@ class Entry:
     stands: tuple[Mention, ...] = ()
     requires: tuple[Mention, ...] = ()
     counts: Counts = Counts.NOWHERE
+    blocks: tuple[Mention, ...] = ()
 
 
 @dataclass(slots=True)
@@ -81,11 +84,17 @@ _LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
 _HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
 _FENCE = re.compile(r"^ {0,3}(`{3,}|~{3,})([^\r\n]*)", re.MULTILINE)
 _STRUCK = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
-_FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing")
+_FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
 """A box of an issue form: "I have read the FAQ"."""
+MOST_REQUIRED = 50
+"""Dependencies of an entry, with those that it gets from others."""
 _LABEL = 7
 """The level of a line that introduces a list, below those of headings."""
-_PLAIN = {Topic.WORK: Counts.EVERYWHERE, Topic.MAYBE_WORK: Counts.IN_MASTERS}
+_PLAIN = {
+    Topic.WORK: Counts.EVERYWHERE,
+    Topic.MAYBE_WORK: Counts.IN_MASTERS,
+    Topic.STUCK: Counts.IN_MASTERS,
+}
 _BOXED = {Topic.EXCLUDED: Counts.NOWHERE, Topic.BLOCKERS: Counts.IN_MASTERS}
 
 
@@ -134,6 +143,8 @@ class _Reader:
         """The same with what they say, followed by the lines that introduce the current list."""
         self.open: list[tuple[int, int]] = []
         """(depth, index) of the list entries that lines may continue, outermost first."""
+        self.stated = set[Mention]()
+        """What further lines of entries say they wait for."""
 
     def run(self) -> Outline:
         lines = [one for one in self.lines if one.block is not Block.HTML]
@@ -145,7 +156,29 @@ class _Reader:
                 continue
             for line in group:
                 self._line(line, boxed=line.start in boxed)
+        self._pass_on()
+        work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]
+        if not work:  # a list of steps, in which such a line speaks of the issue
+            self.found.aside = [one for one in self.found.aside if one not in self.stated]
+        elif len(work) == len(lines):  # nothing but a list of items
+            self.entries[:] = (replace(one, counts=Counts.EVERYWHERE) for one in work)
         return self.found
+
+    def _pass_on(self) -> None:
+        """An entry also waits for what its group or phase does, and for the entries that block it."""
+        blockers = defaultdict[object, list[Mention]](list)
+        for entry in self.entries:
+            for one in entry.blocks:
+                blockers[_key(one)] += entry.stands
+        for place, entry in enumerate(self.entries):
+            above = self.entries[entry.under] if entry.under is not None else None
+            more = [*(above.requires if above else ())]
+            if more and entry.stands and entry.counts is not Counts.NOWHERE:
+                self.found.aside += more
+            more += (other for one in entry.stands for other in blockers.get(_key(one), ()))
+            if more:
+                requires = tuple(dict.fromkeys((*entry.requires, *more)))[:MOST_REQUIRED]
+                self.entries[place] = replace(entry, requires=requires)
 
     def _line(self, line: Line, *, boxed: bool) -> None:
         start, end = whole_row(self.source, line.start)
@@ -155,9 +188,9 @@ class _Reader:
         marker = _ENTRY.search(before)
         while self.open and not _goes_on(line, marker is not None, self.open[-1][0]):
             self.open.pop()
-        if self.open and not before and is_statement(line, self.source, self.grammar):
-            self.open.clear()  # Markdown joins it to the last entry, but it is not indented
         named = [*roles(line, self.source, self.grammar)]
+        if self.open and not before and named and self._is_sentence(line):
+            self.open.clear()  # Markdown joins it to the last entry, but it is not indented
         if self._is_fenced(line):
             self.found.fenced += (one for one, _ in named)
         if line.block is Block.HEADING:
@@ -167,11 +200,24 @@ class _Reader:
         elif marker:
             self._leave(_LABEL + line.depth)
             self._listed(line, named, marker["box"], boxed=boxed)
+        elif self._begins_a_phase(line):
+            self._more(len(self.entries) - 1, named, nested=False)
         else:
             self._leave(_LABEL)
             self._add(EntryKind.REFERENCE, [line], named)
             if not named and self._introduces(line):
-                self.topics.append((_LABEL, topic_of(line.text)))
+                self.topics.append((_LABEL, self._topic_of(line)))
+
+    def _is_sentence(self, line: Line) -> bool:
+        return line.text[:1].isupper() or is_statement(line, self.source, self.grammar)
+
+    def _begins_a_phase(self, line: Line) -> bool:
+        """Whether it is like "Blocked by #3", right below a heading such as "Phase 2"."""
+        last = self.entries[-1] if self.entries else None
+        if last is None or last.kind is not EntryKind.HEADING or self._topic() is not Topic.WORK:
+            return False
+        numbered = any(map(str.isdecimal, self.source[last.start : last.end]))
+        return numbered and is_statement(line, self.source, self.grammar)
 
     def _heading(self, line: Line, named: list[Named], level: int) -> None:
         while self.headings and self.headings[-1][0] >= level:
@@ -180,7 +226,7 @@ class _Reader:
             self.headings.append((level, place))
         if not self._is_fenced(line):
             self._leave(level)
-            self.topics.append((level, topic_of(line.text)))
+            self.topics.append((level, self._topic_of(line)))
 
     def _belongs_above(self, line: Line, named: list[Named], marker: re.Match[str] | None) -> bool:
         """Whether a line inside an entry is no entry of its own."""
@@ -206,7 +252,8 @@ class _Reader:
         if statement or struck or _FORM.match(line.text):
             counts = Counts.NOWHERE
         elif counts is not Counts.NOWHERE and (box or stands):
-            self.found.aside += (one for one, _ in named if one not in stands)
+            stuck = self._topic() is Topic.STUCK
+            self.found.aside += (one for one, _ in named if stuck or one not in stands)
         elif boxed and self._topic() is Topic.WORK:
             self.found.aside += stands
         place = self._add(EntryKind.TASK if planned else EntryKind.REFERENCE, [line], named)
@@ -216,19 +263,21 @@ class _Reader:
             self.entries[place] = entry
             self.open.append((line.depth, place))
         if not box and not named and (self._introduces(line) or len(line.text.split()) <= 2):
-            self.topics.append((_LABEL + line.depth, topic_of(line.text)))
+            self.topics.append((_LABEL + line.depth, self._topic_of(line)))
 
     def _more(self, place: int, named: list[Named], *, nested: bool) -> None:
         """Add a further line, or a ``nested`` entry without a box, to the entry at ``place``."""
         entry = self.entries[place]
-        own = _standing(named, prose=False)
+        own = _standing(named, prose=False) if entry.kind is EntryKind.TASK else ()
         begins = nested and any(role is Role.FIRST for _, role in named)
         stands = (*entry.stands, *(own if begins or not entry.stands else ()))
         if entry.counts is not Counts.NOWHERE and (entry.ticked is not None or stands):
             self.found.aside += (one for one, _ in named if one not in stands)
-        mentions, requires = self._mentions(named), _required(named)
+        mentions, requires = self._mentions(named), _having(Role.REQUIRED, named)
+        self.stated.update(requires)
         self.entries[place] = replace(
             entry,
+            blocks=(*entry.blocks, *_having(Role.BLOCKED, named)),
             mentions=(*entry.mentions, *mentions),
             stands=stands,
             requires=(*entry.requires, *requires),
@@ -251,6 +300,14 @@ class _Reader:
                 requires = (*self.entries[place].requires, *row.requires)
                 entry = replace(self.entries[place], stands=stands, counts=counts)
                 self.entries[place] = replace(entry, requires=requires)
+
+    def _topic_of(self, line: Line) -> Topic:
+        topic = topic_of(line.text)
+        return Topic.EXCLUDED if topic is Topic.STUCK and not self._is_board else topic
+
+    @cached_property
+    def _is_board(self) -> bool:
+        return headings.is_board(self.source[:LENGTH_LIMIT])
 
     def _topic(self) -> Topic:
         """That of the nearest heading, unless a line before the list says something."""
@@ -297,8 +354,10 @@ class _Reader:
         above = self.open or self.headings
         under = above[-1][1] if above else None
         span = (lines[0].start, lines[-1].end)
-        entry = Entry(kind, words, *span, None, mentions, under, requires=_required(named))
-        self.entries.append(entry)
+        requires, blocks = _having(Role.REQUIRED, named), _having(Role.BLOCKED, named)
+        self.entries.append(
+            Entry(kind, words, *span, None, mentions, under, (), requires, blocks=blocks)
+        )
         return len(self.entries) - 1
 
     def _mentions(self, named: Sequence[Named]) -> tuple[Mention, ...]:
@@ -309,13 +368,17 @@ class _Reader:
 def _standing(named: Sequence[Named], *, prose: bool = False) -> tuple[Mention, ...]:
     """The items that a line stands for: those that it begins with, else those apart, else those in its ``prose``."""
     for wanted in (Role.FIRST, Role.APART, *((Role.IN_PROSE,) if prose else ())):
-        if found := tuple(one for one, role in named if role is wanted):
+        if found := _having(wanted, named):
             return found
     return ()
 
 
-def _required(named: Sequence[Named]) -> tuple[Mention, ...]:
-    return tuple(one for one, role in named if role is Role.REQUIRED)
+def _having(wanted: Role, named: Sequence[Named]) -> tuple[Mention, ...]:
+    return tuple(one for one, role in named if role is wanted)
+
+
+def _key(one: Mention) -> object:
+    return one.repo and one.repo.casefold(), one.number
 
 
 def _goes_on(line: Line, listed: bool, depth: int) -> bool:

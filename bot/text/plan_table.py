@@ -22,6 +22,9 @@ _REMARKS = re.compile(
     r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|remarques?)\b"
 )
 _NUMBER = re.compile(r"#?([0-9]{1,4})\.?")
+_NAME = re.compile(r"[a-z]{1,3}[0-9]{1,4}")
+_RANGE = re.compile(r"\b([0-9]{1,2}) ?[-–] ?([0-9]{1,2})\b")
+_BLOCKS = re.compile(r"(?:un)?blocks|(?:de)?bloque")
 _OWN = (Role.FIRST, Role.APART)
 
 
@@ -43,11 +46,15 @@ def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -
     numbered = _row_numbers(header, rows)
     waits = {at for at, words in header.items() if _REQUIRES.search(words)}
     column = _issue_column(header, named, waits | ({0} if numbered else set()))
+    blocks = {at for at, words in header.items() if _BLOCKS.fullmatch(words)}
+    labels = {str(number): nth for number, nth in numbered.items()} | _row_names(rows)
     own = [[one for one, role in row.get(column, ()) if role in _OWN] for row in named]
     issues = {one for row in own for one in row}
     found = [Row(table[0], (), (), ())]
     for nth, row in enumerate(named):
-        said = [(one, _role(role, at, column, waits)) for at in row for one, role in row[at]]
+        said = [
+            (one, _role(role, at, column, waits, blocks)) for at in row for one, role in row[at]
+        ]
         numbers = [
             one
             for at in row
@@ -57,16 +64,20 @@ def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -
         ]
         starts = {one.start for one in numbers}
         after = [one.number for one, role in said if role is Role.REQUIRED and one.start in starts]
-        after += (number for at in waits & rows[nth].keys() for number in _bare(rows[nth][at]))
+        awaited = [numbered[one] for one in after if one in numbered]
+        bare = (word for at in waits & rows[nth].keys() for word in _bare(rows[nth][at]))
+        awaited += (labels[word] for word in bare if word in labels)
         kept = tuple(one for one in said if one[0].start not in starts)
-        requires = (one for number in after if number in numbered for one in own[numbered[number]])
+        requires = (one for row in awaited for one in own[row])
         found.append(Row(table[nth + 1], kept, tuple(numbers), tuple(requires)))
     return found
 
 
-def _role(role: Role, at: int, column: int, waits: set[int]) -> Role:
+def _role(role: Role, at: int, column: int, waits: set[int], blocks: set[int]) -> Role:
     if at in waits or role is Role.REQUIRED:
         return Role.REQUIRED
+    if at in blocks:
+        return Role.BLOCKED
     return Role.FIRST if at == column and role in _OWN else Role.CITED
 
 
@@ -83,6 +94,12 @@ def _row_numbers(header: dict[int, str], rows: Sequence[dict[int, Line]]) -> dic
     return numbers if counting or not signed else {}
 
 
+def _row_names(rows: Sequence[dict[int, Line]]) -> dict[str, int]:
+    """Name → row, for first cells such as ``A1``."""
+    cells = (row[0].text.strip().lower() if 0 in row else "" for row in rows)
+    return {one: nth for nth, one in enumerate(cells) if _NAME.fullmatch(one)}
+
+
 def _issue_column(
     header: dict[int, str], rows: Sequence[dict[int, list[Named]]], others: set[int]
 ) -> int:
@@ -95,7 +112,11 @@ def _issue_column(
     return next(called, next((at for at in columns if 2 * filled[at] >= len(rows)), -1))
 
 
-def _bare(cell: Line) -> list[int]:
-    """The numbers of a cell that contains nothing else: ``1, 2``."""
-    words = cell.text.replace(",", " ").split()
-    return [*map(int, words)] if all(re.fullmatch("[0-9]{1,4}", one) for one in words) else []
+def _bare(cell: Line) -> list[str]:
+    """The rows in a cell that contains nothing else: ``1, 2``, ``1-3`` or ``A1``."""
+
+    def spelled(ends: re.Match[str]) -> str:
+        return " ".join(map(str, range(int(ends[1]), int(ends[2]) + 1)))
+
+    words = _RANGE.sub(spelled, cell.text.lower()).replace(",", " ").split()
+    return words if all(one.isdecimal() or _NAME.fullmatch(one) for one in words) else []

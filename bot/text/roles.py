@@ -22,6 +22,8 @@ class Role(Enum):
     """``see #3``, ``solved by #3``, or the address of a comment."""
     REQUIRED = "required"
     """``(requires #3)``."""
+    BLOCKED = "blocked"
+    """``(blocks #3)``."""
     NOT_MEANT = "not meant"
     """``part of #3``, ``unlike #3``."""
 
@@ -40,21 +42,25 @@ _SUBJECT = re.compile(
 )
 _SENTENCE = re.compile(r"[.!?]\s+[A-Z]")
 _REQUIRES = re.compile(r"\b(?:after|once|apres|une fois)\Z")
+_BLOCKS = re.compile(r"\b(?:(?:un)?blocks|(?:de)?bloque)\Z")
+_NEGATED = re.compile(r"\b(?:not|never|ne)\b[^,;:.()]*\Z|n['’]t\b[^,;:.()]*\Z", re.IGNORECASE)
 _DENIED = re.compile(r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z")
 _NOT_MEANT = re.compile(r"\b(?:unlike|not|instead of|pas|au lieu de)\Z")
 _STANDS = re.compile(r"\b(?:(?:tracked|implemented|handled|covered|suivie?) \w+|moved to)\Z")
 _CITES = re.compile(
     r"""\b(?:
         (?:see|cf\.?|voir)(?:\s[^\s;()]+){0,3}
-      | per|via|refs?|re|like|from|since|of|by|about|than|with|before|when|if|because|until|blocks|unblocks
+      | per|via|refs?|re|like|from|since|of|by|about|than|with|before|when|if|because|until
       | context|background|details|source|related|was|e\.g\.,?|example
-      | comme|selon|depuis|de|du|par|avec|avant|bloque|debloque
+      | comme|selon|depuis|de|du|par|avec|avant
       | (?:\w+(?:ed|ee?s?)|made|done|found|seen|shown|as|discussion|comments?|context|details|idea)\s(?:in|dans)
       | (?:up|related|similar|due|according|compared)\s(?:to|on)|suite\sa
     )\Z""",
     re.VERBOSE,
 )
-_ONLY_THIS = re.compile(r"\W*(?:(?:this|it)(?: issue)?(?: is)?\W*)?", re.IGNORECASE)
+_ONLY_THIS = re.compile(
+    r"\W*(?:(?:this|it|ceci|cette)(?: issue| work| pr)?(?: is| est)?\W*)?", re.IGNORECASE
+)
 
 Named = tuple[Mention, Role]
 
@@ -93,7 +99,7 @@ def _role(text: str, begin: int, end: int, grammar: Grammar) -> Role:
         return said
     if begin <= LONGEST_WORD and _FIRST.fullmatch(before) and "\x01" not in before:
         return Role.FIRST
-    if _SUBJECT.match(after):
+    if _SUBJECT.match(after) or _NEGATED.search(before):
         return Role.CITED
     in_brackets = _BRACKET.search(before) and after.lstrip().startswith((")", "]", ",", ";"))
     if in_brackets or _AT_THE_END.match(after):
@@ -107,6 +113,8 @@ def _said(words: list[str], grammar: Grammar) -> Role | None:
     if (found := _relation(words, grammar)) is not None:
         denied = _DENIED.search(" ".join(words[: -found[1]]))
         return Role.NOT_MEANT if denied else found[0]
+    if (blocks := _BLOCKS.search(tail)) and not _DENIED.search(tail[: blocks.start()].rstrip()):
+        return Role.BLOCKED
     if _NOT_MEANT.search(tail):
         return Role.NOT_MEANT
     if _STANDS.search(tail):

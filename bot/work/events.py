@@ -25,7 +25,8 @@ class WorkStep:
         """The items that have other blockers, with those before and after. Closing an item does not free it."""
         known = self.after.state.items
         for item in (one for one, reshaped in self.items.items() if reshaped and one in known):
-            before, after = (_blockers(item, work) for work in (self.before, self.after))
+            before = _blockers(item, self.before, self.after)
+            after = _blockers(item, self.after, self.before)
             if before.keys() != after.keys():
                 yield item, before, after
 
@@ -43,13 +44,30 @@ def work_step(step: Transition) -> WorkStep:
     return _LAST[0][1]
 
 
-def _blockers(item: IssueId, work: Work) -> Blockers:
-    return {one.item: frozenset(_way(item, one, work)) for one in work.unmet(item)}
+def _blockers(item: IssueId, work: Work, other: Work) -> Blockers:
+    return {
+        one.item: frozenset((*_way(item, one, work), *_exemption(item, one, other)))
+        for one in work.unmet(item)
+    }
+
+
+def _exemption(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
+    """If in ``work`` it does not block since one is part of the other: the repositories between the two."""
+    pairs = [(item, dependency.item), (dependency.of, dependency.item)]
+    pairs += [(dependency.item, dependency.of)] if dependency.of != item else []
+    for part, whole in pairs:
+        if whole in work.ancestors(part):
+            yield from _between(part, whole, work)
+            return
+
+
+def _between(part: IssueId, whole: IssueId, work: Work) -> Iterator[RepoId]:
+    while whole != part:
+        yield whole.repo
+        whole = work.ancestors(part)[whole]
 
 
 def _way(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
-    link, at = dependency.link, dependency.of
+    link = dependency.link
     yield from (one.repo for one in (item, dependency.item, link.source, link.target))
-    while at != item:
-        yield at.repo
-        at = work.ancestors(item)[at]
+    yield from _between(item, dependency.of, work)

@@ -1,5 +1,6 @@
 """The work of a plan: its pieces, how many are done, and all open items that stand between it and its end."""
 
+from collections import Counter
 from collections.abc import Iterable, Iterator
 
 from bot.frozen import dataclass
@@ -52,7 +53,7 @@ class Progress:
 
 
 def progress(plan: IssueId, work: Work) -> Progress:
-    """The entries in their order, then the other linked work, then the duplicates that something else stands for."""
+    """The entries in their order, then the other linked work, then the duplicates of other pieces."""
     entries, pieces = work.entries(plan), list[Piece]()
     counted = {plan}
 
@@ -75,7 +76,11 @@ def progress(plan: IssueId, work: Work) -> Progress:
         solves = item in cited or not issues.isdisjoint(work.near(item).closes)
         if not (solves and is_pull(item, work)):
             add((item,), None)
-    pieces += (Piece((one,), Status.DROPPED) for one in linked if work.original(one) != one)
+    twice = Counter(map(work.original, linked))
+    replaced = (
+        one for one in linked if work.original(one) != one and twice[work.original(one)] > 1
+    )
+    pieces += (Piece((one,), Status.DROPPED) for one in replaced)
     return Progress(tuple(pieces))
 
 
@@ -83,6 +88,8 @@ def scope(plan: IssueId, work: Work) -> set[IssueId]:
     """The open items of its work at any depth, and all that these or the plan wait for."""
 
     def onward(item: IssueId) -> Iterator[IssueId]:
+        if item != plan and is_dropped(item, work.state):
+            return
         yield from progress(item, work).items if work.work_of(item) else ()
         yield from (one.item for one in work.blockers(item) if work.is_open(one.item))
         for entry in work.entries(item) if item == plan or work.is_open(item) else ():

@@ -11,7 +11,7 @@ from operator import attrgetter
 
 from bot.frozen import dataclass
 from bot.record.action import BLOCKED_LABEL
-from bot.record.link import Link
+from bot.record.link import Link, Origin
 from bot.state import repo_settings
 from bot.state.claims import Stage, Taken, marked, taken
 from bot.state.model import State
@@ -89,6 +89,7 @@ STATUS_OF = {
 class Reason:
     """``items``: the blockers, parts, pull request, parent or original that it is about. ``through``: the parent that
     depends on them, if the item does not itself. ``taken``: who has it. ``label``: as the configuration spells it.
+    ``plan``: the issue whose entry states the dependency.
     """
 
     why: Why
@@ -96,6 +97,7 @@ class Reason:
     through: IssueId | None = None
     taken: Taken | None = None
     label: str = ""
+    plan: IssueId | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,6 +116,12 @@ class Dependency:
     item: IssueId
     named: IssueId
     link: Link
+
+    @property
+    def listed_in(self) -> IssueId | None:
+        """The plan whose entry states it, if one does."""
+        ends = {self.link.source, self.link.target} - {self.named, self.of}
+        return ends.pop() if ends else None
 
 
 _READY = Standing(Status.READY)
@@ -195,12 +203,12 @@ class Work(Graph):
             yield Reason(Why.ARCHIVED)
 
     def _blocked(self, item: IssueId) -> Iterator[Reason]:
-        groups: dict[tuple[Why, IssueId], list[IssueId]] = {}
+        groups: dict[tuple[Why, IssueId, IssueId | None], list[IssueId]] = {}
         for one in self.blockers(item):
             why = Why.WAITS_FOR_DROPPED if is_dropped(one.item, self.state) else Why.WAITS
-            groups.setdefault((why, one.of), []).append(one.item)
-        for (why, holder), items in groups.items():
-            yield Reason(why, tuple(items), None if holder == item else holder)
+            groups.setdefault((why, one.of, one.listed_in), []).append(one.item)
+        for (why, holder, plan), items in groups.items():
+            yield Reason(why, tuple(items), None if holder == item else holder, plan=plan)
 
     def _under_way(self, item: IssueId) -> Iterator[Reason]:
         state = self.state
@@ -290,12 +298,20 @@ class Work(Graph):
     def _resolved(self, item: IssueId, needs: Mapping[IssueId, Link]) -> tuple[Dependency, ...]:
         if not needs:
             return ()
-        wholes, found = self.ancestors(item), dict[IssueId, Dependency]()
+        wholes, found = self._exempt(item), dict[IssueId, Dependency]()
         for named in sorted(needs):
             target = self.original(named)
             if target != item and target not in wholes and (named == target or target not in found):
                 found[target] = Dependency(item, target, named, needs[named])
         return tuple(found.values())
+
+    def _exempt(self, item: IssueId) -> Collection[IssueId]:
+        """Its ancestors. Only its own description frees a pull request like that: else others could open its gate."""
+        known, origin = self.state.items.get(item), Origin(item)
+        if known is not None and known.kind is ItemKind.PULL_REQUEST:
+            said = (self.state.links[one] for one in self.near(item).parents.values())
+            return self.ancestors(item) if any(one.confirmed_at(origin) for one in said) else ()
+        return self.ancestors(item)
 
     def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
         """Only an open item is blocked."""

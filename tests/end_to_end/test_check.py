@@ -106,6 +106,40 @@ async def test_it_says_the_same_as_the_check_of_the_app(
     assert "which this closes, waits for it" in run["output"]["summary"]
 
 
+DROPPED = """
+name: dropped
+ecosystem:
+  app: ecos
+  owners: {gerivdb: {kind: organization}}
+  users: {anna: {}}
+  repositories:
+    gerivdb/KIVA:
+      visibility: public
+      roles: {anna: admin}
+      issues:
+        - {numbers: 1-3, by: anna, title: Work}
+        - {number: 4, by: anna, title: Plan, body: "Blocked by #3"}
+        - {number: 5, by: anna, title: Part, body: "Part of #4"}
+        - {number: 6, by: anna, title: Fix, pull: true, body: "Depends on #1 and #2\\n\\nCloses #5"}
+acts:
+  - {at: 2025-03-02T09:00:00Z, by: anna, comment: "KIVA#1", body: hello}
+expect: []
+"""
+
+
+async def test_dropped_issues_and_the_blockers_of_parents_count(
+    tmp_path: Path, observer: Observer | None
+) -> None:
+    async with sandbox(tmp_path, observer, DROPPED) as life:
+        life.world.act(acts.CloseIssue("anna", KIVA, 1, False), wall_clock())
+        life.world.act(acts.CloseIssue("anna", KIVA, 2, True), wall_clock())
+        code, out, _ = await ecos(token(life), "check", "gerivdb/KIVA#6", "--level", "gate")
+
+    assert code == 1
+    assert "Waits for KIVA#3 and 1 more (failure)" in out
+    assert "closed as not planned" in out
+
+
 async def test_what_people_wrote_is_no_command_to_the_runner(
     tmp_path: Path, observer: Observer | None
 ) -> None:

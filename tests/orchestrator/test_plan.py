@@ -52,6 +52,6 @@ def test_twice_as_many_cost_twice_as_much_and_what_is_left_out_is_counted(closed
         return calls(lambda: said.append(replies.reply(plan, audience)))
 
     few, many = row(250, closed=closed), row(500, closed=closed)
-    cost(few)  # reads the templates
+    cost(row(250, closed=closed))  # reads the templates
     assert cost(many) < 2.2 * cost(few)
     assert "- … and 450 more" in said[1]

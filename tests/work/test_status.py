@@ -8,9 +8,10 @@ from bot.agents import tools
 from bot.insight.awareness import sentence, signals
 from bot.lab.sandbox import acts
 from bot.orchestrator.audience import Audience
-from bot.vocabulary import DAY, Instant, RepoName
+from bot.vocabulary import DAY, Instant, RepoName, Visibility
 from bot.work.texts import as_data
 from tests.agents.office import AGENTS, Office
+from tests.messaging.heard import as_user, heard
 from tests.replica.village import place, policy
 
 PLAN, CHORE, PULL, FLUENCE, TOOLS = "WAZAA#29", "WAZAA#31", "WAZAA#30", "FLUENCE#20", "DevTools#162"
@@ -63,7 +64,7 @@ def test_a_duplicate_passes_its_role_to_its_original_in_a_plan_too() -> None:
     office.says("anna", TOOLS, f"Depends on {CHORE}")
     office.does(acts.CloseIssue, "anna", CHORE, False)
     assert standing(office, TOOLS) == f"blocked; waits for {FLUENCE}"
-    assert "0 of 1 done · 0 waiting · 1 ready · 1 dropped" in office.shown(PLAN)[0]
+    assert "0 of 1 done · 0 waiting · 1 ready · changed" in office.shown(PLAN)[0]
 
     office.does(acts.CloseIssue, "anna", FLUENCE)
     assert (standing(office, TOOLS), office.labels(TOOLS)) == ("ready", [])
@@ -149,6 +150,39 @@ def test_an_entry_that_was_written_before_its_issue_counts_once() -> None:
     office.says("anna", office.open("anna", "FLUENCE", "Agent"), f"Part of {PLAN}")
 
     assert "0 of 1 done · 0 waiting · 1 ready · changed" in office.shown(PLAN)[0]
+
+
+def test_nobody_opens_a_gate_by_calling_the_pull_request_a_part() -> None:
+    office = office_with(checks="gate")
+    office.says("anna", PULL, "Depends on #31")
+    office.says("tom", PULL, "Part of #31")
+
+    assert standing(office, PULL).startswith(f"blocked; waits for {CHORE}")
+
+
+def test_a_dependency_in_an_entry_names_its_plan() -> None:
+    office = Office()
+    office.rewrite("anna", PLAN, f"- [ ] #31 (requires {FLUENCE})")
+
+    assert standing(office, CHORE) == f"blocked; waits for {FLUENCE}, by an entry of {PLAN}"
+
+
+def test_a_private_list_frees_nothing_for_other_readers() -> None:
+    office = Office()
+    office.says("anna", CHORE, f"Depends on {FLUENCE}")
+    office.rewrite("anna", "Vault#7", f"Part of {FLUENCE}\n\n- [ ] {CHORE}")
+    office.settle()
+
+    assert not heard(office, as_user(office, "stranger"), "type=free")
+
+
+def test_a_blocker_that_is_hidden_is_not_reported_as_gone() -> None:
+    office = office_with(notify_when_free=True)
+    office.says("anna", CHORE, f"Depends on {FLUENCE}")
+    office.act(acts.ChangeVisibility("anna", place(FLUENCE).repo, Visibility.PRIVATE))
+    office.settle()
+
+    assert not office.said(CHORE)
 
 
 def test_labels_choose_among_ready_issues() -> None:

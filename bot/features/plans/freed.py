@@ -22,19 +22,19 @@ from bot.state.silence import silent_until
 from bot.state.tables import FeatureTable, unless_newer
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId
-from bot.work.status import Work
+from bot.work.status import Status, Work
 
 TEXTS = Texts(__file__)
-WAITING = FeatureTable("waiting-items", IssueId, bool, carried=unless_newer)
+WAITING = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=unless_newer)
 
 
 @kind("wait-seen")
 @dataclass(frozen=True, slots=True)
 class WaitSeen(FeatureInbound):
-    """``item`` began or ceased to wait. ``free``: it is open, and people are to hear that."""
+    """``item`` now ``waits`` for others than before. ``free``: it is open, and people are to hear that."""
 
     item: IssueId
-    waits: bool
+    waits: tuple[IssueId, ...]
     free: bool = False
 
 
@@ -42,7 +42,7 @@ class WaitSeen(FeatureInbound):
 @dataclass(frozen=True, slots=True)
 class WaitNoted(Fact):
     item: IssueId
-    waits: bool
+    waits: tuple[IssueId, ...]
 
 
 @kind("freed-told")
@@ -53,27 +53,28 @@ class FreedTold(Message):
 
 def due(item: IssueId, audience: Audience) -> WaitSeen | None:
     state, work = audience.state, audience.work
-    wanted = notifies_when_free(state, state.repositories[item.repo].snapshot) and work.is_open(
-        item
-    )
-    waits = wanted and _waits(item, work)
-    if waits is (item in WAITING.of(state)):
+    wanted = notifies_when_free(state, state.repositories[item.repo].snapshot)
+    wanted = wanted and work.is_open(item)
+    waits, waited = _awaited(item, work) if wanted else (), WAITING.of(state).get(item, ())
+    if waits == waited:
         return None
-    return WaitSeen(item, waits, wanted and not waits and not work.dropped_parents(item))
+    hidden = any(one not in state.items or not work.sees(one.repo) for one in waited)
+    free = wanted and not waits and not hidden and work.status(item) is not Status.ON_HOLD
+    return WaitSeen(item, waits, free)
 
 
-def _waits(item: IssueId, work: Work) -> bool:
+def _awaited(item: IssueId, work: Work) -> tuple[IssueId, ...]:
     """A pull request waits as long as its check does."""
-    if work.state.items[item].is_open_pull:
-        return any(work.holds_up(item, one) for one, _ in work.to_merge(item))
-    return bool(work.blockers(item))
+    is_pull = work.state.items[item].is_open_pull
+    needed = (one for one, _ in work.to_merge(item)) if is_pull else work.blockers(item)
+    return tuple(sorted({one.item for one in needed if work.holds_up(item, one)}))
 
 
 def noted(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     if not isinstance(inbound, WaitSeen) or (item := inbound.item) not in state.items:
         return NOTHING
-    if inbound.waits is (item in WAITING.of(state)):
+    if inbound.waits == WAITING.of(state).get(item, ()):
         return NOTHING
     may_write = adoption.adopted(item.repo, state) and silent_until(item, state) <= situation.now
     tells = inbound.free and may_write and reply_limit.has_room(item, situation)
@@ -83,7 +84,7 @@ def noted(inbound: Inbound, situation: Situation) -> Decision:
 
 def _fold(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
     if fact.waits:
-        WAITING.put(branch, fact.item, True, index)
+        WAITING.put(branch, fact.item, fact.waits, index)
     else:
         WAITING.drop(branch, fact.item, index)
 

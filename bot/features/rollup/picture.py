@@ -31,7 +31,7 @@ class Wait:
 class Picture:
     """``done`` and ``dropped``: the newest first. ``waits``: the longest first. ``ready``: the best first.
 
-    ``in_progress`` includes what is in review. ``awaited``: how many of ``waits`` wait for an item. ``mentions``: items
+    ``in_progress`` includes what is in review. ``awaited``: how many items wait for each one. ``mentions``: items
     of unconfirmed links. ``failing``: linked pull requests, and default branches (number 0), with the workflows that
     fail there. ``crowded``: how many relations there are where GitHub allows fewer.
     """
@@ -86,6 +86,7 @@ def picture(item: IssueId, audience: Audience) -> Picture:
     found, left = progress(item, work), scope(item, work)
     by_status, counted = sort_out(left, work), found.items
     waits = [_wait(one, audience) for one in by_status.having(Status.BLOCKED)]
+    direct = Counter(blocker for wait in waits for blocker in wait.blockers)
     return Picture(
         item,
         found,
@@ -95,7 +96,7 @@ def picture(item: IssueId, audience: Audience) -> Picture:
         in_progress=tuple(sorted(by_status.having(*TAKEN))),
         on_hold=tuple(sorted(by_status.having(Status.ON_HOLD))),
         ready=tuple(one.item for one in by_status.ready),
-        awaited=Counter(blocker for wait in waits for blocker in wait.blockers),
+        awaited=Counter(direct | Counter({one.item: one.frees for one in by_status.ready})),
         related={one: link for one, link in near.items() if one not in counted and one not in left},
         mentions=tuple(sorted(mentions - near.keys())),
         failing=_failing(counted & near.keys(), near, audience),
