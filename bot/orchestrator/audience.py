@@ -6,6 +6,7 @@ gap.
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cache, partial
 from typing import Generic, TypeVar
 
 from bot.record.fact import PlanEntry
@@ -32,6 +33,13 @@ _WITHOUT_TRACE = {"https://github.com": "https://redirect.github.com"}
 """Links to this host leave no entry in the timeline of their target. GitHub Enterprise Server has no such host."""
 
 
+def _may_name(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
+    repository = state.repositories.get(repo)
+    if repository is None:
+        return False
+    return where is None or may_name(repository.snapshot, where, state.policy)
+
+
 @dataclass(frozen=True, slots=True)
 class Audience:
     """``where`` absent: the terminal, whose reader may read everything.
@@ -54,8 +62,9 @@ class Audience:
     @property
     def work(self) -> Work:
         """What is done, blocked and ready for these readers."""
-        if not self._work:
-            self._work.append(Work(self.state, self.may_name, self.now))
+        if not self._work:  # with a bound method, only the garbage collector could free the state
+            sees = cache(partial(_may_name, self.state, self.where))
+            self._work.append(Work(self.state, sees, self.now))
         return self._work[0]
 
     def tasks(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
@@ -77,10 +86,7 @@ class Audience:
         return self.may_name(item.repo)
 
     def may_name(self, repo: RepoId) -> bool:
-        repository = self.state.repositories.get(repo)
-        if repository is None:
-            return False
-        return self.where is None or may_name(repository.snapshot, self.where, self.state.policy)
+        return _may_name(self.state, self.where, repo)
 
     def shown(self, item: IssueId, *, confirmed: bool = True) -> list[Link]:
         """The links at ``item`` whose other end may be named here; ``confirmed=False`` includes unconfirmed ones."""

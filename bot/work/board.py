@@ -33,7 +33,7 @@ class Board:
         if work.today != before.today or not all(map(is_, setting(state), setting(before.state))):
             self._fill(work)
         elif seeds := changed(touched, before.state, state):
-            work.reuse(before, [item for item, spreads in seeds.items() if spreads])
+            work.reuse(before, (item for item, spreads in seeds.items() if spreads))
             self._update(affected(seeds, partial(shape, work=before), work), work)
 
     def sorted(self, plan: IssueId | None = None) -> Sorted:

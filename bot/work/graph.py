@@ -75,10 +75,10 @@ class Graph:
         self._listed: dict[IssueId, _Listed] = {}
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
 
-    def reuse(self, earlier: "Graph", changed: Collection[IssueId]) -> None:
+    def reuse(self, earlier: "Graph", changed: Iterable[IssueId]) -> None:
         """Take what was read for the same viewer in an earlier state, except for the items that ``changed``."""
-        near = earlier._near  # noqa: SLF001 of the same class
-        self._near = near = near.copy() if changed else near
+        near = self._near = earlier._near  # noqa: SLF001 of the same class
+        earlier._near = {}  # noqa: SLF001 a copy would cost more than reading the few that it still needs
         for item in changed:
             near.pop(item, None)
             for link in self.state.links_of.get(item, ()) if item in self._entries else ():

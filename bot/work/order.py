@@ -100,8 +100,8 @@ class Ranker:
 
     def __init__(self, work: Work) -> None:
         self._work = work
-        self._dependents = cache(work.dependents)
-        self._later = cache(lambda item: (*self._dependents(item), *work.served(item)))
+        dependents = self._dependents = cache(work.dependents)
+        self._later = cache(lambda item: (*dependents(item), *work.served(item)))
         self._numbered: dict[IssueId, int] = {}
         self._passed: dict[IssueId, tuple[int, _Way | None]] = {}
 
