@@ -55,7 +55,7 @@ def test_what_shows_is_compared(small: Played, played: Played, lost: str, kind: 
     def cut(lines: list[Line]) -> list[Line]:
         wanted = bots.get(lost)
         of_it = (one for one in of_kind(lines, lost) if wanted in (None, one["effect"]["by"]))
-        gone = next(of_it)
+        gone = next(one for one in of_it if kind != "label" or one["effect"]["number"] == 3)
         return [line for line in lines if line is not gone]
 
     played.rewrite(cut)

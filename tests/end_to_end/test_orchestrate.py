@@ -97,6 +97,7 @@ async def orchestrated(life: Life, words: str, *, fresh: bool = False) -> AsyncI
         await run.process.communicate()
 
 
+@pytest.mark.long
 async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as alone:

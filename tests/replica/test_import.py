@@ -409,6 +409,7 @@ def _others_before_each_piece(village: Village) -> Iterator[int]:
             undecided.discard(entry.key)
 
 
+@pytest.mark.long
 def test_after_a_crash_it_goes_on_from_the_next_page() -> None:
     village = Village(store=lived_in())
     while asked(village, "WAZAA/issues/comments") < 3:

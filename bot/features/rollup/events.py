@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator
 from bot.state.events import Change, EventSource, Transition
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import work_step
-from bot.work.plan import is_pull, progress
-from bot.work.status import Status, Work
+from bot.work.plan import Progress, is_pull, progress
+from bot.work.status import Work
 
 PROGRESSED = "plan.progressed"
 
@@ -34,18 +34,22 @@ def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
 
 
 def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
-    """A piece counts in the least public repository of its items. For readers who do not see that, its box counts."""
-    done, total = Counter[RepoId](), Counter[RepoId]()
-    repositories, order = work.state.repositories, [*Visibility]
-    for piece in progress(plan, work).pieces:
-        repos = sorted({one.repo for one in piece.items} - {plan.repo}) or [plan.repo]
-        repo = max(repos, key=lambda one: order.index(repositories[one].snapshot.visibility))
-        ticked = piece.entry.ticked if piece.entry else None
-        if ticked is not None:
-            done[plan.repo] += ticked
-            total[plan.repo] += 1
-        done[repo] += (piece.end is Status.DONE) - bool(ticked)
-        total[repo] += (piece.end is not Status.DROPPED) - (ticked is not None)
+    """The plan's repository has what all of its readers count, and each hidden one what its readers count more."""
+    state, found = work.state, progress(plan, work)
+    known = {one.repo for one in work.consulted} & {*state.repositories}
+    public = Visibility.PUBLIC
+    hidden = {one for one in known if state.repositories[one].snapshot.visibility is not public} - {
+        plan.repo
+    }
+
+    def counted(*more: RepoId) -> Progress:
+        return progress(plan, Work(state, (known - hidden).union(more, (plan.repo,)).__contains__))
+
+    common = counted() if hidden else found
+    done, total = Counter({plan.repo: common.done}), Counter({plan.repo: common.total})
+    for repo in hidden:
+        found = counted(repo)
+        done[repo], total[repo] = found.done - common.done, found.total - common.total
     return {"done": done, "total": total}
 
 

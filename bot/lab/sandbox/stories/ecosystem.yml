@@ -233,7 +233,6 @@ acts:
   - {at: 2025-11-06T08:40:00Z, by: wanda, comment: agent-58, as: blocked-agent, body: "Blocked by: Agents#7"}
   - {at: 2025-11-06T08:50:00Z, by: wanda, repeat: 240-243, open: ECOYSTEM, number: "{number}", title: "Slice {number}", body: "Fait partie de : ECOSYSTEM#236", as: "slice-{number}"}
   - {at: 2025-11-06T09:00:00Z, by: marie, edit: "Extension#1", body: "Alimenté par : [le plan]({web}/gerivdb/WAZAA/issues/29) et Dashboard#4"}
-  - {at: 2025-11-06T09:10:00Z, by: tariq, comment: "FLUENCE#20", as: french, body: "Relu ce matin.\n\nDépend de : {web}/gerivdb/DevTools/issues/162"}
   - {at: 2025-11-06T09:20:00Z, by: wanda, comment: "Extension#1", as: prose, body: "We think that this depends on Widget and on Dashboard#5 in some way."}
   - {at: 2025-11-06T09:30:00Z, by: wanda, comment: "ECOYSTEM#236", as: quoted, body: "> Depends-On: Extension#2\n\nI would not say so.\n\n    Bloqué par : Extension#3\n\n```\nUses: Extension#4\n```\n\n`Uses: Extension#5` would link the two, <!-- Uses: Extension#6 --> would not."}
   - {at: 2025-11-06T09:40:00Z, by: wanda, open: Benchmarks, number: 40, title: "Two at once", as: two, body: "Uses: Agents#1 and Agents#2\nFeeds: Dashboard#1"}
@@ -490,6 +489,7 @@ acts:
   - {at: 2025-11-24T09:00:00Z, by: tariq, repeat: 50-53, within: 20, close: "agent-{number}"}
   - {at: 2025-11-25T09:00:00Z, by: paul, merge: pipeline}
   - {at: 2025-11-25T09:01:00Z, by: paul, close: "DevTools#162"}
+  - {at: 2025-11-25T09:02:00Z, by: tariq, comment: "FLUENCE#20", as: french, body: "Relu ce matin.\n\nDépend de : {web}/gerivdb/DevTools/issues/162"}
   - {at: 2025-11-25T09:05:00Z, by: tariq, comment: plan, as: kept, body: /ecos drafts}
   - {at: 2025-11-25T09:10:00Z, by: rosa, comment: plan, as: last-status, body: /ecos status}
 
