@@ -37,6 +37,7 @@ async def status_once(life: Life, has: Callable[[dict[str, Any]], object]) -> di
         await asyncio.sleep(0.05)
 
 
+@pytest.mark.long
 async def test_an_import_that_the_rate_limit_holds_back_says_until_when(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         limit = Rule(Status(403, 900), "GET", "/issues$", times=FOR_EVER)

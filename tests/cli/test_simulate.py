@@ -34,7 +34,8 @@ def told(above: str, environment: dict[str, str]) -> bytes:
     return done.stdout
 
 
-@pytest.mark.parametrize("above", ["ecos", pytest.param("registers", marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("above", ["ecos", "registers"])
 def test_the_same_seed_is_the_same_story_to_the_last_byte(above: str) -> None:
     one, other = (told(above, each) for each in ELSEWHERE)
 
