@@ -306,7 +306,10 @@ class Work(Graph):
         return tuple(found.values())
 
     def _exempt(self, item: IssueId) -> Collection[IssueId]:
-        """Its ancestors. Only its own description frees a pull request like that: else others could open its gate."""
+        """The ancestors that it never waits for.
+
+        A pull request has none unless its own description says "Part of": else a comment could open its gate.
+        """
         known, origin = self.state.items.get(item), Origin(item)
         if known is not None and known.kind is ItemKind.PULL_REQUEST:
             said = (self.state.links[one] for one in self.near(item).parents.values())

@@ -34,13 +34,11 @@ def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
 
 
 def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
-    """The plan's repository has what all of its readers count, and each hidden one what its readers count more."""
+    """Under the plan's repository, the numbers for all its readers; under each hidden one, what seeing it adds."""
     state, found = work.state, progress(plan, work)
     known = {one.repo for one in work.consulted} & {*state.repositories}
-    public = Visibility.PUBLIC
-    hidden = {one for one in known if state.repositories[one].snapshot.visibility is not public} - {
-        plan.repo
-    }
+    others = (state.repositories[one].snapshot for one in known - {plan.repo})
+    hidden = {one.id for one in others if one.visibility is not Visibility.PUBLIC}
 
     def counted(*more: RepoId) -> Progress:
         return progress(plan, Work(state, (known - hidden).union(more, (plan.repo,)).__contains__))
