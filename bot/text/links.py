@@ -56,6 +56,8 @@ class Claim:
 
     ``keyword``: GitHub's closing keyword is right before the item, which counts in a pull request's description
     whatever the sentence says. ``listed``: another item is between it and its keyword, so it is not closed there.
+    ``guess``: what the words may mean, if they only relate. ``either``: dependencies with the same number are
+    alternatives, as in ``#3 or #4``; 0 for all others.
     """
 
     relation: Relation
@@ -65,6 +67,27 @@ class Claim:
     end: int
     keyword: bool = False
     listed: bool = False
+    guess: RelationWord | None = None
+    either: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Unread:
+    """``source[start:end]`` is stated as something that the text's item depends on, and is no mention.
+
+    ``shaped``: it looks like a reference; else it is the value of a label. ``meant``: the reference that it may mean.
+    """
+
+    start: int
+    end: int
+    shaped: bool = True
+    meant: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Said:
+    claims: tuple[Claim, ...] = ()
+    unread: tuple[Unread, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +110,10 @@ def find_links(
     document = read(source) if isinstance(source, str) else source
     claims = _read(document, grammar)
     return _distinct(_in_plan(claims, outline) if outline else claims)
+
+
+def read_links(document: Document, grammar: Grammar, outline: Outline | None = None) -> Said:
+    return Said(find_links(document, grammar, outline))
 
 
 def _in_plan(claims: Iterator[Claim], outline: Outline) -> Iterator[Claim]:
