@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from bot.lab.sandbox.check_records import CONCLUSIONS, CheckRun, Required
 from bot.lab.sandbox.commits import MAIN, found
-from bot.lab.sandbox.merging import PASSED, missing
+from bot.lab.sandbox.merging import PASSED, missing_on
 from bot.lab.sandbox.records import Issue, Repository
 from bot.lab.sandbox.store import Store
 
@@ -70,8 +70,8 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
     if pull.branch is None:
         return None
     sha, repo = pull.branch.head, pull.at.repo
-    required = {one.check for one in store.required.get(repo, ())}
-    lacking = missing(store, repo, sha)
+    required = {one.check for one in store.required.get(repo, ()) if pull.branch.into == MAIN}
+    lacking = missing_on(store, pull.branch)
     rows = [_row(run, run.name in required) for run in store.checks_of(sha)]
     rows += [
         Row(one.check, None, "running", one.why, True) for one in lacking if one.why == "expected"

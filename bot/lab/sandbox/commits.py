@@ -1,13 +1,13 @@
-"""Commits and their files. Each repository has one branch, ``main``, and each pull request has its own."""
+"""Commits and their files. Each repository has the default branch ``main``; pull requests bring the others."""
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Literal
 
 from immutables import Map
 
-from bot.lab.sandbox.records import Branch, Commit, Issue, Repository, Stamp
+from bot.lab.sandbox.records import Commit, Ref, Repository, Stamp
 from bot.lab.sandbox.store import Store
 from bot.vocabulary import IssueId, RepoId
 
@@ -57,21 +57,24 @@ def blob(content: bytes) -> str:
 
 def tip(store: Store, repo: RepoId) -> str:
     """The newest commit of the default branch. That of a new repository is empty."""
-    return store.tips.get(repo) or sha_of(f"{repo}/{MAIN}")
+    return store.tips.get(Ref(repo, MAIN)) or sha_of(f"{repo}/{MAIN}")
 
 
-def with_branch(store: Store, pull: Issue, files: Files, *, fork: bool) -> tuple[Store, Issue]:
-    """The pull request with its first commit."""
-    base = tip(store, pull.at.repo)
-    seed = f"{pull.at.repo}#{pull.at.number}"
-    draft = Draft(pull.at.repo, base, name_of(pull), seed, files, pull.title, pull.at)
-    store, made = commit(store, Stamp(pull.author, pull.created_at), draft)
-    return store, replace(pull, branch=Branch(made.sha, base, fork))
+def tip_of(store: Store, ref: Ref) -> str | None:
+    """The newest commit of a branch; None if there is no such branch."""
+    return tip(store, ref.repo) if ref == Ref(ref.repo, MAIN) else store.tips.get(ref)
 
 
-def name_of(pull: Issue) -> str:
-    """The name of its branch."""
-    return f"change-{pull.at.number}"
+def parting(store: Store, head: str, base: str) -> str:
+    """The newest commit that both come from."""
+    behind = {*_ancestry(store, base)}
+    return next(sha for sha in _ancestry(store, head) if sha in behind)
+
+
+def _ancestry(store: Store, sha: str | None) -> Iterator[str]:
+    while sha is not None:
+        yield sha
+        sha = known.parent if (known := store.commits.get(sha)) else None
 
 
 def found(store: Store, repo: Repository, ref: str) -> Commit | None:
@@ -82,11 +85,7 @@ def found(store: Store, repo: Repository, ref: str) -> Commit | None:
             tip(store, repo.id), None, repo.id, MAIN, Map(), "", Stamp(repo.owner, repo.created_at)
         )
         return store.commits.get(empty.sha, empty)
-    number = ref.removeprefix("change-")
-    if number != ref and number.isdecimal():
-        pull = store.issues.get(IssueId(repo.id, int(number)))
-        ref = pull.branch.head if pull is not None and pull.branch is not None else ref
-    known = store.commits.get(ref)
+    known = store.commits.get(store.tips.get(Ref(repo.id, ref), ref))
     return known if known is not None and known.repo == repo.id else None
 
 

@@ -6,9 +6,12 @@ This file only parses it. ``seed.py`` finds names that do not fit together.
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
+from bot.lab.sandbox.commits import MAIN
 from bot.lab.sandbox.repetition import each
 from bot.lab.sandbox.table import Table
 from bot.vocabulary import ROLES, Instant, Permission, RepoName, Visibility
+
+_OF_PULLS = ("base", "head", "fork")
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,6 +25,9 @@ class SeedItem:
     pull: bool
     opened: Instant | None = None
     closed: Instant | None = None
+    base: str = MAIN
+    head: str | None = None
+    fork: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,11 +117,15 @@ def _items(one: Table) -> Iterator[SeedItem]:
 
 
 def _item(one: Table) -> SeedItem:
-    one.allow(("number", "by", "title"), ("body", "pull", "opened", "closed"))
+    one.allow(("number", "by", "title"), ("body", "pull", "opened", "closed", *_OF_PULLS))
     body, pull = one.maybe("body") or "", one.flag("pull", default=False)
     opened, closed = (one.date(name) if name in one else None for name in ("opened", "closed"))
     if closed is not None and (opened is None or closed < opened):
         raise one["closed"].mistake("needs an earlier date under `opened`")
+    for name in _OF_PULLS:
+        if name in one and not pull:
+            raise one[name].mistake("needs `pull: true`")
     return SeedItem(
-        one.whole("number"), one.text("by"), one.text("title"), body, pull, opened, closed
-    )
+        one.whole("number"), one.text("by"), one.text("title"), body, pull, opened, closed,
+        one.maybe("base") or MAIN, one.maybe("head"), one.flag("fork", default=False),
+    )  # fmt: skip

@@ -4,6 +4,8 @@ from dataclasses import dataclass
 from typing import Literal
 
 from bot.lab.sandbox.check_records import CheckRun
+from bot.lab.sandbox.commits import MAIN
+from bot.lab.sandbox.records import Branch
 from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.store import Store
 from bot.vocabulary import RepoId
@@ -36,9 +38,16 @@ def _why(run: CheckRun) -> Literal["in progress", "failing"] | None:
     return None if run.conclusion in PASSED else "failing"
 
 
-def check_mergeable(store: Store, repo: RepoId, sha: str) -> None:
+def missing_on(store: Store, branch: Branch) -> tuple[Missing, ...]:
+    """Only the default branch requires checks."""
+    return missing(store, branch.ref.repo, branch.head) if branch.into == MAIN else ()
+
+
+def check_mergeable(store: Store, branch: Branch) -> None:
     """Raises Refusal(405) in GitHub's words."""
-    lacking = missing(store, repo, sha)
+    if branch.draft:
+        raise Refusal(405, "Pull Request is still a draft")
+    lacking = missing_on(store, branch)
     if lacking:
         rules = "\n\n".join(f'Required status check "{one.check}" is {one.why}.' for one in lacking)
         raise Refusal(405, f"Repository rule violations found\n\n{rules}")

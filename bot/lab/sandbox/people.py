@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.branches import NewBranch
 from bot.lab.sandbox.changes import (
     assignees,
     code,
@@ -127,7 +128,8 @@ def _on_repository(store: Store, user: User, act: acts.RepositoryAct, now: Insta
             kind = ItemKind.ISSUE if isinstance(act, acts.OpenIssue) else ItemKind.PULL_REQUEST
             new = issues.NewItem(repo.id, act.title, act.body or None, kind, act.number)
             if isinstance(act, acts.OpenPull):
-                new = replace(new, files=contents(act.files), fork=act.fork)
+                fork = user.id if act.fork else None
+                new = replace(new, branch=NewBranch(contents(act.files), act.head, act.base, fork))
             return issues.open_item(store, by, new, now)
         case acts.RenameRepository():
             return repositories.rename(store, by, repo, act.name)
@@ -158,7 +160,7 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
             create = comments.create_review_comment if act.at_line else comments.create_review
             return create(store, by, item, now, act.body)
         case acts.EditIssue():
-            return issues.edit_item(store, by, item, now, _edited(item, act))
+            return _edit(store, by, item, act, now)
         case acts.CloseIssue():
             reason: StateReason = "completed" if act.completed else "not_planned"
             return issues.close_item(store, by, item, now, reason)
@@ -221,9 +223,16 @@ def _issue(store: Store, user: User, at: IssueRef) -> Issue:
     return item
 
 
-def _edited(item: Issue, act: acts.EditIssue) -> tuple[str, str | None]:
+def _edit(store: Store, by: By, item: Issue, act: acts.EditIssue, now: Instant) -> Change:
     title = item.title if act.title is None else act.title
-    return title, item.body if act.body is None else act.body
+    body = item.body if act.body is None else act.body
+    made = issues.edit_item(store, by, item, now, (title, body))
+    if act.base is None:
+        return made
+    if item.author != by.user:
+        allow(store, store.users[by.user], store.repositories[item.at.repo], acts.Push)
+    aimed = issues.change_base(made.store, by, made.store.issues[item.at], now, act.base)
+    return replace(aimed, happened=made.happened + aimed.happened)
 
 
 def _on_installation(store: Store, user: User, act: acts.InstallationAct, now: Instant) -> Change:

@@ -70,16 +70,31 @@ class Commit:
 
 
 @dataclass(frozen=True, slots=True)
+class Ref:
+    """Names a branch of a repository, or of the fork that ``fork`` owns."""
+
+    repo: RepoId
+    name: str
+    fork: UserId | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class Branch:
     """The branch of a pull request: its newest commit, and the one it is based on. ``merged``: what merging made.
 
-    ``fork``: it is in a fork of its author.
+    ``into``: the name of the branch that it is to be merged into.
     """
 
+    ref: Ref
+    into: str
     head: str
     base: str
-    fork: bool = False
     merged: str | None = None
+    draft: bool = False
+
+    @property
+    def fork(self) -> bool:
+        return self.ref.fork is not None
 
 
 @dataclass(frozen=True, slots=True)

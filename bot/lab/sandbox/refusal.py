@@ -36,6 +36,12 @@ def not_found() -> Refusal:
     return Refusal(404, "Not Found")
 
 
+def unfit(resource: str, words: str) -> Refusal:
+    """A 422 that GitHub explains in words."""
+    error = {"resource": resource, "code": "custom", "message": words}
+    return Refusal(422, f"Validation Failed: {words}", errors=(error,))
+
+
 def invalid(resource: str, field: str, code: str = "invalid") -> Refusal:
     error = {"resource": resource, "field": field, "code": code}
     return Refusal(422, "Validation Failed", errors=(error,))

@@ -174,7 +174,11 @@ ROUTES = (
         "POST", _R + "/labels", marks.create_label, _WRITE, act=acts.AddLabel,
         takes="color description name",
     ),
-    Route("GET", _R + "/pulls", issues.list_pulls, _PULLS, takes="direction sort state"),
+    Route("GET", _R + "/pulls", issues.list_pulls, _PULLS, takes="base direction head sort state"),
+    Route(
+        "POST", _R + "/pulls", issues.create_pull, _PULLS_WRITE, creates=True, act=acts.OpenPull,
+        takes="base body draft head title",
+    ),
     Route(
         "POST", _R + "/check-runs", checks.create, _CHECKS_WRITE, act=acts.RerunCheck,
         takes=f"{checks.FIELDS} head_sha",

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.serialization import (
 
 from bot.errors import UserMistake
 from bot.github.grant import EVENTS, PERMISSIONS
-from bot.lab.sandbox.commits import with_branch
+from bot.lab.sandbox.branches import NewBranch, with_branch
 from bot.lab.sandbox.ecosystem import Ecosystem, SeedRepository
 from bot.lab.sandbox.records import App, Installation, Issue, Links, Permissions, Repository, User
 from bot.lab.sandbox.store import Store
@@ -108,7 +108,8 @@ def _with_repository(store: Store, one: SeedRepository, born: Instant) -> Store:
             made = replace(made, open=False, closed_at=item.closed, closed_by=author)
             made = made if item.pull else replace(made, reason="completed")
         if item.pull:
-            store, made = with_branch(store, made, {}, fork=False)
+            branch = NewBranch({}, item.head, item.base, author if item.fork else None)
+            store, made = with_branch(store, made, branch)
         store = store.with_issue(made)
     return store
 

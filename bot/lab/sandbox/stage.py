@@ -69,7 +69,8 @@ def resolve(store: Store, one: StoryAct, names: Names) -> acts.Act:
             new = (by, repo, given["title"], given.get("body", ""), given.get("number"))
             if one.verb == "open":
                 return acts.OpenIssue(*new)
-            return acts.OpenPull(*new, given.get("files", {}), given.get("fork", False))
+            more = {key: given[key] for key in ("files", "fork", "base", "head") if key in given}
+            return acts.OpenPull(*new, **more)
         case "write" | "remove" | "require" | "unrequire" | "workflow":
             return _about_branch(store, one, names)
         case (
@@ -209,7 +210,7 @@ def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
         case "review" | "review-comment" as verb:
             made = acts.Review(by, repo, number, given["body"], verb == "review-comment")
         case "edit":
-            made = acts.EditIssue(by, repo, number, given.get("title"), given.get("body"))
+            made = acts.EditIssue(by, repo, number, **given)
         case "close":
             made = acts.CloseIssue(by, repo, number, given.get("completed", True))
         case "push":

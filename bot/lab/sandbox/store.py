@@ -21,6 +21,7 @@ from bot.lab.sandbox.records import (
     Label,
     Links,
     Reaction,
+    Ref,
     Repository,
     Target,
     Token,
@@ -46,7 +47,8 @@ FIRST_ID = 1_000_001
 class Store:
     """``names`` also has the old names of renamed repositories; ``places``: issues by database id.
 
-    ``tips``: the newest commit of each default branch that has one; ``checked``: the check runs of each commit.
+    ``tips``: the newest commit of each branch that has one; ``proposed``: the pull requests from each branch;
+    ``checked``: the check runs of each commit.
 
     ``registered``: Apps that were made from a manifest and have no key yet, by their code.
     ``moved``: the new place of a transferred issue, or None for a deleted one. ``comments`` and ``threads`` have
@@ -61,7 +63,8 @@ class Store:
     repositories: Map[RepoId, Repository] = Map()
     names: Map[RepoName, RepoId] = Map()
     commits: Map[str, Commit] = Map()
-    tips: Map[RepoId, str] = Map()
+    tips: Map[Ref, str] = Map()
+    proposed: Map[Ref, tuple[IssueId, ...]] = Map()
     checks: Map[int, CheckRun] = Map()
     checked: Map[str, tuple[int, ...]] = Map()
     required: Map[RepoId, tuple[Required, ...]] = Map()
@@ -198,6 +201,11 @@ class Store:
 
     def issues_in(self, repo: RepoId) -> Iterator[Issue]:
         return (issue for at, issue in self.issues.items() if at.repo == repo)
+
+    def open_from(self, ref: Ref) -> tuple[Issue, ...]:
+        """The open pull requests that have this branch as their head."""
+        pulls = (self.issues.get(at) for at in self.proposed.get(ref, ()))
+        return tuple(one for one in pulls if one is not None and one.open)
 
     def comments_on(self, issue: IssueId) -> tuple[Comment, ...]:
         return tuple(self.comments[one] for one in self.threads.get(issue, ()))

@@ -76,11 +76,11 @@ class Story:
 
 VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "open": (("title",), ("body", "number")),
-    "open-pull": (("title",), ("body", "number", "files", "fork")),
+    "open-pull": (("title",), ("body", "number", "files", "fork", "base", "head")),
     "comment": (("body",), ()),
     "review": (("body",), ()),
     "review-comment": (("body",), ()),
-    "edit": ((), ("title", "body")),
+    "edit": ((), ("title", "body", "base")),
     "delete": ((), ()),
     "pin": ((), ()),
     "unpin": ((), ()),

@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 
 from bot.lab.sandbox.acts.code import Texts
+from bot.lab.sandbox.commits import MAIN
 from bot.vocabulary import CommentId, IssueRef, RepoName
 
 
@@ -17,7 +18,7 @@ class OpenIssue:
 
 @dataclass(frozen=True, slots=True)
 class OpenPull:
-    """``fork``: from a fork of ``by``."""
+    """``fork``: from a fork of ``by``. ``head`` and ``base`` are names of branches; the head is made if it is new."""
 
     by: str
     repo: RepoName
@@ -26,6 +27,8 @@ class OpenPull:
     number: int | None = None
     files: Texts = field(default_factory=dict)
     fork: bool = False
+    base: str = MAIN
+    head: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,13 +95,14 @@ class Unreact:
 
 @dataclass(frozen=True, slots=True)
 class EditIssue:
-    """Fields that are None stay as they are."""
+    """Fields that are None stay as they are. Only a pull request has a ``base``."""
 
     by: str
     repo: RepoName
     number: int
     title: str | None = None
     body: str | None = None
+    base: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

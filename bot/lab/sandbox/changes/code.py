@@ -1,20 +1,12 @@
-"""Commits: pushed to a pull request, written to the default branch, or merged into it."""
+"""Commits: pushed to a pull request, written to the default branch, or merged into a base."""
 
 from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
 from bot.lab.sandbox.changes.tell import about, about_item
-from bot.lab.sandbox.commits import (
-    MAIN,
-    Draft,
-    Files,
-    changes,
-    commit,
-    name_of,
-    tip,
-)
+from bot.lab.sandbox.commits import MAIN, Draft, Files, changes, commit, tip, tip_of
 from bot.lab.sandbox.merging import check_mergeable
-from bot.lab.sandbox.records import Commit, Issue, Repository, Stamp
+from bot.lab.sandbox.records import Commit, Issue, Ref, Repository, Stamp
 from bot.lab.sandbox.refusal import invalid
 from bot.lab.sandbox.shapes.commit import push as push_shape
 from bot.lab.sandbox.shapes.pull import branch_of
@@ -22,9 +14,24 @@ from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant, ItemKind
 
 
-def _pushed(store: Store, ref: str, before: str, made: Commit) -> tuple[Happening, ...]:
-    repo, payload = store.repositories[made.repo], push_shape(store, ref, before, made)
-    return about(store, repo, ("push", None), made.author.by, payload)
+def _moved(store: Store, ref: Ref, made: Commit) -> tuple[Store, tuple[Happening, ...]]:
+    """The branch goes on to ``made``, and so do its open pull requests. The App gets no ``push`` from a fork."""
+    before, stamp = tip_of(store, ref), made.author
+    store = replace(store, tips=store.tips.set(ref, made.sha))
+    pulls = [
+        replace(one, branch=replace(branch_of(one), head=made.sha), updated_at=stamp.at)
+        for one in store.open_from(ref)
+    ]
+    for one in pulls:
+        store = store.with_issue(one)
+    told: tuple[Happening, ...] = ()
+    if ref.fork is None:
+        payload = push_shape(store, ref.name, before, made)
+        told = about(store, store.repositories[ref.repo], ("push", None), stamp.by, payload)
+    for one in pulls:
+        steps = {"before": before, "after": made.sha}
+        told += about_item(store, one, "synchronize", stamp.by, steps)
+    return store, told
 
 
 def write_files(store: Store, by: By, repo: Repository, now: Instant, files: Files) -> Change:
@@ -33,32 +40,21 @@ def write_files(store: Store, by: By, repo: Repository, now: Instant, files: Fil
     message = f"Change {', '.join(files)}"
     draft = Draft(repo.id, before, MAIN, f"{before}/{MAIN}", files, message)
     store, made = commit(store, Stamp(by.user, now), draft)
-    store = replace(store, tips=store.tips.set(repo.id, made.sha))
+    store, told = _moved(store, Ref(repo.id, MAIN), made)
     login = store.users[by.user].login
     effect = Effect("commits-pushed", repo.id, repo.id, None, made.sha, login)
-    return Change(store, effect, _pushed(store, MAIN, before, made))
+    return Change(store, effect, told)
 
 
 def push(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Change:
-    """One more commit on the branch of an open pull request. The App gets no ``push`` from a fork."""
+    """One more commit on the branch of an open pull request."""
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:
         raise invalid("PullRequest", "state")
     branch, repo = branch_of(item), item.at.repo
-    draft = Draft(
-        repo,
-        branch.head,
-        name_of(item),
-        f"{branch.head}/{name_of(item)}",
-        files,
-        item.title,
-        item.at,
-    )
+    name = branch.ref.name
+    draft = Draft(repo, branch.head, name, f"{branch.head}/{name}", files, item.title, item.at)
     store, made = commit(store, Stamp(by.user, now), draft)
-    after = replace(item, branch=replace(branch, head=made.sha), updated_at=now)
-    store = store.with_issue(after)
-    steps = {"before": branch.head, "after": made.sha}
-    told = () if branch.fork else _pushed(store, name_of(item), branch.head, made)
-    told += about_item(store, after, "synchronize", by.user, steps)
+    store, told = _moved(store, branch.ref, made)
     login = store.users[by.user].login
     return Change(
         store, Effect("commits-pushed", item.id, repo, item.at.number, made.sha, login), told
@@ -66,13 +62,14 @@ def push(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Chang
 
 
 def merge_pull(store: Store, by: By, item: Issue, now: Instant) -> Change:
-    """The default branch gets what the pull request changes, in one commit."""
+    """The base gets what the pull request changes, in one commit."""
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:
         raise invalid("PullRequest", "state")
-    check_mergeable(store, item.at.repo, branch_of(item).head)
+    check_mergeable(store, branch_of(item))
     files, message = brought(store, item), f"Merge pull request #{item.at.number}"
-    parent = tip(store, item.at.repo)
-    draft = Draft(item.at.repo, parent, MAIN, f"{parent}/{MAIN}", files, message)
+    into = branch_of(item).into
+    parent = tip_of(store, Ref(item.at.repo, into))
+    draft = Draft(item.at.repo, parent, into, f"{parent}/{into}", files, message)
     store, made = commit(store, Stamp(by.user, now), draft)
     store, told = merged(store, made.author, item, made)
     login = store.users[by.user].login
@@ -83,18 +80,18 @@ def merge_pull(store: Store, by: By, item: Issue, now: Instant) -> Change:
 def merged(
     store: Store, stamp: Stamp, item: Issue, made: Commit
 ) -> tuple[Store, tuple[Happening, ...]]:
-    """The default branch goes on to ``made``, which has the files of the pull request."""
-    repo, now = item.at.repo, stamp.at
-    before, made = tip(store, repo), replace(made, branch=MAIN, pull=item.at)
+    """The base goes on to ``made``, which has the files of the pull request."""
+    base, now = Ref(item.at.repo, branch_of(item).into), stamp.at
+    carriers = () if base.name == MAIN else store.open_from(base)
+    made = replace(made, branch=base.name, pull=(*carriers, item)[0].at)
     after = replace(
         item, open=False, closed_at=now, closed_by=stamp.by, merged_at=now, updated_at=now,
         branch=replace(branch_of(item), merged=made.sha),
     )  # fmt: skip
-    store = replace(
-        store, commits=store.commits.set(made.sha, made), tips=store.tips.set(repo, made.sha)
-    ).with_issue(after)
+    store = replace(store, commits=store.commits.set(made.sha, made)).with_issue(after)
     told = about_item(store, after, "closed", stamp.by)
-    return store, (*told, *_pushed(store, MAIN, before, made))
+    store, pushed = _moved(store, base, made)
+    return store, (*told, *pushed)
 
 
 def brought(store: Store, item: Issue) -> Files:

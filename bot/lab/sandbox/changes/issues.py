@@ -2,11 +2,11 @@
 
 from dataclasses import dataclass, field, replace
 
+from bot.lab.sandbox.branches import NewBranch, aimed, with_branch
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind
 from bot.lab.sandbox.changes.tell import about, about_item
-from bot.lab.sandbox.commits import Files, with_branch
 from bot.lab.sandbox.records import BODY_LIMIT, Issue, Repository, StateReason
-from bot.lab.sandbox.refusal import invalid
+from bot.lab.sandbox.refusal import invalid, unfit
 from bot.lab.sandbox.shapes.issue import issue
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import repository
@@ -16,7 +16,7 @@ from bot.vocabulary import Instant, IssueId, ItemKind, RepoId
 
 @dataclass(frozen=True, slots=True)
 class NewItem:
-    """``number`` is set only if a story asks for one; labels must exist. Only a pull request has ``files``."""
+    """``number`` is set only if a story asks for one; labels must exist. Only a pull request has a ``branch``."""
 
     repo: RepoId
     title: str
@@ -24,8 +24,7 @@ class NewItem:
     kind: ItemKind = ItemKind.ISSUE
     number: int | None = None
     labels: tuple[int, ...] = ()
-    files: Files = field(default_factory=dict)
-    fork: bool = False
+    branch: NewBranch = field(default_factory=NewBranch)
 
 
 def _effect(kind: EffectKind, item: Issue, content: str, by: str) -> Effect:
@@ -51,7 +50,7 @@ def open_item(store: Store, by: By, draft: NewItem, now: Instant) -> Change:
         labels=draft.labels, via_app=by.app,
     )  # fmt: skip
     if item.kind is ItemKind.PULL_REQUEST:
-        store, item = with_branch(store, item, draft.files, fork=draft.fork)
+        store, item = with_branch(store, item, draft.branch)
     store = store.with_issue(item)
     effect = _effect("issue-opened", item, item.body or "", store.users[by.user].login)
     return Change(store, effect, about_item(store, item, "opened", by.user))
@@ -79,6 +78,22 @@ def edit_item(
     return Change(store, effect, about_item(store, after, "edited", by.user, {"changes": changes}))
 
 
+def change_base(store: Store, by: By, item: Issue, now: Instant, into: str) -> Change:
+    """There is no event if that is the base already."""
+    before = item.branch
+    if before is None:
+        raise unfit("Issue", "Only a pull request has a base")
+    effect = _effect("issue-edited", item, item.body or "", store.users[by.user].login)
+    if into == before.into:
+        return Change(store, effect)
+    if not item.open:
+        raise unfit("PullRequest", "Cannot change the base branch of a closed pull request.")
+    after = replace(item, branch=aimed(store, item, before, into), updated_at=now)
+    store = store.with_issue(after)
+    changes = {"base": {"ref": {"from": before.into}, "sha": {"from": before.base}}}
+    return Change(store, effect, about_item(store, after, "edited", by.user, {"changes": changes}))
+
+
 def close_item(store: Store, by: By, item: Issue, now: Instant, reason: StateReason) -> Change:
     told = reason if item.kind is ItemKind.ISSUE else None
     effect = _effect("issue-closed", item, told or "", store.users[by.user].login)
@@ -97,6 +112,8 @@ def reopen_item(store: Store, by: By, item: Issue, now: Instant) -> Change:
         return Change(store, effect)
     told: StateReason | None = "reopened" if item.kind is ItemKind.ISSUE else None
     after = replace(item, open=True, reason=told, closed_at=None, closed_by=None, updated_at=now)
+    if item.branch is not None:
+        after = replace(after, branch=aimed(store, item, item.branch, item.branch.into))
     store = store.with_issue(after)
     return Change(store, effect, about_item(store, after, "reopened", by.user))
 

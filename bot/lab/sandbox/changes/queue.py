@@ -9,7 +9,7 @@ from bot.lab.sandbox.check_records import Queued
 from bot.lab.sandbox.commits import MAIN, Draft, commit, tip
 from bot.lab.sandbox.merging import check_mergeable, missing
 from bot.lab.sandbox.records import Issue, Stamp
-from bot.lab.sandbox.refusal import invalid
+from bot.lab.sandbox.refusal import invalid, unfit
 from bot.lab.sandbox.shapes.commit import commit as commit_shape
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.lab.sandbox.store import Store
@@ -28,7 +28,9 @@ def add(store: Store, by: By, item: Issue) -> Change:
     queue, head = store.queues.get(item.at.repo, ()), branch_of(item).head
     if not item.open or any(one.pull == item.at for one in queue):
         raise invalid("PullRequest", "state")
-    check_mergeable(store, item.at.repo, head)
+    if branch_of(item).into != MAIN:
+        raise unfit("PullRequest", f"Only {MAIN} has a merge queue")
+    check_mergeable(store, branch_of(item))
     return _changed(store, by, item, (*queue, Queued(item.at, head, by.user)))
 
 
@@ -62,7 +64,7 @@ def _settled(store: Store, repo: RepoId, now: Instant) -> tuple[Store, tuple[Hap
     base = tip(store, repo)
     for one in store.queues[repo]:
         item = store.issues.get(one.pull)
-        if item is None or not item.open or one.given_up or branch_of(item).head != one.head:
+        if item is None or not _stays(one, item):
             told += _told(store, one, "destroyed", "dequeued")
             continue
         if one.base != base:
@@ -80,6 +82,11 @@ def _settled(store: Store, repo: RepoId, now: Instant) -> tuple[Store, tuple[Hap
             told += (*more, *_told(store, one, "destroyed", "merged"))
             base = one.group
     return replace(store, queues=store.queues.set(repo, tuple(kept))), told
+
+
+def _stays(one: Queued, item: Issue) -> bool:
+    branch = branch_of(item)
+    return item.open and not one.given_up and (branch.head, branch.into) == (one.head, MAIN)
 
 
 def _built(store: Store, one: Queued, item: Issue, base: str, now: Instant) -> tuple[Store, Queued]:

@@ -32,6 +32,16 @@ def selects(call: Call) -> Filter:
     return lambda item: all(one(item) for one in filters)
 
 
+def between(call: Call, item: Issue) -> bool:
+    """Whether it is a pull request with the ``base`` and ``head`` of the query. GitHub ignores a head without owner."""
+    branch = item.branch
+    if branch is None or (call.query.get("base") or branch.into) != branch.into:
+        return False
+    login, colon, name = call.query.get("head", "").partition(":")
+    owner = call.listed.users[branch.ref.fork or call.repo.owner]
+    return not colon or (login.casefold(), name) == (owner.login.casefold(), branch.ref.name)
+
+
 def _labels(call: Call) -> Filter:
     """Issues with all of them."""
     names = [name.strip() for name in call.query.get("labels", "").split(",") if name.strip()]

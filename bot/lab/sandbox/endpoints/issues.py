@@ -3,16 +3,17 @@
 from collections.abc import Callable
 from dataclasses import replace
 
+from bot.lab.sandbox.branches import NewBranch
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes.assignees import assignable, set_assignees
 from bot.lab.sandbox.changes.change import Change
 from bot.lab.sandbox.changes.issues import NewItem, close_item, edit_item, open_item, reopen_item
 from bot.lab.sandbox.changes.marks import set_labels
-from bot.lab.sandbox.endpoints.issue_filter import selects
+from bot.lab.sandbox.endpoints.issue_filter import between, selects
 from bot.lab.sandbox.endpoints.listing import Keys, ordered
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.records import CLOSED_AS, Issue, StateReason
-from bot.lab.sandbox.refusal import invalid, not_found
+from bot.lab.sandbox.refusal import invalid, not_found, unfit
 from bot.lab.sandbox.shapes.issue import closer
 from bot.lab.sandbox.shapes.issue import issue as shape
 from bot.lab.sandbox.shapes.pull import listed_pull, pull_request
@@ -36,7 +37,7 @@ def list_pulls(call: Call) -> Outcome:
     """Newest first, but in any other order the least comes first."""
     wanted = selects(call)
     items = call.listed.issues_in(call.repo.id)
-    found = [item for item in items if item.kind is ItemKind.PULL_REQUEST and wanted(item)]
+    found = [item for item in items if between(call, item) and wanted(item)]
     direction = "desc" if call.query.get("sort", "created") == "created" else "asc"
     found = ordered(call, found, _keys(call, "popularity"), direction)
     return paged(call, found, lambda item: listed_pull(call.listed, item))
@@ -69,10 +70,41 @@ def pull_at(call: Call) -> Issue:
 
 
 def create_issue(call: Call) -> Outcome:
-    draft = NewItem(call.repo.id, _title(call) or "", _body(call, None))
-    made = open_item(call.store, call.by, draft, call.now)
-    item = next(one for one in made.store.issues.values() if one.id == made.effect.id)
+    made, item = _opened(call, NewItem(call.repo.id, _title(call) or "", _body(call, None)))
     return _after(made, item, _marks(call), 201, made)
+
+
+def create_pull(call: Call) -> Outcome:
+    fork, head = _head(call)
+    base, draft = call.text("base", "PullRequest"), call.body.get("draft", False)
+    if not isinstance(draft, bool):
+        raise invalid("PullRequest", "draft")
+    new = NewItem(
+        call.repo.id, _title(call) or "", _body(call, None), ItemKind.PULL_REQUEST,
+        branch=NewBranch({}, head, base, fork, draft),
+    )  # fmt: skip
+    made, item = _opened(call, new)
+    return changed(made, 201, pull_request(made.store, item))
+
+
+def _opened(call: Call, new: NewItem) -> tuple[Change, Issue]:
+    made = open_item(call.store, call.by, new, call.now)
+    return made, made.store.issues[made.store.places[made.effect.id]]
+
+
+def _head(call: Call) -> tuple[UserId | None, str]:
+    """The owner of the fork, if any, and the name of the branch. The caller must be able to write there."""
+    login, colon, name = call.text("head", "PullRequest").rpartition(":")
+    owner = call.store.user_named(login) if colon else call.store.users[call.repo.owner]
+    if owner is None:
+        raise invalid("PullRequest", "head")
+    if owner.id == call.repo.owner:
+        if not call.covers(Permission.WRITE):
+            raise unfit("PullRequest", "must be a collaborator")
+        return None, name
+    if owner.id != call.by.user:
+        raise invalid("PullRequest", "head")
+    return owner.id, name
 
 
 def update_issue(call: Call) -> Outcome:

@@ -51,10 +51,15 @@ def list_rules(call: Call) -> Outcome:
 
 
 def list_of_commit(call: Call) -> Outcome:
-    """The pull request that brought a commit, unless it was closed without merging."""
+    """The pull request that brought a commit, unless it was closed without merging, and the one whose merge made it."""
     one = found(call.store, call.repo, call.args["sha"])
     if one is None:
         raise Refusal(422, f"No commit found for SHA: {call.args['sha']}")
-    pull = None if one.pull is None else call.store.issues.get(one.pull)
-    seen = [] if pull is None or (not pull.open and pull.merged_at is None) else [pull]
+    seen = [
+        pull
+        for pull in sorted(call.store.issues_in(call.repo.id), key=lambda item: item.at.number)
+        if pull.branch is not None
+        and (pull.open or pull.merged_at is not None)
+        and (pull.at == one.pull or one.sha in (pull.branch.head, pull.branch.merged))
+    ]
     return paged(call, seen, lambda item: listed_pull(call.store, item))

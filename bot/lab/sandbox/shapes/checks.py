@@ -27,10 +27,11 @@ def pull_of(store: Store, sha: str) -> Issue | None:
 
 
 def pulls_of(store: Store, sha: str) -> list[Json]:
-    """``pull_requests``: the open one with this commit, unless it comes from a fork."""
+    """``pull_requests``: the open ones of the branch with this commit, unless they come from a fork."""
     pull = pull_of(store, sha)
-    own = pull is not None and pull.open and pull.branch is not None and not pull.branch.fork
-    return [brief_pull(store, pull)] if pull is not None and own else []
+    if pull is None or pull.branch is None or pull.branch.fork or pull.branch.merged == sha:
+        return []
+    return [brief_pull(store, one) for one in store.open_from(pull.branch.ref)]
 
 
 def branch_name(store: Store, sha: str) -> str | None:

@@ -88,7 +88,7 @@ def issue(store: Store, one: Issue) -> Json:
         "performed_via_github_app": integration_in_a_thread(store) if one.via_app else None,
     }
     if one.kind is ItemKind.PULL_REQUEST:
-        shown["draft"] = False
+        shown["draft"] = one.branch is not None and one.branch.draft
         shown["pull_request"] = {
             "url": f"{api}/pulls/{one.at.number}",
             "html_url": shown["html_url"],

@@ -1,12 +1,12 @@
-"""Pull requests and their files. Their branches are named after the number."""
+"""Pull requests and their files."""
 
 from dataclasses import replace
 from urllib.parse import quote
 
 from bot.errors import BrokenInvariant
 from bot.lab.sandbox.clockface import iso_or_none
-from bot.lab.sandbox.commits import MAIN, blob, changes, name_of
-from bot.lab.sandbox.merging import missing
+from bot.lab.sandbox.commits import blob, changes
+from bot.lab.sandbox.merging import missing_on
 from bot.lab.sandbox.records import Branch, Issue, Repository
 from bot.lab.sandbox.shapes.issue import issue, page_of
 from bot.lab.sandbox.shapes.json import Json
@@ -16,7 +16,7 @@ from bot.lab.sandbox.store import Store
 from bot.vocabulary import RepoId
 
 FORKS = 1_000_000_000
-"""The id of a fork is made from those of its author and of the repository."""
+"""The id of a fork is made from those of its owner and of the repository."""
 _AS_ISSUE = (
     "id", "number", "state", "locked", "title", "user", "body", "labels", "milestone", "assignee",
     "assignees", "active_lock_reason", "created_at", "updated_at", "closed_at", "html_url",
@@ -36,9 +36,9 @@ def branch_of(one: Issue) -> Branch:
 
 
 def fork_of(store: Store, one: Issue) -> Repository:
-    """The author's copy of the repository. Only pull requests lead there."""
-    repo = store.repositories[one.at.repo]
-    return replace(repo, id=RepoId(repo.id + FORKS * one.author), owner=one.author)
+    """The copy of the repository that has the head. Only pull requests lead there."""
+    repo, owner = store.repositories[one.at.repo], branch_of(one).ref.fork or one.author
+    return replace(repo, id=RepoId(repo.id + FORKS * owner), owner=owner)
 
 
 def _side(store: Store, repo: Repository, ref: str, sha: str) -> Json:
@@ -55,7 +55,7 @@ def _side(store: Store, repo: Repository, ref: str, sha: str) -> Json:
 def head(store: Store, one: Issue) -> Json:
     branch = branch_of(one)
     repo = fork_of(store, one) if branch.fork else store.repositories[one.at.repo]
-    shown = _side(store, repo, name_of(one), branch.head)
+    shown = _side(store, repo, branch.ref.name, branch.head)
     shown["repo"]["fork"] = branch.fork
     return shown
 
@@ -69,8 +69,8 @@ def brief_pull(store: Store, one: Issue) -> Json:
         "id": one.id,
         "number": one.at.number,
         "url": f"{api}/pulls/{one.at.number}",
-        "head": {"ref": name_of(one), "sha": branch.head, "repo": home},
-        "base": {"ref": MAIN, "sha": branch.base, "repo": home},
+        "head": {"ref": branch.ref.name, "sha": branch.head, "repo": home},
+        "base": {"ref": branch.into, "sha": branch.base, "repo": home},
     }
 
 
@@ -131,7 +131,7 @@ def pull_request(store: Store, one: Issue) -> Json:
             "patch_url": f"{page}.patch",
             "comments": seen["comments"],
             "head": head(store, one),
-            "base": _side(store, store.repositories[one.at.repo], MAIN, branch.base),
+            "base": _side(store, store.repositories[one.at.repo], branch.into, branch.base),
             "_links": {name: {"href": to} for name, to in links.items()},
             "auto_merge": None,
             "requested_reviewers": [],
@@ -153,7 +153,9 @@ def pull_request(store: Store, one: Issue) -> Json:
 def _merge_state(store: Store, one: Issue) -> str:
     if one.merged_at is not None:
         return "unknown"
-    return "blocked" if missing(store, one.at.repo, branch_of(one).head) else "clean"
+    if branch_of(one).draft:
+        return "draft"
+    return "blocked" if missing_on(store, branch_of(one)) else "clean"
 
 
 def listed_pull(store: Store, one: Issue) -> Json:
