@@ -84,6 +84,28 @@ def test_the_public_elsewhere_is_read_but_not_written(client: Client) -> None:
     assert "issues=write" in refused.headers["x-accepted-github-permissions"]
 
 
+def test_the_public_elsewhere_is_asked_again_until_it_is_private(client: Client) -> None:
+    me, world, there = client.signed_in(), client.world, RepoName("elsewhere", "Open")
+    world.act(acts.OpenPull("stranger", there, "Mend"), START)
+    paths = [f"/repos/{there}{rest}" for rest in ("", "/issues/2", "/pulls/2", "/pulls")]
+    tags = {path: me.call("GET", path).headers["etag"] for path in paths}
+
+    def asked_again() -> set[int]:
+        return {
+            Client(world, START, me.token, {"if-none-match": tag}).status("GET", path)
+            for path, tag in tags.items()
+        }
+
+    assert asked_again() == {304}
+    assert me.status("POST", paths[-1], {"title": "New", "head": "new", "base": "main"}) == 403
+    assert me.status("PATCH", paths[1], {"state": "closed"}) == 403
+    world.act(acts.MergePull("elsewhere", there, 2), START)
+    assert asked_again() == {200}
+    world.act(acts.ChangeVisibility("elsewhere", there, Visibility.PRIVATE), START)
+    assert asked_again() == {404}
+    assert world.due_webhooks(START) == []
+
+
 def test_a_token_with_less_may_do_less(client: Client) -> None:
     reader, path = (
         client.signed_in(permissions={"issues": "read"}),

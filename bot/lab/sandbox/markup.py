@@ -5,7 +5,7 @@ everything else is shown as text. Mermaid graphs are drawn here.
 """
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from typing import Any
 
@@ -27,6 +27,7 @@ _LINKED = re.compile(
     r"|(?<![\w/#&])(?:(?:(?P<owner>[A-Za-z0-9-]{1,39})/)?(?P<repo>[A-Za-z0-9._-]{1,100}))?"
     r"#(?P<number>[0-9]{1,9})\b"
 )
+_NO_PROSE = re.compile(r"<!--.*?(?:-->|\Z)|<(code|pre)\b.*?(?:</\1>|\Z)", re.DOTALL | re.IGNORECASE)
 _TASK = re.compile(r"\[( |x|X)\] ")
 
 
@@ -39,6 +40,26 @@ def addresses(text: str, resolve: Resolve) -> list[str]:
     blocks = _reader().parse(text, {"resolve": resolve})
     inline = (child for block in blocks for child in block.children or ())
     return [str(one.attrs["href"]) for one in inline if one.type == "link_open"]
+
+
+def prose(text: str) -> str:
+    """The words of a text, with each link as its address. Code and comments become line breaks."""
+    blocks = _reader().parse(text, {"resolve": lambda *_: None})
+    return _NO_PROSE.sub("\n", "\n".join("".join(_words(block)) for block in blocks))
+
+
+def _words(block: Token) -> Iterator[str]:
+    linked = False
+    for one in block.children or (block,):
+        if one.type == "link_open":
+            linked = True
+            yield str(one.attrs["href"])
+        elif linked:
+            linked = one.type != "link_close"
+        elif one.type in ("text", "html_inline", "html_block"):
+            yield one.content
+        elif not one.nesting:
+            yield "\n"
 
 
 @cache

@@ -18,7 +18,15 @@ from bot.lab.sandbox.changes import (
 from bot.lab.sandbox.changes.change import By, Change
 from bot.lab.sandbox.coding import contents, on_code
 from bot.lab.sandbox.permits import allow
-from bot.lab.sandbox.records import Installation, Issue, Repository, StateReason, Target, User
+from bot.lab.sandbox.records import (
+    CLOSED_AS,
+    Installation,
+    Issue,
+    Repository,
+    StateReason,
+    Target,
+    User,
+)
 from bot.lab.sandbox.refusal import Refusal, not_found
 from bot.lab.sandbox.rights import role_of
 from bot.lab.sandbox.store import Store
@@ -162,8 +170,7 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
         case acts.EditIssue():
             return _edit(store, by, item, act, now)
         case acts.CloseIssue():
-            reason: StateReason = "completed" if act.completed else "not_planned"
-            return issues.close_item(store, by, item, now, reason)
+            return issues.close_item(store, by, item, now, _reason(act))
         case acts.ReopenIssue():
             return issues.reopen_item(store, by, item, now)
         case acts.MergePull():
@@ -221,6 +228,14 @@ def _issue(store: Store, user: User, at: IssueRef) -> Issue:
     if item is None or hidden or item.kind is not ItemKind.ISSUE:
         raise not_found()
     return item
+
+
+def _reason(act: acts.CloseIssue) -> StateReason:
+    if act.reason is None:
+        return "completed" if act.completed else "not_planned"
+    if act.reason not in CLOSED_AS:
+        raise Refusal(422, f"the reason must be one of {', '.join(CLOSED_AS)}")
+    return act.reason
 
 
 def _edit(store: Store, by: By, item: Issue, act: acts.EditIssue, now: Instant) -> Change:

@@ -212,7 +212,7 @@ def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
         case "edit":
             made = acts.EditIssue(by, repo, number, **given)
         case "close":
-            made = acts.CloseIssue(by, repo, number, given.get("completed", True))
+            made = acts.CloseIssue(by, repo, number, **given)
         case "push":
             made = acts.Push(by, repo, number, given.get("files", {}))
         case "rerun":

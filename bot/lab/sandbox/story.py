@@ -18,6 +18,7 @@ from bot.config.yaml_fault import A_COMMENT, lost_number
 from bot.errors import Misconfigured
 from bot.lab.sandbox.check_records import CONCLUSIONS
 from bot.lab.sandbox.ecosystem import Ecosystem, read_ecosystem
+from bot.lab.sandbox.records import CLOSED_AS
 from bot.lab.sandbox.repetition import each
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.table import Table, table_of
@@ -25,7 +26,12 @@ from bot.record.session import NoteKind, Strategy
 from bot.vocabulary import ROLES, Instant, Relation, Visibility
 
 Fields = Mapping[str, Any]
-_CHOICES = {"conclusion": CONCLUSIONS, "content": CONTENTS, "strategy": tuple(Strategy)}
+_CHOICES = {
+    "conclusion": CONCLUSIONS,
+    "content": CONTENTS,
+    "reason": CLOSED_AS,
+    "strategy": tuple(Strategy),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +92,7 @@ VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "unpin": ((), ()),
     "react": (("content",), ()),
     "unreact": (("content",), ()),
-    "close": ((), ("completed",)),
+    "close": ((), ("completed", "reason")),
     "reopen": ((), ()),
     "merge": ((), ()),
     "push": ((), ("files",)),

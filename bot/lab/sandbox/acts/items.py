@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 
 from bot.lab.sandbox.acts.code import Texts
 from bot.lab.sandbox.commits import MAIN
+from bot.lab.sandbox.records import StateReason
 from bot.vocabulary import CommentId, IssueRef, RepoName
 
 
@@ -107,12 +108,13 @@ class EditIssue:
 
 @dataclass(frozen=True, slots=True)
 class CloseIssue:
-    """Also closes a pull request without merging it."""
+    """Also closes a pull request without merging it. A ``reason``, in GitHub's words, overrides ``completed``."""
 
     by: str
     repo: RepoName
     number: int
     completed: bool = True
+    reason: StateReason | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
+from bot.lab.sandbox.changes.closing import close_named
 from bot.lab.sandbox.changes.tell import about, about_item
 from bot.lab.sandbox.commits import MAIN, Draft, Files, changes, commit, tip, tip_of
 from bot.lab.sandbox.merging import check_mergeable
@@ -91,7 +92,8 @@ def merged(
     store = replace(store, commits=store.commits.set(made.sha, made)).with_issue(after)
     told = about_item(store, after, "closed", stamp.by)
     store, pushed = _moved(store, base, made)
-    return store, (*told, *pushed)
+    store, closed = close_named(store, stamp, after) if base.name == MAIN else (store, ())
+    return store, (*told, *pushed, *closed)
 
 
 def brought(store: Store, item: Issue) -> Files:
