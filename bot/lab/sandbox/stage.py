@@ -210,9 +210,11 @@ def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
         case "review" | "review-comment" as verb:
             made = acts.Review(by, repo, number, given["body"], verb == "review-comment")
         case "edit":
-            made = acts.EditIssue(by, repo, number, **given)
+            made = acts.EditIssue(by, repo, number, *map(given.get, ("title", "body", "base")))
         case "close":
-            made = acts.CloseIssue(by, repo, number, **given)
+            made = acts.CloseIssue(
+                by, repo, number, given.get("completed", True), given.get("reason")
+            )
         case "push":
             made = acts.Push(by, repo, number, given.get("files", {}))
         case "rerun":
