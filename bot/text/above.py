@@ -5,6 +5,8 @@ from dataclasses import dataclass
 
 from bot.text import clauses
 from bot.text.document import Block, Line
+from bot.text.groups import ONE_OF
+from bot.text.phrases import VAGUE
 from bot.text.relations import Grammar, RelationWord
 from bot.text.tokens import tokens
 from bot.vocabulary import Relation
@@ -12,9 +14,18 @@ from bot.vocabulary import Relation
 LONGEST_LABEL = 120
 """Code points of a line that may be a label, at most."""
 
-
+_ONE_OF = re.compile(rf"{ONE_OF}|\beither\b", re.IGNORECASE)
 _COUNTED = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
 """The beginning of a list entry that Markdown does not recognise."""
+
+
+@dataclass(frozen=True, slots=True)
+class Over:
+    """What a label says of the entries below it. ``either``: not 0 if one of them is enough."""
+
+    word: RelationWord
+    vague: bool = False
+    either: int = 0
 
 
 @dataclass(slots=True)
@@ -22,12 +33,12 @@ class Above:
     """The label above the lines, which are passed in one after the other."""
 
     grammar: Grammar
-    _heading: RelationWord | None = None
-    _line: tuple[int, RelationWord | None] | None = None
+    _heading: Over | None = None
+    _line: tuple[int, Over | None] | None = None
     """The depth of the line before a list, and what it says."""
     _end: int = -9
 
-    def over(self, line: Line, source: str, named: bool) -> RelationWord | None:
+    def over(self, line: Line, source: str, named: bool) -> Over | None:
         """What is said of the item that begins ``line``. ``named``: the line names items."""
         if line.block is Block.HEADING:
             self._heading, self._line = None if named else self._label(line), None
@@ -48,12 +59,16 @@ class Above:
             return None
         return self.label()
 
-    def label(self) -> RelationWord | None:
+    def label(self) -> Over | None:
         """What is said of the items of a table at this place."""
         return self._line[1] if self._line is not None else self._heading
 
-    def _label(self, line: Line) -> RelationWord | None:
+    def _label(self, line: Line) -> Over | None:
         if len(line.text) > LONGEST_LABEL:
             return None
-        word = clauses.label(tokens(line.text), self.grammar)
-        return None if word is None or word.relation is Relation.CLOSES else word
+        words = tokens(line.text)
+        word = clauses.label(words, self.grammar)
+        if word is None or word.relation is Relation.CLOSES:
+            return None
+        vague = any(one.word in VAGUE for one in words)
+        return Over(word, vague, line.start + 1 if _ONE_OF.search(line.text) else 0)

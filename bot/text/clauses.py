@@ -12,7 +12,7 @@ from bot.text import constructions
 from bot.text.misspelt import meant
 from bot.text.phrases import LABELS, LONGEST, PHRASES
 from bot.text.relations import Grammar, RelationWord, default_words
-from bot.text.tokens import ITEM, NEW_LINE, Token
+from bot.text.tokens import ITEM, NEW_LINE, Naming, Token
 from bot.text.word_lists import (
     ARTICLES,
     ASIDE,
@@ -42,6 +42,17 @@ from bot.vocabulary import Relation
 REACH = 40
 """Words on either side of the items that may say something of them."""
 
+_NO_ITEM = (Naming.LOOKALIKE, Naming.ADDRESS)
+"""Such a word is like any other noun, unless something is said of it."""
+_ONE_OF = {
+    ("one", "of"),
+    ("of", "these"),
+    ("un", "de"),
+    ("une", "de"),
+    ("un", "des"),
+    ("une", "des"),
+}
+_CHOICE = frozenset(("one", "either", "least", "l", "de", "des", "ces", "suivants", "suivantes"))
 _PARTS = RelationWord(Relation.PART_OF, inverse=True)
 _DATA = (Relation.FEEDS, Relation.USES, Relation.INTEGRATES, Relation.COORDINATES)
 """May be said of whatever an item is about: ``the new table feeds #3``."""
@@ -49,10 +60,11 @@ _DATA = (Relation.FEEDS, Relation.USES, Relation.INTEGRATES, Relation.COORDINATE
 
 @dataclass(frozen=True, slots=True)
 class Stated:
-    """``begin``: where the words that say so start in the line."""
+    """``begin``: where the words that say so start in the line. ``sure``: a statement, and no guess."""
 
     word: RelationWord
     begin: int
+    sure: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +78,7 @@ class _Phrase:
 
 def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
     """What is said of each :data:`ITEM` of a line, in order; ``None`` if it is only named."""
+    words = [*words]
     same = _is_same_and_closed(words)
     first, told = 0, False
     for last in range(len(words) + 1):
@@ -79,7 +92,10 @@ def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
                 found = _stated(before, behind, grammar, asked=asked, told=told)
                 if found is None and same:
                     found = Stated(RelationWord(Relation.DUPLICATES), words[at].begin)
-                told = found is not None
+                if found is None and words[at].naming in _NO_ITEM:
+                    words[at] = Token("x", words[at].begin, words[at].end)
+                else:
+                    told = found is not None
                 yield found
         first = last + 1
 
@@ -115,7 +131,7 @@ def label(words: Sequence[Token], grammar: Grammar) -> RelationWord | None:
     while word is None and said:
         word = _label(said, grammar)
         last = said.pop()
-        if last not in ASIDE | ITEM_NOUNS | ENDS | {"one"} and not last.isdigit():
+        if last not in ASIDE | ITEM_NOUNS | ENDS | _CHOICE and not last.isdigit():
             break
     return word
 
@@ -162,7 +178,9 @@ def _phrase(said: Sequence[str], grammar: Grammar) -> _Phrase | None:
         found = _ending(said, end, grammar)
         if found is not None:
             return found
-        if not end or said[end - 1] not in FILLERS:
+        if tuple(said[max(0, end - 2) : end]) in _ONE_OF:
+            end -= 1
+        elif not end or said[end - 1] not in FILLERS:
             return _over_noun(said) or _over_colon(said, grammar) or _misspelt(said)
         end -= 1
 

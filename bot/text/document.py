@@ -113,3 +113,5 @@ class Document:
     lines: tuple[Line, ...]
     read_to: int
     """Code points that were read; less than ``len(source)`` if a limit cut off the rest."""
+    notes: tuple[Line, ...] = ()
+    """The lines of alerts, and of a quote that begins the text. In a description they are the author's own words."""

@@ -1,46 +1,32 @@
 """The links that a text states: which items it names, and with which relation.
 
-What a sentence, a label, a heading or a table says of an item is a typed link; every other mention only *relates*.
-There must never be a typed link that nobody meant.
+A *statement* of a sentence, a label, a heading or a table is a typed link. Every other mention only *relates*, with a
+*guess* if its words may mean more. There must never be a typed link that nobody meant.
 """
 
 import re
+from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from bot.text.above import Above
-from bot.text.address import is_addressed, whole_row
-from bot.text.clauses import Stated, stated
+from bot.text.above import Above, Over
+from bot.text.clauses import Stated
 from bot.text.document import Block, Document, Line
-from bot.text.mentions import Mention, Sighting, sightings
+from bot.text.groups import Group, Named, named
+from bot.text.mentions import Mention, Sighting, read_reference
 from bot.text.outline import Outline
+from bot.text.phrases import NEEDS
 from bot.text.reader import read
 from bot.text.relations import Grammar, RelationWord
-from bot.text.tables import Cell, noted
-from bot.text.tokens import ITEM, NEW_LINE, Token, tokens
+from bot.text.statements import Told, told
+from bot.text.tables import Cell, noted, tables_of
+from bot.text.trailers import Trailer, of_row, trailers
 from bot.vocabulary import Relation
 
 EVIDENCE_LIMIT = 120
 """Code points of the words that prove a claim, at most."""
 
-_AND = re.compile(
-    r"(?:\s*\([^()]{0,200}\))?[\s,;&+/-]*(?:(?:and|et|or|ou)\s+)?"
-    r"(?:(?:also|on|by|for|de|par|pr|the)\s+){0,2}",
-    re.IGNORECASE,
-)
-"""What may be between two items of one list: ``#3 (the first), #4 and #5``."""
-_EACH = re.compile(
-    r"\s*(?:(?:for|pour|:)\s[^.;#()]{1,60}|\([^()]{1,60}\))[,;&\s]\s*(?:(?:and|et)\s+)?",
-    re.IGNORECASE,
-)
-"""The same if each has a remark: ``#3 for the server and #4 for the app``."""
-_SUBJECT = re.compile(
-    r"\s+(?:is|isn['’]t|has|hasn['’]t|was|explains|describes|covers|shows|needs|does|adds|tracks|contains|lists"
-    r"|est|n['’]est|a|explique|décrit|couvre|contient)\b",
-    re.IGNORECASE,
-)
-"""A verb after an item, in the singular."""
 _KEYWORD = re.compile(
     r"(?<![\w-])(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?)\s*:?\s*\Z", re.IGNORECASE
 )
@@ -90,30 +76,33 @@ class Said:
     unread: tuple[Unread, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class _Named:
-    """A line that names items. Each of ``groups`` is one list of items, and one word of ``words``."""
-
-    line: Line
-    groups: Sequence[Sequence[Sighting]]
-    words: Sequence[Token]
-
-
 def find_links(
     source: str | Document, grammar: Grammar, outline: Outline | None = None
 ) -> tuple[Claim, ...]:
-    """The claims of a text in order, one for each relation to each target.
+    """Only the claims of :func:`read_links`."""
+    return read_links(read(source) if isinstance(source, str) else source, grammar, outline).claims
 
-    A plain mention of an item is left out if the same text states a typed link to it. Lines that address the bot claim
-    nothing. The caller must check whether a target is the item itself. ``outline``: of a text that may be a plan.
+
+def read_links(
+    document: Document,
+    grammar: Grammar,
+    outline: Outline | None = None,
+    *,
+    description: bool = False,
+) -> Said:
+    """The claims of a text in order, one for each relation to each target, and the dependencies that name no item.
+
+    A plain mention of an item is left out if the same text has a guess about it, and a guess if it has a statement.
+    Lines that address the bot claim nothing. The caller must check whether a target is the item itself.
+    ``outline``: of a text that may be a plan. ``description``: it is no comment, so its author's notes count.
     """
-    document = read(source) if isinstance(source, str) else source
-    claims = _read(document, grammar)
-    return _distinct(_in_plan(claims, outline) if outline else claims)
-
-
-def read_links(document: Document, grammar: Grammar, outline: Outline | None = None) -> Said:
-    return Said(find_links(document, grammar, outline))
+    lines = document.lines
+    if description and document.notes:
+        lines = tuple(sorted((*lines, *document.notes), key=lambda line: line.start))
+    found = [*_read(lines, document.source, grammar)]
+    claims = (one for one in found if isinstance(one, Claim))
+    unread = tuple(one for one in found if isinstance(one, Unread))
+    return Said(_distinct(_in_plan(claims, outline) if outline else claims), unread)
 
 
 def _in_plan(claims: Iterator[Claim], outline: Outline) -> Iterator[Claim]:
@@ -139,127 +128,115 @@ def in_pull_request(claims: Sequence[Claim]) -> tuple[Claim, ...]:
 
 def _closing(claim: Claim) -> Claim:
     if claim.keyword:
-        return replace(claim, relation=Relation.CLOSES, inverse=False, keyword=False)
+        return Claim(
+            Relation.CLOSES, False, claim.mention, claim.start, claim.end, listed=claim.listed
+        )
     if claim.listed:
-        return replace(claim, relation=Relation.RELATES, inverse=False)
+        return replace(claim, relation=Relation.RELATES, inverse=False, guess=None, either=0)
     return claim
 
 
 def _distinct(found: Iterator[Claim]) -> tuple[Claim, ...]:
-    claims: dict[tuple[Relation, bool, bool, tuple[str, str, int]], Claim] = {}
+    claims: dict[object, Claim] = {}
+    surest: dict[object, int] = {}
     for claim in found:
-        key = (claim.relation, claim.inverse, claim.keyword, claim.mention.folded())
+        target = claim.mention.folded()
+        key = (claim.relation, claim.inverse, claim.keyword, claim.guess, claim.either, target)
         claims.setdefault(key, claim)
-    typed = {target for relation, *_, target in claims if relation is not Relation.RELATES}
+        surest[target] = max(surest.get(target, 0), _sureness(claim))
     return tuple(
         claim
-        for (relation, *_, target), claim in claims.items()
-        if relation is not Relation.RELATES or target not in typed or claim.keyword
+        for claim in claims.values()
+        if claim.keyword or _sureness(claim) == surest[claim.mention.folded()]
     )
 
 
-def _read(document: Document, grammar: Grammar) -> Iterator[Claim]:
-    source, above = document.source, Above(grammar)
-    for tabled, lines in groupby(document.lines, lambda line: line.block is Block.CELL):
-        all_named = [_named(line, source, grammar) for line in lines]
+def _sureness(claim: Claim) -> int:
+    return 2 if claim.relation is not Relation.RELATES else int(claim.guess is not None)
+
+
+def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Claim | Unread]:
+    above = Above(grammar)
+    for tabled, run in groupby(lines, lambda line: line.block is Block.CELL):
+        all_named = [named(line, source, grammar) for line in run]
         if tabled:
             yield from _of_tables(all_named, source, grammar, above.label())
             continue
-        for named in all_named:
-            over = above.over(named.line, source, named=bool(named.groups))
-            yield from _claims(named, source, grammar, over)
+        for one in all_named:
+            over = above.over(one.line, source, named=bool(one.groups))
+            labels = trailers(one.line, one.groups, source, grammar)
+            yield from _of_line(one, labels, over, source, grammar)
 
 
 def _of_tables(
-    all_named: Sequence[_Named], source: str, grammar: Grammar, over: RelationWord | None
-) -> Iterator[Claim]:
-    of = {named.line.start: named for named in all_named}
-    cells = [Cell(named.line, named.words) for named in all_named]
-    for note in noted(cells, source, grammar, over):
-        named = of[note.cell.line.start]
-        if note.others:
-            yield from (_claim(named.line, one, None) for group in named.groups for one in group)
+    all_named: Sequence[Named], source: str, grammar: Grammar, over: Over | None
+) -> Iterator[Claim | Unread]:
+    of = {one.line.start: one for one in all_named}
+    values = {
+        row[1].start: [*of_row(row[0], row[1], of[row[1].start].groups, grammar)]
+        for table in tables_of([one.line for one in all_named], source)
+        for row in table
+        if len(row) == 2 and (row is not table[0] or of[row[1].start].groups)
+        if row is table[0] or len(table[0]) <= 2
+    }
+    cells = [Cell(one.line, one.words) for one in all_named]
+    above = over.word if over else None
+    notes = {one.cell.line.start: one for one in noted(cells, source, grammar, above)}
+    for start, one in of.items():
+        note, labels = notes.get(start), values.get(start, [])
+        if note is None or not note.others:
+            said = Over(note.word, vague=True) if note and note.word else None
+            yield from _of_line(one, labels, said, source, grammar)
         else:
-            yield from _claims(named, source, grammar, note.word)
+            for group in one.groups:
+                yield from _of_group(one.line, group, Told(None))
 
 
-def _named(line: Line, source: str, grammar: Grammar) -> _Named:
-    seen = sightings(line, source, grammar)
-    if seen and line.opens_paragraph_line() and _is_spoken(line, source, grammar):
-        seen = []
-    groups: list[list[Sighting]] = []
-    reached = 0
-    for sighting in seen:
-        if groups and _AND.fullmatch(line.text, reached, max(reached, sighting.begin)):
-            groups[-1].append(sighting)
-        else:
-            groups.append([sighting])
-        reached = max(reached, sighting.end)
-    groups = [part for group in groups for part in _parted(group, line.text)]
-    spans = [(group[0].begin, max(one.end for one in group)) for group in groups]
-    wanted = groups or line.block is Block.CELL
-    return _Named(line, groups, tokens(line.text, spans, line.breaks(source)) if wanted else ())
+def _of_line(
+    one: Named, labels: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
+) -> Iterator[Claim | Unread]:
+    if one.groups:
+        for group, said in zip(one.groups, told(one, labels, over, source, grammar), strict=True):
+            yield from _of_group(one.line, group, said)
+    begins = [group.begin for group in one.groups]
+    for label in labels:
+        empty = bisect_left(begins, label.begin) == bisect_left(begins, label.end)
+        if empty and not label.none:
+            number = f"#{one.line.text[label.begin : label.end]}"
+            meant = number if read_reference(number, 0, grammar) else None
+            if meant or not label.vague:
+                yield Unread(*one.line.span(label.begin, label.end), shaped=False, meant=meant)
 
 
-def _parted(group: list[Sighting], text: str) -> list[list[Sighting]]:
-    """Two groups if the last item is the subject of what follows: ``blocked by #3, and #4 has the details``."""
-    if len(group) > 1 and _SUBJECT.match(text, group[-1].end):
-        return [group[:-1], group[-1:]]
-    return [group]
+def _of_group(line: Line, group: Group, said: Told) -> Iterator[Claim | Unread]:
+    found = said.stated
+    waits = found is not None and found.sure and found.word == NEEDS
+    either = 0
+    if waits and group.choice:
+        either = said.either or line.span(group.begin, group.begin + 1)[0] + 1
+    elif waits and len(group.members) == 1:
+        either = said.either
+    closing = _KEYWORD.search(line.text, max(0, group.begin - 20), group.begin) is not None
+    for place, one in enumerate(group.members):
+        if isinstance(one, Sighting):
+            claim = _claim(line, one, found, either)
+            yield replace(claim, keyword=not place, listed=place > 0) if closing else claim
+        elif waits and one.likeness >= said.least:
+            yield Unread(*one.span, meant=one.meant)
+        elif one.mention is not None:
+            yield _mentioned(one.mention)
 
 
-def _is_spoken(line: Line, source: str, grammar: Grammar) -> bool:
-    start, end = whole_row(source, line.start)
-    return is_addressed(source[start:end], grammar.slug)
-
-
-def _claims(
-    named: _Named, source: str, grammar: Grammar, over: RelationWord | None
-) -> Iterator[Claim]:
-    """``over``: what a heading or the like says of the item that begins the line."""
-    line, last, reached = named.line, None, 0
-    form = _is_unticked(line, source)
-    for nth, (group, said) in enumerate(
-        zip(named.groups, stated(named.words, grammar), strict=True)
-    ):
-        found = None if form and said is not None and said.begin else said
-        if found is None and over is not None and nth == 0 and _opens(named.words):
-            found = Stated(over, 0)
-        if found is None and last is not None:
-            found = last if _EACH.fullmatch(line.text, reached, group[0].begin) else None
-        last, reached = found, group[-1].end
-        closing = _KEYWORD.search(line.text, max(0, group[0].begin - 20), group[0].begin)
-        for place, sighting in enumerate(group):
-            first = closing is not None and place == 0
-            listed = closing is not None and place > 0
-            yield _claim(line, sighting, found, keyword=first, listed=listed)
-
-
-def _is_unticked(line: Line, source: str) -> bool:
-    """Whether the line follows an empty checkbox, as in a form: then it does not apply."""
-    start, _ = whole_row(source, line.start)
-    return source[start : line.start].rstrip().endswith("[ ]")
-
-
-def _opens(words: Sequence[Token]) -> bool:
-    """Whether there are only signs before the first items."""
-    at = next(nth for nth, word in enumerate(words) if word.word == ITEM)
-    return all(word.word == NEW_LINE or len(word.word) == 1 for word in words[:at])
-
-
-def _claim(
-    line: Line,
-    sighting: Sighting,
-    found: Stated | None,
-    *,
-    keyword: bool = False,
-    listed: bool = False,
-) -> Claim:
-    start, end = sighting.mention.start, sighting.mention.end
-    word = found.word if found is not None else RelationWord(Relation.RELATES)
-    if found is not None and found.begin < sighting.begin:
+def _claim(line: Line, sighting: Sighting, found: Stated | None, either: int) -> Claim:
+    mention = sighting.mention
+    if found is None:
+        return _mentioned(mention)
+    start, word = mention.start, found.word
+    if found.begin < sighting.begin:
         opens = not line.text[: found.begin].strip(" \x02")
         said = line.start if opens else line.span(found.begin, found.begin + 1)[0]
-        start = said if end - said <= EVIDENCE_LIMIT else start
-    end = min(end, start + EVIDENCE_LIMIT)
-    return Claim(word.relation, word.inverse, sighting.mention, start, end, keyword, listed)
+        start = said if mention.end - said <= EVIDENCE_LIMIT else start
+    end = min(mention.end, start + EVIDENCE_LIMIT)
+    if found.sure or word.relation is Relation.RELATES:
+        return Claim(word.relation, word.inverse, mention, start, end, either=either)
+    return Claim(Relation.RELATES, False, mention, start, end, guess=word)

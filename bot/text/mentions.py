@@ -47,6 +47,12 @@ _NUMBER = rf"[1-9][0-9]{{0,9}}(?![\w#{_UNSEEN}]|\.[0-9])"
 _BEFORE = rf"(?<![\w#&@./\\{_UNSEEN}-])"
 _GAP = r"[ \u00a0\u202f]"
 
+KIND = (
+    r"(?i:(?:(?:master|parent|tracking|meta|main|umbrella)[ -])?(?:issue|epic|ticket|pr|mr|pull request|pull|bug)"
+    r"(?: (?:ma[iî]tre(?:sse)?|parente?|principale?))?)"
+)
+"""What an item is called between the name of its repository and its number: ``WAZAA Master Issue #29``."""
+
 _WORDS = re.compile(
     rf"""
       (?P<url> (?<![A-Za-z0-9+.-]) (?:[A-Za-z][A-Za-z0-9+.-]{{1,31}}://|www\.) [^\s<>\x00-\x02]+ )
@@ -65,7 +71,7 @@ _SIGN = re.compile(
     r"#[1-9]|-(?<=[gG][hH]-)[1-9]|/(?:(?<=issues/)|(?<=pull/)|(?<=\\/))[1-9]|&(?:#|sol;)"
 )
 """``#1``, ``GH-1``, ``issues/1`` and ``pull/1``; in the address of a link also with an escape or an entity."""
-_TRAIL = ".,;:!?*_~'\")]}»”’。，"
+TRAIL = ".,;:!?*_~'\")]}»”’。，"
 """Characters that end a sentence, not an address."""
 
 
@@ -144,7 +150,7 @@ def _mention(match: re.Match[str], grammar: Grammar, code: str | None) -> Sighti
     """What one match of ``_WORDS`` names; offsets are those of the matched text."""
     begin, end = match.span()
     if match["url"]:
-        url = match["url"].rstrip(_TRAIL)
+        url = match["url"].rstrip(TRAIL)
         mention = _item(url, begin, begin + len(url), grammar)
         return Sighting(mention, begin, begin + len(url)) if mention else None
     number = int(match["named"] or match["coded"] or match["gh"] or match["here"])

@@ -1,5 +1,8 @@
 """Words with one wrong, missing, added or swapped letter."""
 
+from collections import defaultdict
+from functools import cache
+
 from bot.text.phrases import PHRASES
 from bot.text.relations import RelationWord
 
@@ -9,15 +12,23 @@ _SHORTEST = 9
 
 def meant(written: str) -> RelationWord | None:
     """What ``written`` says if it is a relation's phrase with one such letter: ``bloked by``."""
-    for known, word in PHRASES.items() if len(written) >= _SHORTEST else ():
-        if known[0] == written[0] and len(known) >= _SHORTEST and _is_slip(known, written):
-            return word
-    return None
+    near = _by_length().get((written[:1], len(written)), ()) if len(written) >= _SHORTEST else ()
+    return next((PHRASES[known] for known in near if _is_slip(known, written)), None)
+
+
+@cache
+def _by_length() -> dict[tuple[str, int], list[str]]:
+    """The phrases that words with this first letter and this length may mean."""
+    found = defaultdict[tuple[str, int], list[str]](list)
+    for known in (one for one in PHRASES if len(one) >= _SHORTEST):
+        for length in range(len(known) - 1, len(known) + 2):
+            found[known[0], length].append(known)
+    return found
 
 
 def _is_slip(known: str, written: str) -> bool:
     """Whether ``written`` is ``known`` except for one such letter."""
-    if abs(len(known) - len(written)) > 1:
+    if known[1] != written[1] and known[-1] != written[-1] and known[-2] != written[-2]:
         return False
     pairs = zip(known, written, strict=False)
     at = next(

@@ -14,6 +14,8 @@ from bot.vocabulary import Relation
 LONGEST = 5
 """Words of a phrase, at most."""
 
+NEEDS = RelationWord(Relation.DEPENDS_ON)
+
 Rows = tuple[tuple[Relation, bool, str], ...]
 
 
@@ -195,3 +197,13 @@ LABELS = _table(
     )
 )
 """Words that mean a relation only as a label: before a colon, above a list or in a table: ``Parent: #3``."""
+
+VAGUE = frozenset(
+    _spelt(
+        """
+        dependencies|dependency|deps|dep|dependances|dependance, prerequisites|prerequisite|prereqs|prereq,
+        prerequis|prealable|prealables, builds|built|based on top? of?, wait|need|attends|attendre|require
+        """
+    )
+)
+"""Labels that are often followed by packages, sources or plain prose. Only references count after them."""

@@ -40,6 +40,11 @@ _OTHER_BLOCK = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)]|#{1,6})[ \t]|>")
 _SIGNS = "!#$%&*+-:<=>@[\\]^_`{}~"
 """Characters at which markdown-it stops reading plain words."""
 _FOOTNOTE = re.compile(r"\[\^[^\]\s]+\]:")
+_ALERT = re.compile(r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE)
+_CREDITED = re.compile(
+    r"Originally posted by|(?:wrote|a écrit) ?:|^[> ]{0,4}(?:—|--) ?@", re.MULTILINE
+)
+"""The first is what GitHub adds when it makes an issue of a comment."""
 _BLOCK_OF = {"heading_open": Block.HEADING, "th_open": Block.CELL, "td_open": Block.CELL}
 
 
@@ -47,7 +52,7 @@ def read(source: str) -> Document:
     """Parse a text. Never raises, and takes bounded time for any text."""
     reader = _Reader(source)
     reader.run()
-    return Document(source, tuple(reader.lines), reader.read_to)
+    return Document(source, tuple(reader.lines), reader.read_to, tuple(reader.notes))
 
 
 class _Reader:
@@ -56,6 +61,9 @@ class _Reader:
     def __init__(self, source: str) -> None:
         self.source = source
         self.lines: list[Line] = []
+        self.notes: list[Line] = []
+        self.quoted = self.noting = False
+        """Whether there was a quote, and whether the one that is open is a note."""
         self.starts, self.rows, self.read_to = _rows(source)
         self.flat = [0, *accumulate(len(row) + 1 for row in self.rows)]
         """Where each row begins in the text that markdown-it gets, which has one character for each line end."""
@@ -84,10 +92,20 @@ class _Reader:
         if token.type in ("list_item_open", "list_item_close"):
             self.items += token.nesting
         elif token.type in ("blockquote_open", "blockquote_close"):
+            if not self.quotes and token.map:
+                self.noting = self._is_note(token.map[0])
             self.quotes += token.nesting
         elif token.type == "html_block" and not token.content.lstrip().startswith("<!"):
             self._take_html(token)
             self._fold(token.content)
+
+    def _is_note(self, row: int) -> bool:
+        """Whether the quote that begins there is an alert, or comes first and is not said to be somebody else's."""
+        if self.items or _ALERT.fullmatch(self.rows[row]):
+            return not self.items
+        first = not self.lines and not self.quoted
+        self.quoted = True
+        return first and not _CREDITED.search(self.source, 0, LENGTH_LIMIT)
 
     def _fold(self, html: str) -> None:
         for tag in _FOLD.finditer(html):
@@ -100,7 +118,7 @@ class _Reader:
         self.effort += _effort(content)
         if self.effort > EFFORT_LIMIT:
             return False
-        if self.quotes or not content or token.map is None:
+        if self.quotes > self.noting or not content or token.map is None:
             return True
         block = _BLOCK_OF.get(opener.type, Block.PARAGRAPH)
         row, end = token.map
@@ -121,8 +139,9 @@ class _Reader:
         tags = [content[mark.start : mark.end] for mark in marks if mark.kind is Kind.TAG]
         if not self.folds["blockquote"]:
             depth = self.items + self.folds["details"] + bool(_FOOTNOTE.match(content))
-            self.lines += cut(content, starts, (block, depth), marks, anchors)
-        for tag in tags:
+            lines = self.notes if self.quotes else self.lines
+            lines += cut(content, starts, (block, depth), marks, anchors)
+        for tag in () if self.quotes else tags:
             self._fold(tag)
         return True
 

@@ -8,7 +8,7 @@ from bot.text.address import whole_row
 from bot.text.clauses import is_self, label
 from bot.text.document import Line
 from bot.text.relations import Grammar, RelationWord
-from bot.text.tokens import ITEM, Token
+from bot.text.tokens import ITEM, Naming, Token
 from bot.text.word_lists import SELF
 from bot.vocabulary import Relation
 
@@ -24,7 +24,7 @@ class Cell:
 
     @property
     def names(self) -> bool:
-        return any(word.word == ITEM for word in self.words)
+        return any(word.word == ITEM and word.naming is not Naming.ADDRESS for word in self.words)
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,6 +4,7 @@ import re
 import unicodedata
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass
+from enum import Enum
 
 from bot.text.relations import unaccented
 
@@ -18,6 +19,18 @@ _JOINING = frozenset("-\u2010\u2011\u2012\u2013'’")
 _SILENT = frozenset("*_`~\x00\x02")
 
 
+class Naming(Enum):
+    """How an :data:`ITEM` is written."""
+
+    PLAIN = "plain"
+    INDIRECT = "indirect"
+    """As a link with other words, or as the address of a comment or a file in it."""
+    LOOKALIKE = "lookalike"
+    """It is only shaped like a reference."""
+    ADDRESS = "address"
+    """An address that looks like no item."""
+
+
 @dataclass(frozen=True, slots=True)
 class Token:
     """``line[begin:end]`` as ``word``: folded, one sign, :data:`ITEM` or :data:`NEW_LINE`."""
@@ -25,20 +38,17 @@ class Token:
     word: str
     begin: int
     end: int
+    naming: Naming = Naming.PLAIN
 
 
-def tokens(
-    text: str, spans: Sequence[tuple[int, int]] = (), breaks: Container[int] = ()
-) -> list[Token]:
-    """The words of ``text``. Each of ``spans`` is one :data:`ITEM`; at each of ``breaks`` a new line begins."""
+def tokens(text: str, items: Sequence[Token] = (), breaks: Container[int] = ()) -> list[Token]:
+    """The words of ``text``, with ``items`` in place of what they cover. At each of ``breaks`` a new line begins."""
     found: list[Token] = []
     at = 0
-    for begin, end in (*spans, (len(text), len(text))):
-        found += _spelled(text, at, begin, breaks)
-        if begin < end:
-            found.append(Token(ITEM, begin, end))
-        at = max(at, end)
-    return found
+    for item in items:
+        found += (*_spelled(text, at, item.begin, breaks), item)
+        at = max(at, item.end)
+    return [*found, *_spelled(text, at, len(text), breaks)]
 
 
 def _spelled(text: str, begin: int, end: int, breaks: Container[int]) -> Iterator[Token]:

@@ -19,7 +19,7 @@ SOFT_ENDS = (
 """Where a clause ends, and another one may be about something else."""
 FILLERS = POINTERS | words(
     '( [ " « “ / # the issue issues ticket tickets pr prs mr request requests pull task tasks epic both no number n ° '
-    "also on by only first at that here bug bugs toujours "
+    "also on by only first at that here bug bugs toujours either soit "
     "le la les l demande tache taches chantier epopee que ici"
 )
 """Words that may be between a phrase and the items that it is about."""
@@ -82,3 +82,15 @@ TAGS = words("or right isn doesn ou non n")
 """First words of a question that doubts what was said before: ``doesn't it?``"""
 ADDED = {"which", "that", "who", "qui", "dont"} | ARTICLES
 """After an item and a comma, they begin a description of that item."""
+
+COMMON = (
+    FILLERS
+    | ARTICLES
+    | NO_NOUN
+    | THIS
+    | ITEM_NOUNS
+    | ASIDE
+    | NOT
+    | words("also either ou et soit see")
+)
+"""Words that are no name, however they are spelt."""

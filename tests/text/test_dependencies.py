@@ -1,0 +1,127 @@
+"""Dependencies that are alternatives, that name no item, or that follow a label: none is passed over."""
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from bot.commands.parser import parse
+from bot.text.links import read_links
+from bot.text.lookalikes import may_refer
+from bot.text.reader import read
+from tests.text.spelt import GRAMMAR, said
+
+ONE_OF_TWO = "depends-on #1/a, depends-on #2/a"
+BOTH = "depends-on #1, depends-on #2"
+ELSEWHERE = "https://gitlab.example.org/mill/cog/-/merge_requests/12"
+
+CHOICES = {
+    "Depends on #1 or #2": ONE_OF_TWO,
+    "Blocked by either #1 or #2": ONE_OF_TWO,
+    "Depends-On: #1 and/or #2": ONE_OF_TWO,
+    "Needs one of #1, #2": ONE_OF_TWO,
+    "Dépend de #1 ou de #2": ONE_OF_TWO,
+    "Nécessite soit #1 soit #2": ONE_OF_TWO,
+    "Depends on one of:\n- #1\n- #2": ONE_OF_TWO,
+    "Dépend de l'un de :\n- #1\n- #2": ONE_OF_TWO,
+    "Needs #1, #2 or #3": f"{ONE_OF_TWO}, depends-on #3/a",
+    "Needs #1 and #2 or #3": f"{BOTH}, depends-on #3",
+    "Needs #1 or #2, #3": f"{BOTH}, depends-on #3",
+    "Needs #1 (this or that), #2": BOTH,
+    "Needs #3, and either #1 or #2": f"depends-on #3, {ONE_OF_TWO}",
+    "Needs #1 or #2. Needs #1.": f"{ONE_OF_TWO}, depends-on #1",
+    "Needs #1 or #2\nNeeds #1 or #3": f"{ONE_OF_TWO}, depends-on #1/b, depends-on #3/b",
+    "Blocks #1 or #2": "#1 depends-on, #2 depends-on",
+    "Needs #3 or a rewrite": "depends-on? #3",
+    "See #3. Needs #3 or a rewrite": "depends-on? #3",
+    "Needs #3 or a rewrite. Blocked by #3": "depends-on #3",
+    "Needs #3, or the build breaks": "depends-on #3",
+}
+SHAPED = {
+    "Depends on gaer#1": "<gaer#1>",
+    "Depends on QUAYSIDE #29": "<QUAYSIDE #29>",
+    "DEPENDS ON PR #29": "depends-on #29",
+    "See QUAYSIDE #29": "#29",
+    "This is blocked by gaer#1 and #2.": "depends-on #2, <gaer#1>",
+    f"Needs {ELSEWHERE}.": f"<{ELSEWHERE}>",
+    f"Needs [the cog]({ELSEWHERE})": f"<[the cog]({ELSEWHERE})>",
+    "Needs https://github.com/a/b/pull/x1": "<https://github.com/a/b/pull/x1>",
+    "This requires https://nodejs.org": "",
+    "## Blocked by\n- https://example.org/x": "<https://example.org/x>",
+    "## Prerequisites\n- https://nodejs.org\n- gaer#1\n- Python": "<gaer#1>",
+    "Blocked by #0": "<#0>",
+    "Depends on #": "<#>",
+    "Depends on #TBD": "<#TBD>",
+    "Depends on !12": "<!12>",
+    "Blocked by ABC-123": "<ABC-123>",
+    "Needs UTF-8. Needs SHA-256. Needs BIP-340. Needs CVE-2024-1. Needs C#. Needs #include.": "",
+    "Depends on `gear#1`": "<`gear#1` = gear#1>",
+    "Depends on `libfoo`": "",
+    "Depends on WAZAA 31": "<WAZAA 31 = WAZAA#31>",
+    "Depends on PR 31": "<PR 31 = #31>",
+    "Needs 2 reviews": "",
+    "ABC-12: blocked by #4": "depends-on #4",
+    "Blocks gaer#1. Does it need gaer#2? It no longer depends on gaer#3.": "",
+    "`Depends on gaer#1`\n\n> Depends on gaer#1\n\n<!-- Depends on gaer#1 -->": "",
+}
+VALUES = {
+    "Depends-On: the parser": "[the parser]",
+    "- **Blocked by:** 2 reviews. More soon.": "[2 reviews]",
+    "Bloqué par : la revue": "[la revue]",
+    "Depnds-On: the parser": "[the parser]",
+    "Part of #3. Requires: `libfoo`": "part-of #3, [`libfoo`]",
+    "| a | b |\n|-|-|\n| Blockers | the parser |": "[the parser]",
+    "| Blockers | Owner |\n|-|-|\n| some | Ada |": "",
+    "Depends-On: 31": "[31 = #31]",
+    "Depends-On: WAZAA/31\nNeeds: WAZAA PR 32": "<WAZAA/31 = WAZAA#31>, <WAZAA PR 32 = WAZAA#32>",
+    "Depends-On: https://example.org": "<https://example.org>",
+    "Dependencies: numpy, https://numpy.org": "",
+    "Dependencies: gaer#1": "<gaer#1>",
+    "Depends-On: the parser change in #1": "depends-on #1",
+    "Depends-On: #1 and the other one #2": BOTH,
+    "Depends-On: #1, gaer#1, #2": f"{BOTH}, <gaer#1>",
+    "Depends-On: #1 (see #3), the lexer (#2). Like #4.": "depends-on #1, #3, depends-on #2, #4",
+    "Depends-On: #1 or a rewrite": "depends-on #1",
+    "Depends on: #1, blocks #2": "depends-on #1, #2 depends-on",
+    "Depends-On: none (was #5)": "#5",
+    "Depends-On: nothing but #1": "depends-on #1",
+    "Removed: Depends on: the parser": "",
+    "Needed-By: 2 reviews": "",
+}
+NONE = ("none", "None.", "N/A", "-", "—", "nothing", "no", "aucune", "rien", "néant", "s/o", "")
+
+
+@pytest.mark.parametrize("texts", [CHOICES, SHAPED, VALUES], ids=["choices", "shaped", "values"])
+def test_what_a_text_waits_for(texts: dict[str, str]) -> None:
+    assert {text: said(text) for text in texts} == texts
+
+
+def test_a_label_may_say_that_there_is_nothing() -> None:
+    values = (*NONE, "sans objet", "<!-- a number -->", "~~#5~~")
+
+    assert [one for one in values if said(f"Depends-On: {one}")] == []
+
+
+def test_the_authors_own_note_counts_in_a_description_only() -> None:
+    first, alert = "> Needs #1\n\nWhy.", "Why.\n\n> [!NOTE]\n> Needs #1\n> > Needs #2"
+
+    assert said(first, description=True) == said(alert, description=True) == "depends-on #1"
+    assert said(first) == said(alert) == ""
+    assert said("Ada says:\n\n> Needs #1", description=True) == ""
+    assert said("> Needs #1\n\n_Originally posted by @ada_", description=True) == ""
+    assert parse(read("> [!NOTE]\n> /ecos status"), GRAMMAR) == ()
+
+
+PIECES = ("#", "1", "0", "!", "AB", "-", "gear", "PR", " ", "*", "_", "`", "/", "www.", "x", "\n")
+
+
+@given(st.lists(st.sampled_from(PIECES), max_size=6).map("".join))
+def test_a_text_that_may_not_refer_has_nothing_shaped(value: str) -> None:
+    text = f"Depends-On: {value}"
+    found = read_links(read(text), GRAMMAR)
+
+    assert may_refer(text, GRAMMAR) or not (found.claims or any(one.shaped for one in found.unread))
+
+
+def test_most_texts_do_not_refer() -> None:
+    assert not may_refer("## Plan\nIt needs 2 reviews, and Python 3!", GRAMMAR)
+    assert [text for text in SHAPED if SHAPED[text] and not may_refer(text, GRAMMAR)] == []
