@@ -27,6 +27,7 @@ from bot.record.inbound import (
     ItemChange,
     ItemSnapshot,
     ItemWritten,
+    LookDue,
     RelationChanged,
     RepositorySnapshot,
     Source,
@@ -123,12 +124,13 @@ class ThreadReader:
 
     def dependencies(self, item: IssueId) -> None:
         """Read what decides whether ``item`` waits: blockers, parents and originals, at any depth."""
+        self.rehearsal.decide("branches", LookDue(item), ())
         read, due = {item}, [*self._onward(item)]
         most = len(due) + MOST_THREADS
         while due and len(read) <= most:
             one = due.pop(0)
             known = self.rehearsal.state.repositories.get(one.repo)
-            if one not in read and known is not None:
+            if one not in read and known is not None and known.installation is not None:
                 read.add(one)
                 self.thread(known.snapshot, one.number)
                 due += () if is_done(one, self.rehearsal.state) else self._onward(one)

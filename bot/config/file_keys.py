@@ -14,7 +14,7 @@ from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 SHARED = (
     *("repositories", "master_issues", "relation_words"),
     *("blocked_label", "language", "checks", "propose_updates"),
-    *("hold_labels", "notify_when_free"),
+    *("hold_labels", "notify_when_free", "close_issues"),
 )
 """The keys that each kind of file may have."""
 SERVER_ONLY = ("owners", "trust", "adopted", "agents", "people")

@@ -46,6 +46,7 @@ def policy_in(document: Entry) -> Policy:
         propose_updates=keys.flag("propose_updates") is not False,
         hold_labels=keys.hold_labels(),
         notify_when_free=bool(keys.flag("notify_when_free")),
+        close_issues=bool(keys.flag("close_issues")),
         agents=agents,
         profiles=profiles_in(keys, agents),
     )
@@ -92,7 +93,7 @@ def losses(before: Policy, after: Policy) -> Iterator[str]:
 
 _LATER_KEYS = (
     *(b'"profiles":[]', b'"propose_updates":true'),
-    *(b'"hold_labels":null', b'"notify_when_free":false'),
+    *(b'"hold_labels":null', b'"notify_when_free":false', b'"close_issues":false'),
 )
 """With their defaults they are left out of the hash, so that older files keep theirs."""
 

@@ -46,6 +46,7 @@ def read_file(
         keys.flag("propose_updates"),
         keys.hold_labels(),
         keys.flag("notify_when_free"),
+        keys.flag("close_issues"),
     )
     if not keys.mistakes and len(codec.dump(settings)) > MOST_SETTINGS:
         keys.mistakes.append(

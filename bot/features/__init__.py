@@ -2,6 +2,7 @@
 
 from bot.features.adoption import ADOPTION
 from bot.features.awareness import AWARENESS
+from bot.features.branches import MERGES
 from bot.features.checks import CHECKS
 from bot.features.claims import CLAIMING
 from bot.features.config_files import CONFIG_FILES
@@ -35,4 +36,5 @@ FEATURES: tuple[Feature, ...] = (
     SUGGESTIONS,
     IMPORTS,
     PLANS,
+    MERGES,
 )

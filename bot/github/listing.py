@@ -13,9 +13,11 @@ from typing import TypeVar
 from bot.github import reader
 from bot.github.fields import Fields, objects
 from bot.github.port import Answer, Call, Outcome
+from bot.github.pulls import pull_from
 from bot.github.reader import ItemRead, repository_path
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import Actor
+from bot.record.snapshots import Branches
 from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
 
 T = TypeVar("T")
@@ -46,6 +48,7 @@ class HeadRead:
     number: int
     commit: str
     updated_at: Instant
+    branches: Branches | None = None
 
 
 def items_call(installation: InstallationId, repo: RepoName, state: str = "all") -> Call:
@@ -137,10 +140,13 @@ def pulls_call(installation: InstallationId, repo: RepoName) -> Call:
 
 def read_heads(outcome: Outcome) -> tuple[HeadRead, ...]:
     """One page; empty if there is no list. Raises Outage: NotOffered if GitHub does not show it."""
-    return tuple(
-        HeadRead(one.number("number"), one.object("head").text("sha"), one.instant("updated_at"))
-        for one in _elements(outcome, "pull requests")
-    )
+    return tuple(map(_head, _elements(outcome, "pull requests")))
+
+
+def _head(found: Fields) -> HeadRead:
+    commit, pull = found.object("head").text("sha"), pull_from(found)
+    branches = pull.branches if pull else None
+    return HeadRead(found.number("number"), commit, found.instant("updated_at"), branches)
 
 
 def changed_since(call: Call, at: Instant) -> Call:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import cache, partial
 from typing import Generic, TypeVar
 
+from bot.orchestrator.upstream import is_upstream
 from bot.record.fact import PlanEntry
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
@@ -120,10 +121,15 @@ class Audience:
         return self.state.since.get(item, Instant(0))
 
     def name(self, item: IssueId) -> Markdown:
-        """``REPO#12`` as a link that leaves no entry in the other item's timeline."""
+        """``REPO#12`` as a link that leaves no entry in the other item's timeline.
+
+        Where GitHub has no host for such links, an upstream item is named in code.
+        """
         short = self.short(item)
         if self.where is None:
             return short
+        if self.pages not in _WITHOUT_TRACE and is_upstream(item, self.state):
+            return Markdown(quoted(short))
         pages = _WITHOUT_TRACE.get(self.pages, self.pages)
         name = self.state.repositories[item.repo].snapshot.name
         return Markdown(f"[{escaped(short)}]({pages}/{name}/issues/{item.number})")

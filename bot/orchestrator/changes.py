@@ -13,6 +13,7 @@ from bot.record.failure import WorkFailed
 from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue
 from bot.record.link import Link
 from bot.state import silence, window
+from bot.state.branches import BRANCHES, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
 
@@ -68,7 +69,7 @@ LastRule = Callable[[Inbound, Situation, Changes], Iterable[Action]]
 
 def changes(inbound: Inbound, before: State, after: State) -> Changes:
     """A new ``updated_at`` alone is no change."""
-    items = window.changed(before.items, after.items)
+    items = {*window.changed(before.items, after.items), *BRANCHES.changed(before, after)}
     faces = frozenset([item for item in items if _face(before, item) != _face(after, item)])
     swept = inbound.items if isinstance(inbound, SweepDue) else ()
     if isinstance(inbound, WorkFailed) and inbound.item is not None:
@@ -109,9 +110,9 @@ def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:
 
 def _face(state: State, item: IssueId) -> object:
     seen = state.items.get(item)
-    return seen and (seen.title, seen.state)
+    return seen and (seen.title, seen.state, is_on_side_branch(item, state))
 
 
 def _look(state: State, link: Link) -> object:
     record = state.links.get(link)
-    return record is not None and record.stands and (record.confirmed,)
+    return record is not None and record.stands and (record.confirmed, record.is_alternative)

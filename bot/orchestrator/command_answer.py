@@ -63,7 +63,7 @@ class Meaning(Generic[Said]):
     ``reads``: the keys of the state that the command reads in the thread of an item, besides those of the items that it
     names. ``elsewhere``: the other repositories in which it does something, so that the speaker's right is checked
     there too. ``removes``: the links that it may remove, as far as they are known before it is carried out.
-    ``in_order``: it sees what such commands above it in the same text did.
+    ``in_order``: it sees what such commands above it in the same text did. ``awaits``: what it makes an item depend on.
     """
 
     command: type[Said]
@@ -72,6 +72,7 @@ class Meaning(Generic[Said]):
     elsewhere: Callable[[Said, RepositorySnapshot | None, State], Iterable[RepoId]] = lambda *_: ()
     removes: Callable[[Said, IssueId, RepositorySnapshot, State], Iterable[Link]] = lambda *_: ()
     in_order: bool = False
+    awaits: Callable[[Said], Iterable[Mention]] = lambda _: ()
 
 
 def right_in(repo: RepoId, speaker: Speaker, situation: Situation) -> Permission:

@@ -3,7 +3,7 @@
 A refusal reveals nothing: what may not be named in the thread does not exist there.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cache
 from typing import Any
 
@@ -25,6 +25,7 @@ from bot.record.message import (
 from bot.record.mistake import MistakeKind
 from bot.record.observed import Lacks
 from bot.state.model import State
+from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, RepoId
 
 
@@ -52,6 +53,10 @@ def elsewhere(
     yield from meaning.elsewhere(command, where, state)
     if here is not None and where is not None:
         yield from gates.places_for(meaning.removes(command, here, where, state), where.id, state)
+
+
+def awaited(command: said.Command) -> Iterable[Mention]:
+    return _meaning_of(command).awaits(command)
 
 
 def in_order(command: said.Command | said.Mistake) -> bool:

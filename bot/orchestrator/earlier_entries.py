@@ -7,13 +7,14 @@ issue.
 from collections.abc import Callable, Iterable, Iterator
 
 from bot.cluster.history import Reading
+from bot.frozen import replace
 from bot.orchestrator import name_lookup
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.reading import reading_of
-from bot.orchestrator.rereading import AGAIN
+from bot.orchestrator.rereading import text_at
 from bot.orchestrator.rules.link import entries_in
 from bot.record import codec
-from bot.record.inbound import ItemSnapshot, Source, SweepDue, TextDue
+from bot.record.inbound import ItemSnapshot, SweepDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
 from bot.state.model import State
@@ -91,9 +92,9 @@ class EarlierEntries(FeatureWorker):
                 state.items if context.upgrading else pulls, state, context.words
             ):
                 await context.scheduler.let_others_go()
-                if found is not None and (due := _due(found[0], state)) is not None:
+                if found is not None and (due := text_at(Origin(found[0].id), state)):
                     causes.append(f"entries:{due.origin.item.repo}/{due.origin.item.number}")
-                    await context.propose(Received(due), causes[-1])
+                    await context.propose(Received(replace(due, for_entries=True)), causes[-1])
             for cause in causes:
                 await context.decided(cause)
         except Exception:
@@ -102,12 +103,3 @@ class EarlierEntries(FeatureWorker):
         if context.upgrading:
             context.upgrading = False
             await context.propose(Received(SweepDue(())), UPGRADED)
-
-
-def _due(item: ItemSnapshot, state: State) -> TextDue | None:
-    home, text = state.repositories[item.id.repo], _description(item, state)
-    if text is None or home.installation is None or state.suspended(home.installation):
-        return None
-    source = Source(AGAIN, home.installation, home.snapshot, item.author)
-    origin, at = Origin(item.id), item.updated_at
-    return TextDue(source, origin, text, item.author, at, home.snapshot, for_entries=True)

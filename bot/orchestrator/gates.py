@@ -10,14 +10,14 @@ from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.command_answer import Answer, Speaker, right_in
 from bot.orchestrator.situation import Situation
 from bot.orchestrator.wording import TEXTS, sentence
-from bot.record.link import Link, LinkDeclined, Origin
+from bot.record.link import Link, LinkDeclined
 from bot.record.message import DependencyKept
 from bot.state import keys
 from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
-from bot.work.graph import reached
+from bot.work.graph import own_proofs, reached
 from bot.work.status import Work, for_readers, merge_grounds
 
 WAIVING = Permission.WRITE
@@ -44,8 +44,7 @@ def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
 def _waiting(link: Link, state: State) -> Iterator[IssueId]:
     """What waits because of ``link``: items, their parts, and what closes these."""
     record = state.links.get(link)
-    own = record is not None and any(one.origin == Origin(link.source) for one in record.live)
-    if record is None or not (record.confirmed or own):
+    if record is None or not (record.confirmed or own_proofs(link, state)):
         return
     work = for_readers(state, None)
     for start in _waiters(link, work):

@@ -105,7 +105,16 @@ async def gather(
         found.append(await _related(asking, *doubt))
     if examined and (lacks := await _lacks(asking, own)) is not None:
         found.append(lacks)
-    asked = Asked(inbound, tuple(questions.said), state, own, around.salt)
+    asked = Asked(
+        inbound,
+        tuple(questions.said),
+        state,
+        own,
+        around.salt,
+        app,
+        tuple(questions.awaited()),
+        questions.wanted,
+    )
     for need in needs():
         if need.ask is not None:
             details, texts = await need.ask(asked, asking)
@@ -181,7 +190,7 @@ async def _lacks(asking: Asking, installation: InstallationId | None) -> Lacks |
 async def _answer(
     asking: Asking, questions: Questions, own: InstallationId | None, remembered: Rights
 ) -> None:
-    """Ask for the comment, rights that are not ``remembered`` and repositories, then for rights elsewhere and items."""
+    """Ask for the comment, rights that are not ``remembered`` and repositories, then for what needs these."""
     rights, names = questions.rights(remembered), questions.unknown_repositories()
     unclear = questions.unclear_comment()
     outcomes = await _ask(asking, (*unclear, *rights.values(), *names.values()), own)
@@ -192,6 +201,9 @@ async def _answer(
         remembered.known[actor.id] = questions.learn_right(actor, outcome)
     for name, outcome in zip(names, outcomes[len(rights) :], strict=True):
         questions.learn_repository(name, outcome)
+    names = questions.upstream_repositories()
+    for name, outcome in zip(names, await _ask(asking, tuple(names.values()), own), strict=True):
+        questions.learn_upstream_repository(name, outcome)
     away = questions.rights_elsewhere()
     outcomes = await _ask(asking, tuple(away.values()), own)
     for place, outcome in zip(away, outcomes, strict=True):

@@ -24,6 +24,7 @@ from bot.record.inbound import (
 from bot.record.link import Origin
 from bot.record.listed import ImportStep, ListedItem, ListedText
 from bot.record.text import Place, Text
+from bot.state.branches import BRANCHES
 from bot.state.claims import marked
 from bot.state.imports import SCANS
 from bot.state.kept import own_comment
@@ -120,12 +121,20 @@ class Entries:
         work, pieces = self.work, []
         for found in page:
             item = work.state.items.get(IssueId(work.repo, found.number))
-            if item is not None and work.state.heads.get(item.id) != found.commit:
+            known = item and (work.state.heads.get(item.id), BRANCHES.of(work.state).get(item.id))
+            if item is not None and known != (found.commit, found.branches):
                 seen = replace(item, updated_at=min(item.updated_at, found.updated_at))
                 written = ItemWritten(
-                    work.source(), seen, ItemChange.OTHER, imported=True, head=found.commit
+                    work.source(),
+                    seen,
+                    ItemChange.OTHER,
+                    imported=True,
+                    head=found.commit,
+                    branches=found.branches,
                 )
-                pieces.append(Piece(f"head/{found.number}@{found.commit}", written))
+                pieces.append(
+                    Piece(f"head/{found.number}@{found.commit}/{found.updated_at}", written)
+                )
         await work.say(*pieces)
         await work.say_page("heads", Batch(work.state.applied, step=step))
 

@@ -1,6 +1,6 @@
 """Which texts an inbound contains, who is responsible for them, and whether they are new.
 
-Pure; it never looks at what a text says. Texts of bots are mute: they prove nothing and ask for nothing, and what a
+Pure; it never looks at what a text says. Texts of bots are mute: they confirm nothing and ask for nothing, and what a
 person had written there before does not count any more. Registered agents count as people. Texts of ecos are skipped.
 """
 
@@ -231,7 +231,9 @@ def _again(due: TextDue, known: State) -> tuple[IncomingText, ...]:
         return ()
     by, at = due.by, due.at
     if statement is not None:
-        by, at = Actor(statement.provenance.by, statement.provenance.login), statement.at
+        writer, at = statement.provenance, statement.at
+        bot = item.author.bot if writer.by == item.author.id else writer.login.endswith("[bot]")
+        by = Actor(writer.by, writer.login, bot)
     return (IncomingText(origin, due.text, due.text, by, at, commands=False, owed=True),)
 
 

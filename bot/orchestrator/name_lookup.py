@@ -177,15 +177,27 @@ def is_ours(name: RepoName, where: RepositorySnapshot | None, state: State) -> b
     return name.owner.casefold() in owners(state) | {thread.owner.casefold()}
 
 
+def foreign(mention: Mention, where: RepositorySnapshot | None, state: State) -> IssueRef | None:
+    """What ``mention`` names, if that belongs to an owner outside the ecosystem."""
+    if mention.owner is None or mention.repo is None:
+        return None
+    name = RepoName(mention.owner, mention.repo)
+    inside = mention.owner.casefold() in called(state) or is_ours(name, where, state)
+    return None if inside else IssueRef(name, mention.number)
+
+
 def resolve(mention: Mention, where: RepositorySnapshot | None, state: State) -> IssueRef | None:
-    """The item that ``mention``, written in a thread of ``where``, refers to; ``None`` outside the ecosystem."""
+    """The item that ``mention``, written in a thread of ``where``, refers to.
+
+    Outside the ecosystem that is ``None``, unless the repository is known.
+    """
     thread = where.name if where else home(state)
     if mention.repo is None:
         return IssueRef(thread, mention.number)
     if mention.owner is not None:
         name = RepoName(mention.owner, mention.repo)
-        inside = mention.owner.casefold() in called(state) or is_ours(name, where, state)
-        return IssueRef(name, mention.number) if inside else None
+        known = foreign(mention, where, state) is None or state.meant(name) is not None
+        return IssueRef(name, mention.number) if known else None
     found = names_in(where, state).meant(mention.repo.casefold())
     return None if found is None else IssueRef(found, mention.number)
 

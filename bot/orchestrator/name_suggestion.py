@@ -7,7 +7,7 @@ import re
 
 from bot.commands.arguments import likeness
 from bot.orchestrator.audience import Audience
-from bot.orchestrator.name_lookup import names_in
+from bot.orchestrator.name_lookup import is_ours, names_in
 from bot.state.repo_settings import settings_for
 from bot.vocabulary import RepoName
 
@@ -41,7 +41,7 @@ def _sayable(audience: Audience) -> set[str]:
     borne = {
         one.snapshot.name.name.casefold()
         for repo, one in state.repositories.items()
-        if audience.may_name(repo)
+        if audience.may_name(repo) and is_ours(one.snapshot.name, audience.where, state)
     }
     short = {
         row.alias.casefold()

@@ -10,10 +10,11 @@ from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.situation import Look, Looked
 from bot.record.detail import Detail
 from bot.record.features import with_features
-from bot.record.inbound import Actor, Inbound
+from bot.record.inbound import Actor, Inbound, ItemSnapshot
+from bot.record.observed import AppSeen
 from bot.record.text import Text
 from bot.state.model import State
-from bot.vocabulary import InstallationId, IssueId
+from bot.vocabulary import InstallationId, IssueId, RepoName
 
 
 class Asking(Protocol):
@@ -25,10 +26,20 @@ class Asking(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
+class Awaited:
+    """An item that an open one is said to depend on, or that a ``LookDue`` is about, and how to ask for it."""
+
+    item: ItemSnapshot
+    repository: RepoName
+    installation: InstallationId
+
+
+@dataclass(frozen=True, slots=True)
 class Asked:
     """What a decision is gathered for. ``said``: its commands, each with the item in whose thread it is, if any.
 
-    ``own``: the installation of the repository where it happened.
+    ``own``: the installation of the repository where it happened. ``wanted``: the keys that the decision reads; add
+    those that an answer makes necessary.
     """
 
     inbound: Inbound
@@ -36,6 +47,9 @@ class Asked:
     state: State
     own: InstallationId | None
     salt: Callable[[], bytes]
+    app: AppSeen
+    awaited: tuple[Awaited, ...]
+    wanted: set[str]
 
 
 Answers = tuple[tuple[Detail, ...], tuple[Text, ...]]

@@ -3,18 +3,18 @@
 Collects calls and reads their outcomes, but sends nothing. ``wanted`` lists every key of the state that is read.
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from bot.commands.command import Command, Mistake, mentions_of
 from bot.commands.parser import parse_line
 from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.comment import comment_call, read_comment
-from bot.github.port import Call, Outcome
-from bot.orchestrator import command_table, name_lookup
+from bot.github.port import Call, NoToken, Outcome
+from bot.orchestrator import command_table, name_lookup, upstream
 from bot.orchestrator.import_rights import Rights
 from bot.orchestrator.incoming_text import is_imported, item_of, place_of, spoken_in
-from bot.orchestrator.needs import needs
+from bot.orchestrator.needs import Awaited, needs
 from bot.orchestrator.read_set import keys_read
 from bot.orchestrator.situation import ReadText
 from bot.record.inbound import (
@@ -22,6 +22,7 @@ from bot.record.inbound import (
     CommentWritten,
     Inbound,
     ItemSnapshot,
+    LookDue,
     OperatorSpoke,
     RepositorySnapshot,
     TextDue,
@@ -42,10 +43,12 @@ from bot.vocabulary import (
     Instant,
     IssueId,
     IssueRef,
+    ItemState,
     Permission,
     RepoId,
     RepoName,
     TextId,
+    Visibility,
 )
 
 TARGET_LIMIT = 500
@@ -87,6 +90,11 @@ class Questions:
         self._actors: dict[Actor, None] = {}
         self._repositories: dict[RepoName, RepositorySnapshot] = {}
         self._elsewhere: dict[tuple[Actor, RepoId], None] = {}
+        self._awaited: list[tuple[Actor | None, list[IssueRef]]] = []
+        """What open items are said to depend on, by writer of a text or command."""
+        self._unserved: set[IssueRef] = set()
+        """Those of them that are asked for even if they are known, since no webhook tells of them."""
+        self._hidden: set[RepoName] = set()
         for one in needs():
             self._actors |= dict.fromkeys(one.people(inbound, state) if one.people else ())
         if isinstance(inbound, OperatorSpoke):
@@ -94,20 +102,30 @@ class Questions:
             self._hear(meant, None, None)
         if self._same_second():
             self._refs[self._own_ref()] = FOREVER
+        if isinstance(inbound, LookDue) and self._where is not None and inbound.item in state.items:
+            ref = IssueRef(self._where.name, inbound.item.number)
+            self._awaited.append((None, [ref]))
+            self._refs[ref] = FOREVER
 
     def ask_about(self, heard: ReadText) -> None:
         """Note what a new text requires: its author's right, and the items that it names."""
         incoming, reading = heard.incoming, heard.reading
-        if (reading.claims or reading.placed) and incoming.by.login:  # a deleted account has none
+        says = reading.claims or reading.placed or reading.unread
+        if says and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
         at = incoming.at if self._imported else FOREVER
         self._name([claim.mention for claim in reading.claims], self._spoken_in, at)
+        item = self._own or self._state.items.get(incoming.origin.item)
+        if reading.claims and item is not None and item.state is ItemState.OPEN:
+            self._await(reading.awaited, self._spoken_in, incoming.by)
         for one in reading.placed:
             self._hear(one.command, incoming.origin.item, incoming.by)
 
     def is_open(self) -> bool:
         """Whether there may be anything to ask: most texts name no item and contain no command."""
-        return bool(self._actors or self._refs or self._elsewhere or self.unclear_comment())
+        return bool(
+            self._actors or self._refs or self._awaited or self._elsewhere or self.unclear_comment()
+        )
 
     def rights_elsewhere(self) -> dict[tuple[Actor, RepoId], Call]:
         """Calls for the rights of people whose command does something in another repository."""
@@ -166,7 +184,7 @@ class Questions:
     def unknown_repositories(self) -> dict[RepoName, Call]:
         calls = {}
         for ref in self._refs:
-            installation = self._installation_for(ref.repo)
+            installation = self._installation_for(ref)
             if installation is not None and self._state.meant(ref.repo) is None:
                 calls[ref.repo] = reader.repository_call(installation, ref.repo)
         return calls
@@ -174,10 +192,48 @@ class Questions:
     def learn_repository(self, name: RepoName, outcome: Outcome) -> None:
         """Note a repository if its current name belongs to the ecosystem: GitHub finds it by former names too."""
         repository = reader.read_repository(outcome)
-        if repository is not None and name_lookup.is_ours(
-            repository.name, self._where, self._state
-        ):
+        if repository is not None and self._is_ours(repository.name):
             self._repositories[name] = repository
+
+    def upstream_repositories(self) -> dict[RepoName, Call]:
+        """Calls for the repositories of the upstream items that are to be read. Rights must be known by now."""
+        for by, refs in self._awaited:
+            outside = [ref for ref in refs if ref not in self._refs and not self._is_ours(ref.repo)]
+            right = by is None or any(
+                seen.user == by.id and seen.permission.covers(Permission.TRIAGE)
+                for seen in self.permissions
+            )
+            taken = len(self._unserved)
+            for ref in upstream.admitted(outside, self._state, by_right=right, taken=taken):
+                self._refs[ref] = FOREVER
+            self._unserved.update(
+                ref for ref in refs if ref in self._refs and self._is_unserved(ref.repo)
+            )
+        asked = ((ref.repo, self._installation_for(ref)) for ref in sorted(self._unserved))
+        return {
+            name: reader.repository_call(installation, name)
+            for name, installation in asked
+            if installation is not None and name not in self._repositories
+        }
+
+    def learn_upstream_repository(self, name: RepoName, outcome: Outcome) -> None:
+        """Outside the ecosystem only a public one counts. Nor does one that has taken the name of a known one."""
+        found, known = reader.read_repository(outcome), self._state.meant(name)
+        same = found is not None and (known is None or known.snapshot.id == found.id)
+        if found and same and (found.visibility is Visibility.PUBLIC or self._is_ours(found.name)):
+            self._repositories[name] = found
+        elif not isinstance(outcome, NoToken):
+            self._hidden.add(name)
+
+    def awaited(self) -> Iterator[Awaited]:
+        """The items that open ones are said to depend on, as far as they were found."""
+        for ref in dict.fromkeys(ref for _, refs in self._awaited for ref in refs):
+            home, seen = self._repository(ref.repo), self.items.get(ref)
+            installation = self._installation_for(ref)
+            if home is not None and installation is not None and ref in self._refs:
+                known = self._state.items.get(IssueId(home.id, ref.number))
+                if (item := (seen.item if seen else None) or known) is not None:
+                    yield Awaited(item, home.name, installation)
 
     def unknown_items(self) -> dict[IssueRef, Call]:
         """Calls for the unknown items. Adds the key of every known one to ``wanted``."""
@@ -192,8 +248,8 @@ class Questions:
             if item in self._state.moved:
                 self.wanted.add(keys.item_key(self._state.moved[item]))
                 continue
-            installation = self._installation_for(ref.repo)
-            if installation is not None and self._must_fetch(item, at):
+            installation = self._installation_for(ref)
+            if installation is not None and (ref in self._unserved or self._must_fetch(item, at)):
                 calls[ref] = reader.item_call(installation, IssueRef(repository.name, ref.number))
             elif ref.repo in self._repositories:  # known, but not by this name
                 self.items[ref] = ItemSeen(ref, None, repository)
@@ -207,8 +263,11 @@ class Questions:
             # a transferred item is another one, and these readers may not know its new repository
             self.items[ref] = ItemSeen(ref, None, repository)
             return
-        item = self._snapshot(IssueId(repository.id, ref.number), found)
-        self.items[ref] = ItemSeen(ref, item, repository)
+        id_ = IssueId(repository.id, ref.number)
+        known = self._state.items.get(id_) if ref in self._unserved else None
+        same = known and (known.state, known.updated_at) == (found.state, found.updated_at)
+        item = known if same else self._snapshot(id_, found)
+        self.items[ref] = ItemSeen(ref, item, repository, found.marks.not_planned)
 
     def _hear(self, command: Command | Mistake, here: IssueId | None, by: Actor | None) -> None:
         """Note what a ``command`` by ``by`` in the thread of ``here`` requires; both are ``None`` on the terminal."""
@@ -216,6 +275,7 @@ class Questions:
         if isinstance(command, Mistake):
             return
         self.said.append((command, here))
+        self._await(command_table.awaited(command), None, by)
         self.wanted.update(command_table.reads(command, here, self._where, self._state))
         if by is not None:
             places = command_table.elsewhere(command, here, self._where, self._state)
@@ -226,8 +286,31 @@ class Questions:
     ) -> None:
         for mention in mentions:
             ref = name_lookup.resolve(mention, where or self._where, self._state)
-            if ref is not None and len(self._refs) < self._hand.targets:
+            if ref is None or len(self._refs) >= self._hand.targets:
+                continue
+            if name_lookup.foreign(mention, where or self._where, self._state) is None:
                 self._refs[ref] = max(at, self._refs.get(ref, at))
+            elif (found := name_lookup.find(ref, self._state)) and found[1] in self._state.items:
+                self.wanted.add(keys.item_key(found[1]))
+
+    def _await(
+        self, mentions: Iterable[Mention], where: RepositorySnapshot | None, by: Actor | None
+    ) -> None:
+        where, state = where or self._where, self._state
+        refs = (
+            name_lookup.foreign(one, where, state) or name_lookup.resolve(one, where, state)
+            for one in mentions
+        )
+        if found := [*dict.fromkeys(filter(None, refs))]:
+            self._awaited.append((by, found))
+
+    def _is_ours(self, name: RepoName) -> bool:
+        return name_lookup.is_ours(name, self._where, self._state)
+
+    def _is_unserved(self, name: RepoName) -> bool:
+        if (known := self._state.meant(name)) is not None:
+            return known.installation is None
+        return name in self._repositories or not self._is_ours(name)
 
     def _known_comment(self) -> Statement | None:
         if self._own is None or self._comment is None:
@@ -262,17 +345,22 @@ class Questions:
         return item not in self._state.items and unlisted
 
     def _repository(self, name: RepoName) -> RepositorySnapshot | None:
+        if name in self._hidden or name in self._repositories:
+            return self._repositories.get(name)
         known = self._state.meant(name)
         if known is not None:
             return known.snapshot
         if self._where is not None and name.folded() == self._where.name.folded():
             return self._where
-        return self._repositories.get(name)
+        return None
 
-    def _installation_for(self, name: RepoName) -> InstallationId | None:
-        if self._where is not None and name.owner.casefold() == self._where.name.owner.casefold():
-            return self._installation
-        return name_lookup.installation_of(name.owner, self._state)
+    def _installation_for(self, ref: IssueRef) -> InstallationId | None:
+        owner = ref.repo.owner.casefold()
+        near = self._where is not None and owner == self._where.name.owner.casefold()
+        own = self._installation if near else name_lookup.installation_of(owner, self._state)
+        if own is not None or ref not in self._unserved:
+            return own
+        return self._installation or upstream.reader_of(self._state, scans=self._scans)
 
     def _snapshot(self, id_: IssueId, found: reader.ItemRead) -> ItemSnapshot:
         """What was fetched, as a snapshot. Bodies of other items are not read: their own webhooks bring them."""

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 
 from bot.commands.parser import parse
 from bot.orchestrator.situation import SILENT, Look, Looked, Reading
-from bot.text.links import find_links
+from bot.text.links import read_links
 from bot.text.mentions import most_mentions
 from bot.text.outline import Outline, may_list_work, read_outline
 from bot.text.reader import read as read_text
@@ -33,9 +33,16 @@ def fetched(look: Look, words: Callable[[TextId], str | None]) -> dict[TextId, s
 def parsed(look: Look, contents: Mapping[TextId, str]) -> Looked:
     readings = {}
     for text in unread(look, contents):
-        found = reading_of(contents[text], look.grammar, plan=text in look.plans)
-        readings[text] = Reading(outline=found.outline) if text in look.mute else found
+        found = reading_of(
+            contents[text], look.grammar, plan=text in look.plans, description=text in look.bodies
+        )
+        readings[text] = _of_bot(found, pull=text in look.pulls) if text in look.mute else found
     return Looked(contents, readings, look)
+
+
+def _of_bot(reading: Reading, *, pull: bool) -> Reading:
+    claims = (one for one in reading.claims if pull and (one.waits or one.closes))
+    return Reading(tuple(claims), outline=reading.outline)
 
 
 def unread(look: Look, contents: Mapping[TextId, str]) -> list[TextId]:
@@ -53,7 +60,7 @@ def _is_plain(content: str) -> bool:
     return short and not any(map(content.__contains__, _SIGNS)) and not most_mentions(content)
 
 
-def reading_of(content: str, grammar: Grammar, *, plan: bool) -> Reading:
+def reading_of(content: str, grammar: Grammar, *, plan: bool, description: bool = True) -> Reading:
     """``plan``: its lists may be work."""
     lists = plan and may_list_work(content)
     if not lists and _is_plain(content):
@@ -62,4 +69,6 @@ def reading_of(content: str, grammar: Grammar, *, plan: bool) -> Reading:
     whole = document.read_to == len(content)
     outline = read_outline(document, grammar) if lists else None
     outline = None if outline == Outline() else outline
-    return Reading(find_links(document, grammar, outline), parse(document, grammar), whole, outline)
+    said = read_links(document, grammar, outline, description=description)
+    unread = any(one.shaped for one in said.unread)
+    return Reading(said.claims, parse(document, grammar), whole, outline, unread)

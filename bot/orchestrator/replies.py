@@ -12,9 +12,20 @@ from typing import Any
 from bot.commands.catalogue import catalogue, row_named
 from bot.orchestrator import adoption, gates, mermaid
 from bot.orchestrator.audience import Audience, Wording, other_end
+from bot.orchestrator.guesses import guesses
 from bot.orchestrator.name_suggestion import nearest
 from bot.orchestrator.reply_limit import REPLY_BUDGET
-from bot.orchestrator.wording import TEXTS, cut, end_of, listed, minute, native_name, phrase, verb
+from bot.orchestrator.wording import (
+    TEXTS,
+    cut,
+    end_of,
+    linking,
+    listed,
+    minute,
+    native_name,
+    phrase,
+    verb,
+)
 from bot.record.comment import comment_of
 from bot.record.features import with_features
 from bot.record.inbound import RepositorySnapshot
@@ -155,7 +166,9 @@ def _status(said: StatusShown, audience: Audience) -> str:
     if not links:
         return f"{head} {mentions or say.unlinked()}"
     rows = "\n".join(listed([_row(item, link, audience) for link in links], audience))
-    return "\n\n".join(part for part in (head, rows, mentions) if part)
+    return "\n\n".join(
+        part for part in (head, rows, _guesses(item, links, audience), mentions) if part
+    )
 
 
 def _standing(item: IssueId, audience: Audience) -> Markdown:
@@ -176,6 +189,15 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
     known = audience.state.items.get(other)
     state = f" · {TEXTS[audience.language].state(value=known.state.value)}" if known else ""
     return f"- {phrase(item, link, audience)}{audience.title(other)}{state}"
+
+
+def _guesses(item: IssueId, links: list[Link], audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    rows = [
+        say.guess(link=phrase(item, link, audience), command=linking(link, audience, "confirm"))
+        for link in guesses(links, audience.state)
+    ]
+    return "\n".join((say.guesses(), *listed(rows, audience, PARTLY))) if rows else ""
 
 
 def _unconfirmed(item: IssueId, audience: Audience) -> str:

@@ -13,7 +13,7 @@ from bot.github.standing import standing_call
 from bot.orchestrator.incoming_text import brought, spoken_in
 from bot.record import codec
 from bot.record.inbound import Actor, RelationChanged, Source, SweepDue, TextDue
-from bot.record.link import Link
+from bot.record.link import Link, Origin
 from bot.record.payload import Received
 from bot.state.model import State
 from bot.state.repo_settings import all_aliases
@@ -41,6 +41,20 @@ def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterat
                 if due is not None and due.origin.item.repo != repo:
                     yield due
         yield None
+
+
+def text_at(origin: Origin, state: State) -> TextDue | None:
+    """The known text at ``origin``, to be read again, if ecos can ask for rights there."""
+    item, statement = state.items.get(origin.item), state.statements.get(origin)
+    if item is None:
+        return None
+    home = state.repositories[item.id.repo]
+    # a later webhook may have stored the same description under another id than the statement has
+    text = statement.text if statement else None if origin.comment else item.body
+    if text is None or home.installation is None or state.suspended(home.installation):
+        return None
+    source = Source(AGAIN, home.installation, home.snapshot, item.author)
+    return TextDue(source, origin, text, item.author, item.updated_at, home.snapshot)
 
 
 def linked(repo: RepoId, state: State) -> Iterator[SweepDue]:
@@ -86,13 +100,13 @@ def _called(repo: RepoId, state: State) -> set[str]:
 
 
 def _due(text: TextId, index: Index, state: State, history: Reading) -> TextDue | None:
-    """``text``, from the entry at ``index``, if a person wrote it and ecos can ask for rights there."""
+    """``text``, from the entry at ``index``, if it may state a link and ecos can ask for rights there."""
     entry = history.entry(index)
     payload = codec.decode(entry.entry) if entry is not None else None
     if not isinstance(payload, Received):
         return None
     incoming, written_in = brought(payload.inbound, text), spoken_in(payload.inbound)
-    if incoming is None or incoming.mute or written_in is None:
+    if incoming is None or (incoming.mute and incoming.origin.comment) or written_in is None:
         return None
     home = state.repositories.get(incoming.origin.item.repo)
     if home is None or home.installation is None or state.suspended(home.installation):

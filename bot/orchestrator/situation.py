@@ -19,6 +19,7 @@ from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.links import Claim
+from bot.text.mentions import Mention
 from bot.text.outline import Outline
 from bot.text.relations import Grammar
 from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
@@ -29,12 +30,21 @@ class Reading:
     """What one text says: a pure function of the text, the policy's words and the known names.
 
     ``whole`` is false for a text that is too long to be read to its end. ``outline``: of a description that lists work.
+    ``unread``: it states a dependency on something that looks like a reference, and is none.
     """
 
     claims: tuple[Claim, ...] = ()
     placed: tuple[Placed, ...] = ()
     whole: bool = True
     outline: Outline | None = None
+    unread: bool = False
+
+    @property
+    def awaited(self) -> list[Mention]:
+        """What its item, or the work of one of its entries, is said to depend on."""
+        entries = self.outline.entries if self.outline and self.claims else ()
+        own = (one.mention for one in self.claims if one.waits)
+        return [*own, *(one for entry in entries for one in entry.requires)]
 
 
 SILENT = Reading()
@@ -48,7 +58,8 @@ class Look:
 
     ``texts`` are fetched from the side table. ``parse``: those of them to parse, each with the known text that makes
     this unnecessary if it is equal. ``spoken``: the texts with their authors. ``plans``: those that may list work.
-    ``mute``: those of them that state no link.
+    ``mute``: those of them that state no link. ``bodies``: the descriptions. ``pulls``: those of pull requests, in
+    which a bot can state what that waits for and closes.
     """
 
     texts: tuple[TextId, ...]
@@ -57,6 +68,8 @@ class Look:
     spoken: "tuple[IncomingText, ...]" = ()
     plans: tuple[TextId, ...] = ()
     mute: tuple[TextId, ...] = ()
+    bodies: tuple[TextId, ...] = ()
+    pulls: tuple[TextId, ...] = ()
 
     def asks_as(self, other: "Look | None") -> bool:
         """Whether both ask for the same texts, and have them parsed alike."""
@@ -132,16 +145,20 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> Look:
     read = {*_titles(inbound, known), *edit_conflict.texts(inbound, known, app.user)}
     parse: list[tuple[TextId, TextId | None]] = []
     plans = tuple([one.text for one in spoken if one.text and _may_be_plan(one, inbound, known)])
-    mute = tuple([one.text for one in spoken if one.text and one.mute]) if plans else ()
+    mute = tuple([one.text for one in spoken if one.text and one.mute])
+    bodies = tuple([one.text for one in spoken if one.text and not one.origin.comment])
+    pulls = tuple([one.text for one in spoken if one.text and _is_of_pull(one, inbound, known)])
     for incoming in spoken:
         read.update((incoming.text, incoming.before, incoming.replaced))
-        if incoming.text is not None and (not incoming.mute or incoming.text in plans):
+        if incoming.text is not None and (not incoming.mute or incoming.text in (*plans, *pulls)):
             parse.append((incoming.text, _settled(incoming)))
         if incoming.replaced is not None and not incoming.mute:
             parse.append((incoming.replaced, None))
     source = source_of(inbound)
     words = grammar_of(known, app, source.repository if source else None)
-    return Look(tuple(sorted(filter(None, read))), tuple(parse), words, spoken, plans, mute)
+    return Look(
+        tuple(sorted(filter(None, read))), tuple(parse), words, spoken, plans, mute, bodies, pulls
+    )
 
 
 def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
@@ -150,6 +167,11 @@ def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
         return False
     item = item_of(inbound) or known.items.get(text.origin.item)
     return item is not None and (item.kind is ItemKind.ISSUE or item.id in masters(known))
+
+
+def _is_of_pull(text: IncomingText, inbound: Inbound, known: State) -> bool:
+    item = None if text.origin.comment else item_of(inbound) or known.items.get(text.origin.item)
+    return item is not None and item.kind is ItemKind.PULL_REQUEST
 
 
 def freeze(

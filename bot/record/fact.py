@@ -133,7 +133,8 @@ class EvidenceStated(Fact):
     """All links that the text at ``origin`` proves. They replace those that it proved before; ``()`` for none.
 
     ``text`` is ``None`` if it is empty or gone. ``at`` is GitHub's time of the text; :data:`GONE` for a deleted one.
-    ``partly``: it is too long, or names too many items, to count in full.
+    ``partly``: it is too long, or names too many items, to count in full. ``missing``: the items that it names and
+    that do not exist yet. ``waits``: it says that its item depends on something, whether or not that was found.
     """
 
     origin: Origin
@@ -142,6 +143,8 @@ class EvidenceStated(Fact):
     at: Instant
     evidence: tuple[Evidence, ...]
     partly: bool = False
+    missing: tuple[IssueId, ...] = ()
+    waits: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,9 +13,9 @@ from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.listed import PageListed
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
+from bot.record.snapshots import Branches, Marks
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414
 from bot.record.snapshots import ItemSnapshot as ItemSnapshot  # noqa: PLC0414
-from bot.record.snapshots import Marks
 from bot.record.snapshots import RepositorySnapshot as RepositorySnapshot  # noqa: PLC0414
 from bot.record.snapshots import RunSnapshot as RunSnapshot  # noqa: PLC0414
 from bot.record.snapshots import Source as Source  # noqa: PLC0414
@@ -88,6 +88,7 @@ class ItemWritten:
     bot edited it, possibly the empty text; not kept for other edits. ``moved_from``: the repository from which the
     issue was transferred, if that opened it. ``head``: the newest commit of a pull request. ``since``: when it got its
     state, if a list said so. ``marks``: of an issue. ``assignee``: whom the sender assigned or unassigned.
+    ``branches``, ``merged_by``: of a pull request, if a webhook showed them.
     """
 
     source: Source
@@ -101,6 +102,8 @@ class ItemWritten:
     since: Instant | None = None
     marks: Marks | None = None
     assignee: str | None = None
+    branches: Branches | None = None
+    merged_by: Actor | None = None
 
 
 @kind("item-deleted")
@@ -280,6 +283,16 @@ class FeatureInbound:
     """
 
     __slots__ = ()
+    item: IssueId
+
+
+@kind("look-due")
+@dataclass(frozen=True, slots=True)
+class LookDue(FeatureInbound):
+    """GitHub is asked for what no webhook tells of ``item``: the state of an upstream item, or a pull request's
+    branches.
+    """
+
     item: IssueId
 
 

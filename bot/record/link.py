@@ -26,11 +26,31 @@ class Origin:
 
 
 @dataclass(frozen=True, slots=True)
+class Guess:
+    """What words that only relate may mean. ``inverse``: the item that they name has the relation."""
+
+    relation: Relation
+    inverse: bool = False
+
+    def link(self, item: IssueId, named: IssueId) -> Link:
+        return (
+            Link(named, self.relation, item) if self.inverse else Link(item, self.relation, named)
+        )
+
+
+@dataclass(frozen=True, slots=True)
 class Evidence:
-    """The words that prove ``link``; they may be at either end (``Needed-By`` is said by the target)."""
+    """The words that prove ``link``; they may be at either end (``Needed-By`` is said by the target).
+
+    ``either``: of the dependencies with this number in one text, one is enough; 0 for all others. ``keyword``: whether
+    GitHub itself reads the words as closing the target; ``None`` in older entries, and for other relations.
+    """
 
     link: Link
     words: Span
+    guess: Guess | None = None
+    either: int = 0
+    keyword: bool | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,11 +26,15 @@ class PermissionSeen:
 
 @dataclass(frozen=True, slots=True)
 class ItemSeen:
-    """The answer to "what is ``ref``?"; both are ``None`` if GitHub shows ecos no such item."""
+    """The answer to "what is ``ref``?"; both are ``None`` if GitHub shows ecos no such item.
+
+    ``not_planned``: as in ``Marks``.
+    """
 
     ref: IssueRef
     item: ItemSnapshot | None
     repository: RepositorySnapshot | None
+    not_planned: bool = False
 
 
 @dataclass(frozen=True, slots=True)

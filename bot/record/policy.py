@@ -87,6 +87,7 @@ class Policy:
     propose_updates: bool = True
     hold_labels: tuple[str, ...] | None = None
     notify_when_free: bool = False
+    close_issues: bool = False
 
 
 class FileKind(StrEnum):
@@ -118,6 +119,7 @@ class FileSettings:
     propose_updates: bool | None = None
     hold_labels: tuple[str, ...] | None = None
     notify_when_free: bool | None = None
+    close_issues: bool | None = None
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -1,5 +1,7 @@
 """Accounts, repositories, items, comments and workflow runs, as a webhook or a list of GitHub showed them."""
 
+from hashlib import sha256
+
 from bot.frozen import dataclass
 from bot.vocabulary import (
     CommentId,
@@ -72,6 +74,25 @@ class Marks:
     labels: tuple[str, ...] = ()
     skills: tuple[str, ...] = ()
     not_planned: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Branches:
+    """Digests of the names of a pull request's branches. ``base`` is empty for the default branch, and ``head`` for a
+    branch of a fork. ``merged_at``: when its change reached ``base``; 0 before.
+    """
+
+    base: str
+    head: str
+    merged_at: Instant = Instant(0)
+
+    @classmethod
+    def named(cls, base: str | None, head: str | None, merged_at: Instant) -> "Branches":
+        digests = (
+            sha256(one.encode("utf-8", "replace")).hexdigest()[:16] if one else ""
+            for one in (base, head)
+        )
+        return cls(next(digests), next(digests), merged_at)
 
 
 @dataclass(frozen=True, slots=True)

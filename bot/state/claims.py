@@ -5,11 +5,22 @@ from enum import StrEnum
 from typing import Any
 
 from bot.frozen import dataclass
+from bot.record.link import Link
 from bot.record.snapshots import ItemSnapshot, Marks
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
 from bot.state.visibility import may_know
-from bot.vocabulary import Duration, Index, Instant, IssueId, ItemKind, ItemState, Relation, UserId
+from bot.vocabulary import (
+    Duration,
+    Index,
+    Instant,
+    IssueId,
+    ItemKind,
+    ItemState,
+    Permission,
+    Relation,
+    UserId,
+)
 
 MOST_LAPSES = 3
 
@@ -148,6 +159,15 @@ def closers(item: IssueId, state: State) -> Iterator[IssueId]:
             shown = may_know(state, link.source.repo, item.repo)
             if shown and state.links[link].confirmed:
                 yield link.source
+
+
+def is_promised(link: Link, state: State) -> bool:
+    """Whether the holder of its target named the source in ``done``.
+
+    Other declarations have a thread, or come from the terminal with every right.
+    """
+    said = record.declaration if (record := state.links.get(link)) else None
+    return said is not None and said.origin is None and said.provenance.right is Permission.TRIAGE
 
 
 def closed_by(pull: IssueId, state: State) -> list[IssueId]:

@@ -44,7 +44,7 @@ def _proofs(origin: Origin, before: Statement | None, now: Statement) -> dict[Li
     proofs: dict[Link, list[Proof]] = {one.link: [] for one in before.evidence} if before else {}
     for evidence in now.evidence:
         fresh = proofs.setdefault(evidence.link, [])
-        proof = Proof(origin, evidence.words, now.provenance, now.at)
+        proof = Proof(origin, evidence.words, now.provenance, now.at, evidence.either)
         if proof not in fresh:
             fresh.append(proof)
     return proofs

@@ -52,7 +52,7 @@ class Repository:
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """What the text at an origin proves, who wrote its current version, and when; ``partly`` as in ``EvidenceStated``.
+    """What the text at an origin proves, who wrote its current version, and when; the rest as in ``EvidenceStated``.
     An edited or deleted text keeps its statement even without evidence, so that an older webhook does not bring it
     back.
     """
@@ -62,16 +62,19 @@ class Statement:
     at: Instant
     evidence: tuple[Evidence, ...]
     partly: bool = False
+    missing: tuple[IssueId, ...] = ()
+    waits: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """One piece of evidence for a link, and its place. ``at``: when its text first said so."""
+    """One piece of evidence for a link, and its place. ``at``: when its text first said so. ``either``: as there."""
 
     origin: Origin
     words: Span
     provenance: Provenance
     at: Instant
+    either: int = 0
 
     @property
     def by_right(self) -> bool:
@@ -99,8 +102,7 @@ class LinkRecord:
     @property
     def since(self) -> Instant:
         """When the link began, according to its current evidence: unconfirmed mentions make no confirmed link older."""
-        counted = [proof for proof in self.live if self._has_weight(proof)]
-        times = [proof.at for proof in (counted if self.confirmed else self.live)]
+        times = [proof.at for proof in (self.weighty if self.confirmed else self.live)]
         times += [self.declaration.at] if self.declaration else []
         times += [self.native.heard_at] if self.native.by else []
         return min(times, default=Instant(0))
@@ -108,7 +110,7 @@ class LinkRecord:
     @property
     def stands(self) -> bool:
         """Whether the link is in effect: declared, native, or proved by a text that is not overruled."""
-        return self._by_deed or bool(self.live)
+        return self.by_deed or bool(self.live)
 
     @property
     def live(self) -> tuple[Proof, ...]:
@@ -120,7 +122,7 @@ class LinkRecord:
     @property
     def confirmed(self) -> bool:
         """Whether somebody with triage rights confirms it; else it is an unconfirmed mention, shown to nobody."""
-        return self._by_deed or any(map(self._has_weight, self.live))
+        return self.by_deed or any(map(self._has_weight, self.live))
 
     def confirmed_at(self, origin: Origin) -> bool:
         """Whether the text at ``origin`` confirms it."""
@@ -135,6 +137,17 @@ class LinkRecord:
         return self._stated_beside(overruled)
 
     @property
+    def weighty(self) -> tuple[Proof, ...]:
+        """The proofs that confirm it."""
+        return tuple(filter(self._has_weight, self.live))
+
+    @property
+    def is_alternative(self) -> bool:
+        """Whether it is only stated as one of several, of which one is enough."""
+        proofs = self.weighty or self.live
+        return not self.by_deed and bool(proofs) and all(one.either for one in proofs)
+
+    @property
     def labelled(self) -> bool:
         """Whether it may lead to the "blocked" label: it is confirmed, and not only as when a person took that back."""
         return self.confirmed if self.unlabelled is None else self._stated_beside(self.unlabelled)
@@ -145,7 +158,7 @@ class LinkRecord:
         return self.native.declined is not None or self.unlabelled is not None
 
     @property
-    def _by_deed(self) -> bool:
+    def by_deed(self) -> bool:
         """Whether a command, or a person's relation on GitHub, states it."""
         return self.declaration is not None or self.native.by is not None
 

@@ -75,6 +75,12 @@ def notifies_when_free(state: State, where: RepositorySnapshot) -> bool:
     return next((one for one in said if one is not None), state.policy.notify_when_free)
 
 
+def closes_issues(state: State, where: RepositorySnapshot) -> bool:
+    """Whether ecos closes issues in ``where`` that a merged pull request names in words which GitHub does not know."""
+    said = (file.settings.close_issues for _, file in _files(state, where))
+    return next((one for one in said if one is not None), state.policy.close_issues)
+
+
 def hold_labels(state: State, where: RepositorySnapshot) -> tuple[str, ...]:
     """The labels with which people put an issue in ``where`` on hold, besides the one for blocked items."""
     said = (

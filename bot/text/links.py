@@ -56,6 +56,21 @@ class Claim:
     guess: RelationWord | None = None
     either: int = 0
 
+    @property
+    def waits(self) -> bool:
+        """Whether it states that the text's item depends on the other one."""
+        return self.relation is Relation.DEPENDS_ON and not self.inverse
+
+    @property
+    def closes(self) -> bool:
+        """Whether it states that the text's item closes the other one, if that is a pull request."""
+        return self.keyword or (self.relation is Relation.CLOSES and not self.inverse)
+
+    @property
+    def known_to_github(self) -> bool:
+        """Whether GitHub reads it as closing. It knows no short names of repositories."""
+        return self.keyword and (self.mention.owner is not None or self.mention.repo is None)
+
 
 @dataclass(frozen=True, slots=True)
 class Unread:
@@ -122,18 +137,19 @@ def _mentioned(mention: Mention) -> Claim:
 
 
 def in_pull_request(claims: Sequence[Claim]) -> tuple[Claim, ...]:
-    """``claims`` as GitHub reads the description of a pull request: a keyword closes only the item right after it."""
-    return _distinct(map(_closing, claims))
+    """``claims`` as GitHub reads the description of a pull request: a keyword closes only the item right after it.
+
+    A dependency stays one, as in ``Depends on the fix #5``.
+    """
+    return _distinct(one for claim in claims for one in _closing(claim))
 
 
-def _closing(claim: Claim) -> Claim:
-    if claim.keyword:
-        return Claim(
-            Relation.CLOSES, False, claim.mention, claim.start, claim.end, listed=claim.listed
-        )
-    if claim.listed:
-        return replace(claim, relation=Relation.RELATES, inverse=False, guess=None, either=0)
-    return claim
+def _closing(claim: Claim) -> Iterator[Claim]:
+    if claim.keyword or claim.listed:
+        relation = Relation.CLOSES if claim.keyword else Relation.RELATES
+        yield replace(claim, relation=relation, inverse=False, guess=None, either=0)
+    if claim.waits or not (claim.keyword or claim.listed):
+        yield replace(claim, keyword=False, listed=False)
 
 
 def _distinct(found: Iterator[Claim]) -> tuple[Claim, ...]:

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
 from bot.state import keys
+from bot.state.branches import BRANCHES
 from bot.state.claims import CLAIMS, LAPSES, MARKS, marked
 from bot.state.model import State
 from bot.state.plans import DIGESTS, ENTRIES, TRACKED
@@ -12,7 +13,7 @@ from bot.state.waivers import WAIVED
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 
-_SPREADING, _OWN = (MARKS, ENTRIES, DIGESTS, WAIVED), (CLAIMS, LAPSES)
+_SPREADING, _OWN = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES), (CLAIMS, LAPSES)
 TABLES = (*_SPREADING, *_OWN)
 
 

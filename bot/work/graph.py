@@ -8,10 +8,10 @@ from typing import NamedTuple
 from bot.frozen import dataclass, replace
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
-from bot.state.model import State
+from bot.state.model import Proof, State
 from bot.state.plans import ENTRIES
 from bot.state.repo_settings import masters
-from bot.vocabulary import IssueId, Relation, RepoId
+from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
 
 Ends = Mapping[IssueId, Link]
 """Items, each with the link that leads to it."""
@@ -32,7 +32,7 @@ class Near(NamedTuple):
     """The other ends of one item's confirmed links. ``served_by``: its work besides parts.
 
     ``named``: what its description names, and ``named_by`` the reverse; both only for descriptions with entries.
-    ``unconfirmed``: links that only the description of their source states, by somebody without the right.
+    ``unconfirmed``: links that only their source's own words state, by somebody without the right.
     """
 
     parents: Ends = NONE
@@ -144,7 +144,12 @@ class Graph:
         found = near.needs
         for plan in near.named_by:
             if more := self._list(plan).requires.get(item):
-                found = {**more, **found}
+                links = self.state.links
+                found = {**more} | {
+                    one: link
+                    for one, link in found.items()
+                    if one not in more or not links[link].is_alternative
+                }
         return found
 
     def needed_by(self, item: IssueId) -> Collection[IssueId]:
@@ -165,7 +170,7 @@ class Graph:
             record = records[link]
             if roles and record.confirmed:
                 found[roles[0] if outward else roles[1]][other] = link
-            elif roles and any(one.origin == Origin(link.source) for one in record.live):
+            elif roles and own_proofs(link, self.state):
                 unconfirmed.append(link)
             if lists and record.confirmed_at(Origin(item)):
                 found["named"][other] = link
@@ -208,6 +213,18 @@ class Graph:
         theirs = self._entries.get(item) if item in near.named_by else None
         mutual = theirs is not None and any(plan in one.items for one in theirs.entries)
         return not mutual or plan in self.masters
+
+
+def own_proofs(link: Link, state: State) -> list[Proof]:
+    """Those in the description of its source, and those with which the author of a pull request makes it wait."""
+    source = state.items.get(link.source) if link.relation is Relation.DEPENDS_ON else None
+    author = source.author.id if source and source.kind is ItemKind.PULL_REQUEST else None
+    return [
+        one
+        for one in state.links[link].live
+        if one.origin.item == link.source
+        and (not one.origin.comment or one.provenance.by == author)
+    ]
 
 
 def reached(start: IssueId, onward: Callable[[IssueId], Iterable[IssueId]]) -> Iterator[IssueId]:

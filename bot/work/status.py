@@ -13,6 +13,7 @@ from bot.frozen import dataclass
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link, Origin
 from bot.state import repo_settings
+from bot.state.branches import is_on_side_branch
 from bot.state.claims import Stage, Taken, marked, taken
 from bot.state.model import State
 from bot.state.plans import DIGESTS
@@ -20,7 +21,8 @@ from bot.state.visibility import may_know
 from bot.state.waivers import WAIVED
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
-from bot.work.graph import Graph, reached
+from bot.work.closing import Closer, closings
+from bot.work.graph import Graph, own_proofs, reached
 
 OUTSIDER_DAYS = 14
 """An outsider's pull request counts as work on an issue until it was idle for so long."""
@@ -55,6 +57,8 @@ class Why(StrEnum):
     WAITS = "waits"
     WAITS_FOR_DROPPED = "waits-for-dropped"
     OPEN_PULL = "open-pull"
+    SIDE_BRANCH = "side-branch"
+    """Merged into a branch that has not reached the default one."""
     HAS_PULL = "has-pull"
     TAKEN = "taken"
     OPEN_PARTS = "open-parts"
@@ -76,6 +80,7 @@ STATUS_OF = {
     Why.WAITS: Status.BLOCKED,
     Why.WAITS_FOR_DROPPED: Status.BLOCKED,
     Why.OPEN_PULL: Status.IN_REVIEW,
+    Why.SIDE_BRANCH: Status.IN_REVIEW,
     Why.HAS_PULL: Status.IN_REVIEW,
     Why.TAKEN: Status.IN_PROGRESS,
     Why.OPEN_PARTS: Status.IN_PROGRESS,
@@ -129,11 +134,13 @@ _ORDER = {why: nth for nth, why in enumerate(STATUS_OF)}
 
 
 def ending(item: IssueId, state: State) -> Why | None:
-    """How ``item`` ended; ``None`` while it is open or unknown."""
+    """How ``item`` ended; ``None`` while it is open, unknown, or on a side branch."""
     known = state.items.get(item)
     if known is None or known.state is ItemState.OPEN:
         return None
     if known.kind is ItemKind.PULL_REQUEST:
+        if is_on_side_branch(item, state):
+            return None
         return Why.MERGED if known.state is ItemState.MERGED else Why.UNMERGED
     return Why.NOT_PLANNED if marked(item, state).marks.not_planned else Why.COMPLETED
 
@@ -187,6 +194,8 @@ class Work(Graph):
             yield Reason(ended) if original == item else Reason(Why.REPLACED, (original,))
         elif item not in self.state.items:
             yield Reason(Why.UPSTREAM)
+        elif not self.is_open(item):
+            yield Reason(Why.SIDE_BRANCH)
         else:
             yield from self._on_hold(item)
             yield from self._blocked(item)
@@ -299,11 +308,30 @@ class Work(Graph):
         if not needs:
             return ()
         wholes, found = self._exempt(item), dict[IssueId, Dependency]()
-        for named in sorted(needs):
+        for named in sorted(one for one in needs if not self._is_spared(needs[one], item)):
             target = self.original(named)
             if target != item and target not in wholes and (named == target or target not in found):
                 found[target] = Dependency(item, target, named, needs[named])
         return tuple(found.values())
+
+    def _is_spared(self, link: Link, item: IssueId) -> bool:
+        """Whether it is not done, and each text that states it names an alternative that is."""
+        record = self.state.links[link]
+        if link.relation is not Relation.DEPENDS_ON or link.source != item:
+            return False
+        if not any(one.either for one in record.proofs) or record.by_deed:
+            return False
+        done = {
+            (proof.origin, proof.either)
+            for other in self.state.links_of[item]
+            if other.relation is link.relation and other.source == item
+            if self.sees(other.target.repo) and is_done(self.original(other.target), self.state)
+            for proof in self.state.links[other].live
+            if proof.either
+        }
+        proofs = (*record.weighty, *own_proofs(link, self.state))
+        needless = all((one.origin, one.either) in done for one in proofs)
+        return needless and not is_done(self.original(link.target), self.state)
 
     def _exempt(self, item: IssueId) -> Collection[IssueId]:
         """The ancestors that it never waits for.
@@ -349,25 +377,25 @@ class Work(Graph):
         """What a pull request needs before it merges, done or not, each with the issue for which it needs that.
 
         That is more than its status says: also what the issues that it closes need, and what its author wrote without
-        the right to confirm it.
+        the right to confirm it. It needs no issue that its merge will close, unless somebody else says so of it.
         """
-        near, known = self.near(pull), self.state.items.get(pull)
-        author = known.author.id if known else None
-        own = [
-            link
-            for link in near.unconfirmed
-            if link.source == pull
-            if any(
-                one.provenance.by == author and one.origin.item == pull and not one.origin.comment
-                for one in self.state.links[link].live
-            )
-        ]
+        near = self.near(pull)
+        own = [link for link in near.unconfirmed if link.source == pull]
         closes = (link.target for link in own if link.relation is Relation.CLOSES)
+        closed = {issue for issue, by in closings(pull, self).items() if by is not Closer.NOBODY}
         for issue in sorted({*near.closes, *closes}):
-            yield from ((one, issue) for one in self._inherited(issue) if one.item != pull)
+            needed = (one for one in self._inherited(issue) if one.item != pull)
+            yield from ((one, issue) for one in needed if one.item not in closed)
         needs = {link.target: link for link in own if link.relation is Relation.DEPENDS_ON}
         for one in (*self._resolved(pull, needs), *self._inherited(pull)):
-            yield one, None
+            if one.item not in closed or (one.of == pull and self._is_imposed(one)):
+                yield one, None
+
+    def _is_imposed(self, dependency: Dependency) -> bool:
+        """Whether somebody else than the author of a pull request states its dependency."""
+        record, author = self.state.links[dependency.link], self.state.items[dependency.of].author
+        said = (record.declaration, *record.weighty, *own_proofs(dependency.link, self.state))
+        return any(one.provenance.by != author.id for one in said if one is not None)
 
     def open_work(self, item: IssueId) -> tuple[IssueId, ...]:
         """The open items that its work stands for, except those that wait for it. Master issues may coordinate each
@@ -444,5 +472,9 @@ def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
 def merge_grounds(pull: IssueId, state: State) -> Iterator[IssueId]:
     """The same for :meth:`Work.to_merge`."""
     links = (one for one in state.links_of.get(pull, ()) if one.relation is Relation.CLOSES)
+    own = (
+        one.target for one in state.links_of.get(pull, ()) if one.relation is Relation.DEPENDS_ON
+    )
+    yield from islice(own, MOST_READ)
     for item in (pull, *islice((one.target for one in links if one.source == pull), MOST_READ)):
         yield from grounds(item, state)

@@ -13,6 +13,8 @@ from bot.cli.scan.targets import Target
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings
 from bot.errors import UserMistake
+from bot.orchestrator import upstream
+from bot.record.inbound import LookDue
 from bot.record.payload import PolicyAdopted
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef, RepoId
@@ -82,6 +84,8 @@ class Session:
         )
         whole = (one for target, some in found.items() if not target.number for one in some)
         self.repos = [*dict.fromkeys(one.snapshot.id for one in whole)]
+        for item in [*upstream.followed(scanner.state)]:
+            await scanner.say(LookDue(item))
         await scanner.import_all(self.repos)
         refs = [
             IssueRef(some[0].snapshot.name, target.number)

@@ -1,10 +1,11 @@
 """Checks: pull requests show what they depend on, and whether that is done, so that nothing merges too early.
 
-``trailers`` and ``findings`` say what a pull request waits for, ``report`` puts it into words, and ``wanted`` says when
-to write it. ``asked`` answers the buttons, "re-run" and merge queues. ``plan`` says in which order they can merge.
+``unresolved`` and ``findings`` say what a pull request waits for, ``report`` puts it into words, and ``wanted`` says
+when to write it. ``asked`` answers the buttons, "re-run" and merge queues. ``plan`` says in which order they can
+merge.
 """
 
-from bot.features.checks.again import FurtherChecks
+from bot.features.checks.again import FurtherChecks, unlinked
 from bot.features.checks.asked import NEEDS, asked
 from bot.features.checks.commands import MEANINGS, ROWS
 from bot.features.checks.events import EVENTS
@@ -50,7 +51,7 @@ CHECKS = Feature(
     rules=(asked,),
     needs=(NEEDS,),
     works=(FurtherChecks,),
-    follow_ups=(FollowUp(outdated, CHECK),),
+    follow_ups=(FollowUp(outdated, CHECK), FollowUp(unlinked)),
     last_rules=(due,),
     previews=(preview,),
     events=EVENTS,

@@ -1,21 +1,27 @@
 """What follows from a decision on checks, and needs a decision of its own.
 
 A new or removed dependency changes the checks at its two ends. The others in the circle show it too. And who asks for a
-check again expects that the description is read again: it may name an item that did not exist before.
+check again expects that all is looked at again.
 """
 
 from collections.abc import Iterator
 from functools import partial
 
 from bot.features.checks.facts import CHECK, CheckWanted, CircleShown
+from bot.features.checks.unresolved import Cause, texts_of, unresolved
+from bot.orchestrator.audience import Audience
 from bot.orchestrator.feature_worker import FeatureWorker
+from bot.orchestrator.rereading import text_at
+from bot.orchestrator.upstream import is_upstream
 from bot.record.action import Refresh
-from bot.record.inbound import Inbound, Source, SweepDue, TextDue
+from bot.record.inbound import Inbound, LookDue, SweepDue, TextDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
+from bot.state.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.circles import circles, onward
 from bot.state.model import State
-from bot.vocabulary import DeliveryId, IssueId, ItemState, Relation
+from bot.vocabulary import IssueId, ItemState, Relation, RepoId
+from bot.work.status import for_readers
 
 PREFIX = "check"
 """Of the causes that begin here, which lead to no others."""
@@ -39,24 +45,44 @@ class FurtherChecks(FeatureWorker):
 def _further(decided: Decided, state: State) -> Iterator[Inbound]:
     for fact in decided.facts:
         if isinstance(fact, CheckWanted):
-            yield from _description(fact.item, state)
+            yield from _asked_again(fact.item, state)
     items = {
         action.item
         for action in decided.actions
         if isinstance(action, Refresh) and action.aspect == CHECK
     }
-    others = {*_in_circles(items, state)} - items if items else None
+    moved = {one.item.repo for one in decided.facts if isinstance(one, BranchesObserved)}
+    others = {*(_in_circles(items, state) if items else ()), *_stacked(moved, state)} - items
     if others:
         yield SweepDue(tuple(sorted(others)))
 
 
-def _description(item: IssueId, state: State) -> Iterator[TextDue]:
-    """The description of ``item``, to be read again."""
-    known, home = state.items.get(item), state.repositories.get(item.repo)
-    if known is not None and known.body is not None and home is not None:
-        source = Source(DeliveryId("again"), home.installation, home.snapshot, known.author)
-        place, at = Origin(item), known.updated_at
-        yield TextDue(source, place, known.body, known.author, at, home.snapshot)
+def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
+    """Its texts are read again, and GitHub is asked about all of which no webhook may tell."""
+    yield from filter(None, (text_at(origin, state) for origin in texts_of(item, state)))
+    needed = {one.item for one, _ in for_readers(state, item.repo).to_merge(item)}
+    yield from (
+        LookDue(one)
+        for one in sorted(needed)
+        if is_upstream(one, state) or is_on_side_branch(one, state)
+    )
+
+
+def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
+    """An open pull request whose description states dependencies that an earlier version of ecos did not read."""
+    state, origin = audience.state, Origin(item)
+    said = state.statements.get(origin)
+    if not state.items[item].is_open_pull or item.repo in state.imports or (said and said.waits):
+        return None
+    causes = {one.cause for one in unresolved(item, audience) if one.origin == origin}
+    return text_at(origin, state) if causes & {Cause.LATE, Cause.FOREIGN} else None
+
+
+def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
+    """The open pull requests into side branches: their checks name the pull request of that branch."""
+    for item, branches in BRANCHES.of(state).items() if repos else ():
+        if item.repo in repos and branches.base and not branches.merged_at:
+            yield item
 
 
 def _in_circles(items: set[IssueId], state: State) -> Iterator[IssueId]:

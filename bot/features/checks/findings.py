@@ -2,16 +2,17 @@
 
 from collections.abc import Collection, Iterator
 
-from bot.features.checks.trailers import Named, named
+from bot.features.checks.unresolved import Unresolved, unresolved
 from bot.frozen import dataclass
-from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
+from bot.orchestrator.guesses import guesses
 from bot.record.link import Link
+from bot.state.branches import based_on
 from bot.state.circles import Path, circle_through
 from bot.state.model import Proof, State
 from bot.state.waivers import WAIVED, Waiver
-from bot.text.mentions import Mention
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
+from bot.work.closing import Closer, closings
 from bot.work.status import is_done
 
 
@@ -19,6 +20,7 @@ from bot.work.status import is_done
 class Dependency:
     """``said``: the words that state it, if any do. ``done``: nothing waits for it any more. ``since``: when it was
     stated. ``closes``: the issue that waits for it, if that is not the pull request itself, which closes it.
+    ``either``: it is one of several, of which one is enough.
     """
 
     item: IssueId
@@ -28,15 +30,18 @@ class Dependency:
     since: Instant
     closes: IssueId | None = None
     waived: bool = False
+    either: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Findings:
     """``open``, ``waived`` and ``done``: what ``item`` depends on. ``needed_by``: what depends on it.
 
-    ``unread``: what lines of its description state as dependencies, and what is none. ``late``: those of them that
-    exist, although they were not read as dependencies. ``misread``: those of them that count as open. ``circle``: a
-    path through it that ends where it begins.
+    ``unread``: the dependencies that its texts state and that lead to no link. ``misread``: those of them that count
+    as open. ``circle``: a path through it that ends where it begins.
+
+    The rest holds nothing up. ``guessed``: dependencies that words may mean. ``based_on``: the open pull requests from
+    its base branch. ``left_open``: the issues that it says it closes, and that its merge will not close.
     """
 
     item: IssueId
@@ -44,9 +49,11 @@ class Findings:
     waived: tuple[Dependency, ...] = ()
     done: tuple[Dependency, ...] = ()
     needed_by: tuple[IssueId, ...] = ()
-    unread: tuple[Named, ...] = ()
-    late: tuple[Named, ...] = ()
-    misread: tuple[Named, ...] = ()
+    unread: tuple[Unresolved, ...] = ()
+    misread: tuple[Unresolved, ...] = ()
+    guessed: tuple[tuple[Link, Proof], ...] = ()
+    based_on: tuple[IssueId, ...] = ()
+    left_open: tuple[IssueId, ...] = ()
     circle: Path | None = None
     waiver: Waiver | None = None
 
@@ -63,8 +70,9 @@ class Findings:
 
     @property
     def silent(self) -> bool:
-        """Whether it depends on nothing, and never did."""
-        return not (self.open or self.waived or self.done or self.unread)
+        """Whether there is nothing to tell."""
+        notes = self.guessed or self.based_on or self.left_open
+        return not (self.open or self.waived or self.done or self.unread or notes)
 
 
 def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()) -> Findings:
@@ -73,18 +81,23 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
     needed = needs(item, audience, beside)
     left = [one for one in needed if not one.done]
     waived = tuple(one for one in left if one.waived)
-    unread = dict(_unread(item, audience))
-    known = state.items.get(item)
-    excused = waiver is not None and known is not None and waiver.body == known.body
+    unread = tuple(unresolved(item, audience))
+    stated = {one.item for one in needed}
     return Findings(
         item,
         open=tuple(one for one in left if one not in waived),
         waived=waived,
         done=tuple(one for one in needed if one.done),
         needed_by=tuple(sorted(audience.work.needed_by(item))),
-        unread=tuple(unread),
-        late=tuple(one for one, late in unread.items() if late),
-        misread=() if excused else tuple(one for one in unread if not one.inverse),
+        unread=unread,
+        misread=tuple(
+            one for one in unread if not one.inverse and not _excuses(waiver, one, state)
+        ),
+        guessed=tuple(one for one in _guessed(item, audience) if one[0].target not in stated),
+        based_on=tuple(one for one in based_on(item, state) if one not in stated),
+        left_open=tuple(
+            one for one, by in sorted(closings(item, audience.work).items()) if by is Closer.NOBODY
+        ),
         circle=_circle(item, left, audience),
         waiver=waiver,
     )
@@ -111,6 +124,7 @@ def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> I
             record.since,
             closes,
             waived=not done and not audience.work.holds_up(item, one),
+            either=record.is_alternative,
         )
 
 
@@ -125,37 +139,21 @@ def _circle(item: IssueId, left: list[Dependency], audience: Audience) -> Path |
     return None
 
 
-def _unread(item: IssueId, audience: Audience) -> Iterator[tuple[Named, bool]]:
-    """Names that lead to no item which readers can see, hidden or missing alike; and, with true, those that do today.
+def _excuses(waiver: Waiver | None, one: Unresolved, state: State) -> bool:
+    """A waiver covers the texts as they were."""
+    if waiver is None:
+        return False
+    if one.origin.comment:
+        return state.statements[one.origin].at <= waiver.at
+    return waiver.body == state.items[one.origin.item].body
 
-    The latter are no links yet, since a text is read once.
-    """
-    state, where = audience.state, audience.where
+
+def _guessed(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
+    """The guesses that it depends on something open: its author's, and those of people with rights."""
+    state = audience.state
     known = state.items.get(item)
-    text = audience.words(known.body) if known is not None and known.body else None
-    if text is None or state.app is None:
-        return
-    found = {
-        one: _found(one.mention, audience) if one.mention else None
-        for one in named(text, name_lookup.grammar_of(state, state.app, where))
-    }
-    # what stands beside a wrong name is linked once that is corrected
-    wrong = {one.line for one, other in found.items() if other is None}
-    for one, other in found.items():
-        if other is None:
-            yield one, False
-        elif other != item and one.line not in wrong and not _linked(item, other, state):
-            yield one, True
-
-
-def _found(mention: Mention, audience: Audience) -> IssueId | None:
-    """The item that is meant, if readers can see it."""
-    found = name_lookup.look_up(mention, audience.where, audience.state)
-    known = found is not None and found[1] in audience.state.items
-    return found[1] if found and known and audience.readable(found[1]) else None
-
-
-def _linked(item: IssueId, other: IssueId, state: State) -> bool:
-    """Whether a dependency between them is known, even if somebody overruled it."""
-    ways = ((item, other), (other, item))
-    return any(Link(one, Relation.DEPENDS_ON, to) in state.links for one, to in ways)
+    for link, proof in guesses(audience.shown(item, confirmed=False), state).items():
+        counts = proof.by_right or (known is not None and proof.provenance.by == known.author.id)
+        waits = link.source == item and link.relation is Relation.DEPENDS_ON
+        if waits and counts and audience.open(link.target):
+            yield link, proof

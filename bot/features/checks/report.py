@@ -4,16 +4,20 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
 from bot.features.checks.findings import Dependency, Findings
-from bot.features.checks.trailers import Named
+from bot.features.checks.unresolved import Cause, Unresolved
 from bot.github.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.name_suggestion import nearest
+from bot.orchestrator.upstream import is_upstream
 from bot.orchestrator.wording import minute
+from bot.record.link import Link
+from bot.state.branches import BRANCHES, is_on_side_branch
+from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, IssueId
-from bot.work.status import ending, is_dropped
+from bot.work.status import Why, ending, is_dropped
 
 TEXTS = Texts(__file__)
 AGAIN, WAIVE, UNWAIVE = "again", "waive", "unwaive"
@@ -46,7 +50,12 @@ def report(
         _conclusion(all(one.free for one in found), level),
         _title(found, audience),
         "\n\n".join((*parts, *_note(found, level, say))),
-        tuple(_annotation(note, audience, one) for one in found for note in one.unread),
+        tuple(
+            _annotation(note, audience)
+            for one in found
+            for note in one.unread
+            if not note.origin.comment
+        ),
         tuple(_buttons(found, say)),
     )
 
@@ -70,14 +79,19 @@ def _title(found: Sequence[Findings], audience: Audience) -> str:
     say = TEXTS[audience.language]
     open_ = [one.item for each in found for one in each.open]
     if open_:
-        return str(say.waits(name=audience.short(open_[0]), more=len(open_) - 1))
+        choice = all(one.either for each in found for one in each.open)
+        return str(say.waits(name=audience.short(open_[0]), more=len(open_) - 1, choice=choice))
     misread = sum(len(one.misread) for one in found)
     if misread:
         return str(say.misread(count=misread))
     excused = next((one.waiver for one in found if one.excused), None)
     if excused is not None:
         return str(say.excused(login=excused.by.login))
-    return str(say.free(any=any(one.done for one in found)))
+    free = say.free(any=any(one.done for one in found))
+    left = [issue for one in found for issue in one.left_open]
+    return str(
+        say.warns(free=free, name=audience.short(left[0]), more=len(left) - 1) if left else free
+    )
 
 
 def _about(one: Findings, audience: Audience) -> str:
@@ -85,10 +99,18 @@ def _about(one: Findings, audience: Audience) -> str:
     parts = (
         _list(say.open_head(), one.open, lambda row: _dependency(row, audience), say),
         _circle(one, audience),
-        _list(say.unread_head(), one.unread, lambda row: _unread(row, one, audience), say),
+        _list(say.unread_head(), one.unread, lambda row: _unread(row, audience), say),
         _list(say.waived_head(), one.waived, lambda row: _dependency(row, audience), say),
         _waiver(one, audience),
         _list(say.done_head(), one.done, lambda row: _dependency(row, audience), say),
+        _list(say.guessed_head(), one.guessed, lambda row: _guess(*row, audience), say),
+        _based_on(one, audience),
+        _list(
+            say.left_open_head(),
+            one.left_open,
+            lambda row: _left_open(row, one.item, audience),
+            say,
+        ),
         _needed_by(one, audience),
     )
     return "\n\n".join(part for part in parts if part) or str(say.free(any=False))
@@ -114,6 +136,8 @@ def _dependency(one: Dependency, audience: Audience) -> str:
             said=Markdown(quoted(said)) if said else "",
             login=one.said.provenance.login if one.said else "",
             closes=closes,
+            upstream=is_upstream(one.item, audience.state),
+            either=one.either and not one.done,
         )
     )
 
@@ -122,6 +146,8 @@ def state_words(one: Dependency, audience: Audience) -> str:
     """For templates: why it was dropped, else its state; empty if it is unknown."""
     if is_dropped(one.item, audience.state):
         return str(ending(one.item, audience.state))
+    if is_on_side_branch(one.item, audience.state):
+        return Why.SIDE_BRANCH.value
     return one.state.value if one.state else ""
 
 
@@ -157,36 +183,62 @@ def _needed_by(one: Findings, audience: Audience) -> str:
     return str(TEXTS[audience.language].needed(names=names, more=more))
 
 
-def _unread(note: Named, one: Findings, audience: Audience) -> str:
-    why = Markdown(_reason(note, one, audience))
-    return str(TEXTS[audience.language].unread_row(line=note.line, why=why))
-
-
-def _reason(note: Named, one: Findings, audience: Audience) -> str:
-    words = _words(note, one.item, audience)
-    plain = words.strip("`")
-    meant = note.meant or nearest(words, audience) or ""
+def _guess(link: Link, proof: Proof, audience: Audience) -> str:
+    words = audience.words(proof.words.text) or ""
     return str(
-        TEXTS[audience.language].unread(
-            said=Markdown(quoted(plain)),
-            meant=meant,
-            late=note in one.late,
-            code=meant == plain,
+        TEXTS[audience.language].guess(
+            name=audience.name(link.target),
+            said=Markdown(quoted(words[proof.words.start : proof.words.end])),
+            command=f"/ecos confirm {audience.short(link.target)} as depends-on",
         )
     )
 
 
-def _annotation(note: Named, audience: Audience, one: Findings) -> Annotation:
+def _based_on(one: Findings, audience: Audience) -> str:
+    if not one.based_on:
+        return ""
+    command = f"/ecos link {audience.short(one.based_on[0])} as depends-on"
+    return str(
+        TEXTS[audience.language].based_on(name=audience.name(one.based_on[0]), command=command)
+    )
+
+
+def _left_open(issue: IssueId, pull: IssueId, audience: Audience) -> str:
+    home = audience.state.repositories[issue.repo].snapshot
+    return str(
+        TEXTS[audience.language].left_open(
+            name=audience.name(issue),
+            side=bool(BRANCHES.of(audience.state)[pull].base),
+            words=f"Closes {'' if issue.repo == pull.repo else home.name}#{issue.number}",
+        )
+    )
+
+
+def _unread(note: Unresolved, audience: Audience) -> str:
+    said = audience.state.statements.get(note.origin) if note.origin.comment else None
+    return str(
+        TEXTS[audience.language].unread_row(
+            line=note.line if note.cause is not Cause.LOST else 0,
+            login=said.provenance.login if said else "",
+            why=Markdown(_reason(note, audience)),
+        )
+    )
+
+
+def _reason(note: Unresolved, audience: Audience) -> str:
+    plain = note.words.strip("`")
+    meant = note.meant or nearest(note.words, audience) or ""
+    return str(
+        TEXTS[audience.language].unread(
+            said=Markdown(quoted(plain)), meant=meant, cause=note.cause.value, code=meant == plain
+        )
+    )
+
+
+def _annotation(note: Unresolved, audience: Audience) -> Annotation:
     """GitHub shows it as plain text."""
     title = TEXTS[audience.language].unread_title(line=note.line)
-    plain = _reason(note, one, audience).replace("`", '"')
-    return Annotation(DESCRIPTION, note.line, str(title), plain)
-
-
-def _words(note: Named, item: IssueId, audience: Audience) -> str:
-    known = audience.state.items.get(item)
-    text = audience.words(known.body) if known is not None and known.body else None
-    return text[note.start : note.end] if text else ""
+    return Annotation(DESCRIPTION, note.line, str(title), _reason(note, audience).replace("`", '"'))
 
 
 def _buttons(found: Sequence[Findings], say: Macros) -> Iterator[Button]:

@@ -31,7 +31,9 @@ from bot.record.inbound import (
     RepositoryChanged,
     SweepDue,
 )
+from bot.record.link import Origin
 from bot.state import window
+from bot.state.branches import BRANCHES
 from bot.state.imports import SCANS, progress
 from bot.state.model import State
 from bot.state.repo_settings import level_of
@@ -39,6 +41,7 @@ from bot.state.visibility import may_know
 from bot.state.waivers import WAIVED
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
+from bot.work.closing import closings
 
 LOOK_AGAIN = Duration(5_000)
 
@@ -86,7 +89,7 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     known = audience.state.items.get(item)
     if known is None or not known.is_open_pull or item.repo in audience.state.imports:
         return None
-    if own is None and not any(audience.work.to_merge(item)):
+    if own is None and not (any(audience.work.to_merge(item)) or closings(item, audience.work)):
         return None
     run = wanted(Refresh(item, CHECK), audience)
     return None if run is None or (own and own.text == run.digest()) else SweepDue((item,))
@@ -155,6 +158,10 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
     yield from changed.again
     for table in (WAIVED, QUEUED):
         yield from table.changed(before, after)
+    yield from (one for one in BRANCHES.changed(before, after) if one in after.heads)
+    for origin in window.changed(before.statements, after.statements):
+        if _says(before, origin) != _says(after, origin):
+            yield origin.item
     heads = {*window.changed(before.heads, after.heads)}
     yield from heads
     for item in heads:
@@ -180,6 +187,13 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
             hidden = not all(may_know(after, repo, item.repo) for repo in own.names)
             if aspect in (CHECK, QUEUE_CHECK) and hidden:
                 yield item
+
+
+def _says(state: State, origin: Origin) -> object:
+    """What a check shows of a text besides its links, if anything."""
+    said = state.statements.get(origin)
+    notes = [one for one in said.evidence if one.guess or one.keyword is not None] if said else []
+    return (said.text, said.provenance, notes) if said and (said.waits or notes) else None
 
 
 def _sharing(item: IssueId, before: State) -> Iterator[IssueId]:

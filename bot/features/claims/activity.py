@@ -48,6 +48,7 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
 
 def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
     state = situation.known
+    yield from _looked_up(situation)
     match inbound:
         case CommentWritten():
             yield from _given_up(inbound, state)
@@ -65,6 +66,16 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             yield from _alive(_pushed_for(inbound), source.sender, state)
         case _:
             pass
+
+
+def _looked_up(situation: Situation) -> Iterator[Fact]:
+    """An issue that is only known from asking GitHub must not count as done if it was dropped."""
+    for seen in situation.observed.items:
+        if seen.item is not None and situation.known.items.get(seen.item.id) == seen.item:
+            known = marked(seen.item.id, situation.known)
+            if known.marks.not_planned != seen.not_planned:
+                marks = replace(known.marks, not_planned=seen.not_planned)
+                yield MarksObserved(seen.item.id, replace(known, marks=marks))
 
 
 def _given_up(written: CommentWritten, state: State) -> Iterator[Fact]:

@@ -5,14 +5,14 @@ https://docs.github.com/rest/issues/assignees
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
 from bot.frozen import dataclass
-from bot.github.classify import Success, ask, failure
 from bot.github.label import Label, settle_label, stands, write_label
 from bot.github.own_comments import thread_path
+from bot.github.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.port import Call
-from bot.github.repetition import settle_at
-from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.github.task import Task
 from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.changes import Changes
@@ -26,7 +26,6 @@ from bot.state import window
 from bot.state.claims import CLAIMS, MARKS, Stage, deciding_pull, marked, taken
 from bot.state.clock import is_ahead
 from bot.state.kept import Kept
-from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 from bot.work.status import is_workable
 
@@ -99,8 +98,7 @@ def _closing(task: Task, action: Close, audience: Audience) -> Task:
     known = taken(action.item, audience.state)
     if known is None or known.stage is not Stage.DONE or audience.work.obstacles(action.item):
         return task
-    body = {"state": "closed", "state_reason": "completed"}
-    return replace(task, plan=Call(task.installation, "PATCH", thread_path(task), body=body))
+    return replace(task, plan=closing_call(task))
 
 
 def _after_webhooks(action: Close, context: Context) -> Instant:
@@ -108,27 +106,6 @@ def _after_webhooks(action: Close, context: Context) -> Instant:
     return Instant(
         0 if is_ahead(action.at, context.now) else action.at + context.limits.roll_up_gap
     )
-
-
-def _unneeded(task: Task, state: State) -> Performed | None:
-    return Performed(0, as_of=task.as_of, already=True) if task.plan is None else None
-
-
-async def _send(task: Task) -> Result:
-    """The planned call has the same effect however often it is sent."""
-    assert isinstance(task.plan, Call)
-    meaning = await ask(task, task.plan)
-    if not isinstance(meaning, Success):
-        return failure(task, meaning)
-    again = settle_at(task, meaning.at) if isinstance(task.action, Assign) else None
-    return Performed(
-        meaning.status, as_of=task.as_of, request_id=meaning.request_id, settle_at=again
-    )
-
-
-async def _send_again(task: Task) -> Settlement:
-    result = await _send(task) if task.plan else None
-    return Settled() if result is None or isinstance(result, Performed) else result
 
 
 KEPT = Kept(CLAIM_LABEL, stands)
@@ -153,11 +130,11 @@ WRITES = (
         late_duplicate=Harm.STALE,
         lookup="none",
         already="GitHub ignores a repetition",
-        perform=_send,
-        settle=_send_again,
+        perform=partial(send_planned, settles=True),
+        settle=send_again,
         told=lambda action, log: f"update whether {action.login} has {log.item(action.item)}",
         worded=_assignment,
-        idle=_unneeded,
+        idle=lambda task, _: unplanned(task),
     ),
     WriteKind(
         action=Close,
@@ -166,11 +143,11 @@ WRITES = (
         late_duplicate=Harm.NONE,
         lookup="none",
         already="GitHub ignores a repetition",
-        perform=_send,
-        settle=_send_again,
+        perform=send_planned,
+        settle=send_again,
         told=lambda action, log: f"close {log.item(action.item)}",
         worded=_closing,
         rested=_after_webhooks,
-        idle=_unneeded,
+        idle=lambda task, _: unplanned(task),
     ),
 )

@@ -7,13 +7,17 @@ from bot.commands.catalogue import row_of
 from bot.features.links import commands as said
 from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, UnlinkConfirmed
 from bot.features.links.undo import LinksRemoved, declined
+from bot.orchestrator import name_lookup
 from bot.orchestrator.command_answer import Answer, Meaning, Speaker, item_meant, item_named
+from bot.orchestrator.guesses import guesses
 from bot.orchestrator.situation import Situation
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link, LinkDeclared, LinkVouched
 from bot.record.message import MistakeNoted
 from bot.record.mistake import MistakeKind
+from bot.record.text import Span
 from bot.state.model import Proof, State
+from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, Relation, TextId
 
 
@@ -23,6 +27,10 @@ def _link(command: said.Link, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(ends)
     source, target = reversed(ends) if command.inverse else ends
     link = Link(source, command.relation, target)
+    for mention in {command.target, command.source} - {*_awaited(command)}:
+        if mention and name_lookup.foreign(mention, speaker.repository, situation.known):
+            words = Span(speaker.text, mention.start, mention.end)
+            return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM, words))
     record = situation.known.links.get(link)
     declared = LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at)
     if record is not None and record.declaration is not None and not record.taken_back:
@@ -30,6 +38,12 @@ def _link(command: said.Link, speaker: Speaker, situation: Situation) -> Answer:
         again = (declared,) if record.native.unmirrored else ()
         return Answer(LinkConfirmed(link, news=False), again)
     return Answer(LinkConfirmed(link), (declared,))
+
+
+def _awaited(command: said.Link) -> tuple[Mention, ...]:
+    """An item outside the ecosystem can only be linked as this."""
+    waits = command.relation is Relation.DEPENDS_ON and not command.inverse
+    return (command.target,) if waits else ()
 
 
 def _unlink(command: said.Unlink, speaker: Speaker, situation: Situation) -> Answer:
@@ -62,9 +76,18 @@ def _confirm(command: said.Confirm, speaker: Speaker, situation: Situation) -> A
         return Answer(ends)
     records = situation.known.links
     between = _between(ends, situation)
-    links = tuple(link for link in between if _is_unsure(link, command, ends, situation))
+    unsure = (link for link in between if not records[link].confirmed)
+    links = tuple(link for link in unsure if _is_meant(link, command, ends))
     if not links:
-        return Answer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
+        guessed = tuple(
+            one for one in guesses(between, situation.known) if _is_meant(one, command, ends)
+        )
+        if not guessed:
+            return Answer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
+        declared = (
+            LinkDeclared(one, speaker.origin, speaker.provenance, speaker.at) for one in guessed
+        )
+        return Answer(MentionsConfirmed(guessed), tuple(declared))
     facts = tuple(
         LinkVouched(link, speaker.provenance, _texts(records[link].live)) for link in links
     )
@@ -81,16 +104,12 @@ def _between(ends: tuple[IssueId, IssueId], situation: Situation) -> tuple[Link,
     return tuple(link for link in links if {link.source, link.target} == set(ends))
 
 
-def _is_unsure(
-    link: Link, command: said.Confirm, ends: tuple[IssueId, IssueId], situation: Situation
-) -> bool:
-    """Whether ``command`` is about ``link``, and nobody confirmed it yet.
+def _is_meant(link: Link, command: said.Confirm, ends: tuple[IssueId, IssueId]) -> bool:
+    """Whether ``command`` is about ``link``.
 
     A relation has a direction, except for the plain mention. Without a relation, all links in both directions are
     meant.
     """
-    if situation.known.links[link].confirmed:
-        return False
     if command.relation is None:
         return True
     source, _ = reversed(ends) if command.inverse else ends
@@ -128,7 +147,7 @@ def _ends(
 
 
 MEANINGS = (
-    Meaning(said.Link, _link),
+    Meaning(said.Link, _link, awaits=_awaited),
     Meaning(said.Unlink, _unlink, removes=_named),
     Meaning(said.Confirm, _confirm),
 )

@@ -1,7 +1,7 @@
 """Which links GitHub should show as sub-issues and dependencies, and which relations there to remove.
 
 Pure. Only links that people with the right stated in words are mirrored, between two issues of one owner, and only if
-the readers of each end may know of the other. ecos removes only what it made itself.
+the readers of each end may know of the other. GitHub has no "A or B". ecos removes only what it made itself.
 """
 
 from collections.abc import Callable
@@ -80,6 +80,7 @@ def _fit(link: Link, state: State) -> bool:
     first, second = (home.snapshot for home in homes)
     return (
         first.owner == second.owner
+        and not record.is_alternative
         and may_name(first, second, state.policy)
         and may_name(second, first, state.policy)
         and not any(_is_pull_request(end, state) for end in (link.source, link.target))

@@ -23,6 +23,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import (
     Evidence,
+    Guess,
     Link,
     LinkDeclared,
     LinkRestored,
@@ -31,12 +32,14 @@ from bot.record.link import (
     Provenance,
 )
 from bot.record.text import Span
+from bot.state import keys
+from bot.state.events import state_of
 from bot.state.model import State
 from bot.state.plans import ENTRIES, Entries
 from bot.text.links import Claim, in_pull_request
 from bot.text.mentions import Mention
 from bot.text.outline import Counts, Outline
-from bot.vocabulary import IssueId, ItemKind, Permission, Relation, TextId
+from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 
 def link(inbound: Inbound, situation: Situation) -> Decision:
@@ -56,24 +59,35 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
     for heard in situation.heard:
         if not heard.stands:
             continue
-        claims = heard.reading.claims and _claims(heard, inbound, situation.known)
-        evidence = tuple(_evidence(claims, heard.incoming, where, situation)) if claims else ()
-        origin = heard.incoming.origin
+        origin, reading = heard.incoming.origin, heard.reading
+        named = [*_named(heard, inbound, where, situation.known)] if reading.claims else []
+        evidence = tuple(_evidence(named, heard.incoming, situation.known))
+        missing = tuple(_missing(named, origin.item, situation.known))
+        waits = reading.unread or bool(reading.awaited)
         if isinstance(inbound, TextDue) and inbound.for_entries:
             evidence = tuple(_mentions(evidence, origin, situation.known))
         part = bool(shortfall(heard, where, situation))
         known_there = origin in situation.known.statements
-        if evidence or part or known_there or (edited and origin.comment):
+        if evidence or part or missing or waits or known_there or (edited and origin.comment):
             right = situation.right(heard.incoming.by.id, source.repository.id)
             before = situation.known.statements.get(origin)
             if isinstance(inbound, TextDue) and before is not None:
                 # its links count with the author's earlier right, if that was higher
                 right = max(right, before.provenance.right, key=attrgetter("value"))
-                evidence = _added(_still_meant(before.evidence, heard), evidence)
+                evidence = _added(
+                    _still_meant(before.evidence, heard), evidence, origin, situation.known
+                )
             provenance = Provenance(heard.incoming.by.id, heard.incoming.by.login, right)
             facts.append(
                 EvidenceStated(
-                    origin, heard.incoming.text, provenance, heard.incoming.at, evidence, part
+                    origin,
+                    heard.incoming.text,
+                    provenance,
+                    heard.incoming.at,
+                    evidence,
+                    part,
+                    missing,
+                    waits,
                 )
             )
         if not origin.comment:
@@ -150,13 +164,20 @@ def _restored(known: State) -> Iterator[Fact]:
         yield LinkRestored(link)
 
 
-def _added(before: tuple[Evidence, ...], now: tuple[Evidence, ...]) -> tuple[Evidence, ...]:
+def _added(
+    before: tuple[Evidence, ...], now: tuple[Evidence, ...], origin: Origin, known: State
+) -> tuple[Evidence, ...]:
     """What a text that is read again proved before, and what ``now`` adds.
 
-    Words that were read before keep their meaning, whichever item their names refer to today.
+    Names that were read before keep their item, whichever they refer to today. In an issue they keep their relation
+    too, since another one could be copied to GitHub; a pull request's check must follow today's reading.
     """
-    known = {one.words for one in before}
-    return (*before, *(one for one in now if one.words not in known))
+    meant = {one.words.end: other_end(one.link, origin.item) for one in before}
+    same = [one for one in now if meant.get(one.words.end) == other_end(one.link, origin.item)]
+    if known.items[origin.item].kind is ItemKind.PULL_REQUEST:
+        renewed = {one.words.end for one in same}
+        before = (*same, *(one for one in before if one.words.end not in renewed))
+    return (*before, *(one for one in now if one.words.end not in meant))
 
 
 def _withdrawn(inbound: CommentDeleted) -> EvidenceStated:
@@ -176,42 +197,50 @@ def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[Claim, ...
     return in_pull_request(claims) if heard.incoming.origin == Origin(item.id) else claims
 
 
+def _named(
+    heard: ReadText, inbound: Inbound, where: RepositorySnapshot, known: State
+) -> Iterator[tuple[Claim, IssueId]]:
+    """The claims with their items, known or not. An item outside the ecosystem is linked only if it is awaited."""
+    awaited = heard.reading.awaited
+    for claim in _claims(heard, inbound, known):
+        found = name_lookup.look_up(claim.mention, where, known)
+        if found is None or found[1] == heard.incoming.origin.item:
+            continue
+        required = (
+            claim.relation is Relation.RELATES and not claim.guess and claim.mention in awaited
+        )
+        upstream = found[1] in known.items and (claim.waits or required)
+        if upstream or name_lookup.foreign(claim.mention, where, known) is None:
+            yield claim, found[1]
+
+
+def _missing(named: list[tuple[Claim, IssueId]], item: IssueId, known: State) -> Iterable[IssueId]:
+    """The items that were looked for and not found, as long as that may matter."""
+    if state_of(known, item) is not ItemState.OPEN:
+        return ()
+    absent = (one for _, one in named if one not in known.items)
+    return dict.fromkeys(one for one in absent if keys.item_key(one) in known.versions)
+
+
 def _evidence(
-    claims: tuple[Claim, ...],
-    incoming: IncomingText,
-    where: RepositorySnapshot,
-    situation: Situation,
+    named: list[tuple[Claim, IssueId]], incoming: IncomingText, known: State
 ) -> Iterator[Evidence]:
-    if incoming.text is None:
-        return
-    typed = set()
-    found: list[tuple[Link, Claim]] = []
-    for claim in claims:
-        target = _target(claim.mention, where, situation.known)
-        if target is None or target == incoming.origin.item:
+    """Two names may mean one item: a statement then replaces a guess, and that a plain mention."""
+    item, found = incoming.origin.item, dict[tuple[Link, int], Evidence]()
+    typed = {other for claim, other in named if claim.relation is not Relation.RELATES}
+    for claim, other in named:
+        plain = claim.relation is Relation.RELATES
+        if incoming.text is None or other not in known.items or (plain and other in typed):
             continue
-        ends = (incoming.origin.item, target)
-        source, other = reversed(ends) if claim.inverse else ends
-        found.append((Link(source, claim.relation, other), claim))
-        if claim.relation is not Relation.RELATES:
-            typed.add(target)
-    yield from _distinct(found, typed, incoming.text)
-
-
-def _distinct(
-    found: list[tuple[Link, Claim]], typed: set[IssueId], text: TextId
-) -> Iterator[Evidence]:
-    """Two names may mean one item: a typed link then replaces the plain mention, and each link is proved once."""
-    proved = set()
-    for proven, claim in found:
-        plain = proven.relation is Relation.RELATES
-        if proven in proved or (plain and proven.target in typed):
-            continue
-        proved.add(proven)
-        yield Evidence(proven, Span(text, claim.start, claim.end))
-
-
-def _target(mention: Mention, where: RepositorySnapshot, known: State) -> IssueId | None:
-    """The item that is meant, if it exists: the state knows it, or it was fetched and tracked just before."""
-    found = name_lookup.look_up(mention, where, known)
-    return found[1] if found and found[1] in known.items else None
+        source, target = (other, item) if claim.inverse else (item, other)
+        new = Evidence(
+            Link(source, claim.relation, target),
+            Span(incoming.text, claim.start, claim.end),
+            Guess(claim.guess.relation, claim.guess.inverse) if claim.guess else None,
+            claim.either,
+            claim.known_to_github if claim.relation is Relation.CLOSES else None,
+        )
+        old = found.setdefault((new.link, new.either), new)
+        if (new.guess and not old.guess) or (new.keyword and not old.keyword):
+            found[new.link, new.either] = new
+    yield from found.values()

@@ -6,6 +6,7 @@ from bot.frozen import replace
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.incoming_text import is_imported, is_late, item_of, source_of
 from bot.orchestrator.situation import Situation
+from bot.orchestrator.upstream import is_upstream
 from bot.record.fact import (
     Fact,
     HeadObserved,
@@ -33,7 +34,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.state.model import Repository
+from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
 
@@ -203,8 +204,19 @@ def _fetched(situation: Situation, source: Source | None) -> Iterator[Fact]:
             if source is not None and own is not None and own.id == snapshot.id:
                 installation = installation or source.installation
             yield RepositoryObserved(snapshot, installation, other)
-        if seen.item is not None and seen.item.id not in situation.known.items:
+        elif (home := situation.known.meant(seen.ref.repo)) and home.installation is None:
+            # one that GitHub no longer shows is private or deleted; its links stay, in case it comes back
+            now = seen.repository or replace(home.snapshot, visibility=Visibility.PRIVATE)
+            yield from _repository(now, None, situation)
+        if seen.item is not None and _is_fetched_news(seen.item, situation.known):
             yield ItemObserved(seen.item)
+
+
+def _is_fetched_news(item: ItemSnapshot, state: State) -> bool:
+    known = state.items.get(item.id)
+    if known is None or not is_upstream(item.id, state):
+        return known is None
+    return known != item and known.updated_at <= item.updated_at
 
 
 def _installation(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:

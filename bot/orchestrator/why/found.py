@@ -25,7 +25,7 @@ from bot.record.fact import (
     RepositoryRemoved,
 )
 from bot.record.features import with_features
-from bot.record.inbound import FeatureInbound
+from bot.record.inbound import FeatureInbound, LookDue
 from bot.record.link import (
     LinkDeclared,
     LinkDeclined,
@@ -95,6 +95,7 @@ SENTENCES: tuple[Sentence[Any], ...] = (
             f"{say.repository(fact.repo)} is {'out of reach' if fact.returns else 'gone'}"
         ),
     ),
+    Sentence(LookDue, lambda due, say: f"ecos asks GitHub about {say.item(due.item)} again"),
     Sentence(Imported, lambda fact, say: f"{say.repository(fact.repo)} is imported"),
     Sentence(
         ItemObserved,

@@ -8,9 +8,11 @@ from bot.record.inbound import (
     ItemWritten,
     RepositorySnapshot,
 )
+from bot.record.snapshots import Branches
 from bot.record.text import Place
 from bot.text.section import without_sections
 from bot.vocabulary import (
+    Instant,
     IssueId,
     ItemKind,
     RepoId,
@@ -19,6 +21,7 @@ from bot.vocabulary import (
 from bot.webhooks.translate.nouns import (
     TextCollector,
     actor,
+    instant,
     marks,
     repository,
 )
@@ -87,6 +90,20 @@ def pull_request_written(
         _rewritten(event),
         replaced=_replaced(collector, event, item.id),
         head=pull.head.sha if pull.head else None,
+        branches=_branches(event),
+        merged_by=actor(pull.merged_by) if pull.merged_by else None,
+    )
+
+
+def _branches(event: PullRequestEvent) -> Branches | None:
+    pull, home = event.pull_request, event.repository
+    if pull.base is None or pull.head is None or not home.default_branch:
+        return None
+    own = pull.head.repo is not None and pull.head.repo.id == home.id
+    return Branches.named(
+        None if pull.base.ref == home.default_branch else pull.base.ref,
+        pull.head.ref if own else None,
+        instant(pull.merged_at) if pull.merged_at else Instant(0),
     )
 
 

@@ -94,10 +94,22 @@ class Item(msgspec.Struct):
     state: str | None = None
     state_reason: str | None = None
     closed_at: str | None = None
-    merged_at: str | None = None
+    merged_at: Time | None = None
     user: Account | None = None
     pull_request: Merge | None = None
-    head: Commit | None = None
+
+
+class Branch(Commit):
+    """``repo`` is null once a fork is deleted."""
+
+    ref: str = ""
+    repo: Home | None = None
+
+
+class Pull(Item):
+    head: Branch | None = None
+    base: Branch | None = None
+    merged_by: Account | None = None
 
 
 CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=LARGEST)]
@@ -189,7 +201,8 @@ class IssueEvent(InRepository, kw_only=True):
 
 
 class PullRequestEvent(InRepository, kw_only=True):
-    pull_request: Item
+    repository: HomeRepository
+    pull_request: Pull
     changes: Changes | None = None
 
 

@@ -1,0 +1,21 @@
+"""What a merge brings about: a pull request is done once its change is on the default branch, and closes issues.
+
+``tracking`` keeps the branches of pull requests, and ``closing`` closes the issues that GitHub leaves open.
+"""
+
+from bot.features.branches import closing, tracking
+from bot.orchestrator.feature import Feature
+from bot.orchestrator.follow_up import FollowUp
+from bot.state.branches import BRANCHES
+
+MERGES = Feature(
+    folds=(tracking.FOLD,),
+    tables=(BRANCHES,),
+    wordings=(closing.WORDING,),
+    sentences=(tracking.SENTENCE,),
+    writes=(closing.WRITE,),
+    rules=(tracking.observed,),
+    needs=(tracking.NEEDS, closing.NEEDS),
+    last_rules=(closing.due,),
+    follow_ups=(FollowUp(tracking.unknown),),
+)

@@ -1,0 +1,205 @@
+"""Closes the issues that a merge settles and that GitHub leaves open.
+
+These are issues that the description names in words which GitHub does not know, where ``close_issues`` is on; and
+issues whose holder named the pull request in ``done``.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from bot.features.branches.tracking import carried_by
+from bot.frozen import dataclass
+from bot.github import reader
+from bot.github.planned import closing_call, send_again, send_planned, unplanned
+from bot.github.task import Task
+from bot.orchestrator import adoption, name_lookup, needs, reply_limit
+from bot.orchestrator.audience import Audience, Wording
+from bot.orchestrator.changes import Changes
+from bot.orchestrator.incoming_text import is_imported
+from bot.orchestrator.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.situation import Look, Situation
+from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.record.action import Action, Reply
+from bot.record.detail import Detail
+from bot.record.inbound import Inbound, ItemChange, ItemWritten
+from bot.record.kind import kind
+from bot.record.link import Link, Origin
+from bot.record.message import Message
+from bot.state import window
+from bot.state.branches import BRANCHES
+from bot.state.claims import closed_by, is_promised
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.state.repo_settings import closes_issues
+from bot.state.silence import silent_until
+from bot.state.visibility import may_know
+from bot.text.links import in_pull_request
+from bot.text.templates import Texts
+from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
+from bot.work.closing import may_close
+from bot.work.status import for_readers, grounds, is_done, is_workable
+
+TEXTS = Texts(__file__)
+MOST = 50
+"""Issues that one description closes."""
+
+
+@kind("closable-seen")
+@dataclass(frozen=True, slots=True)
+class ClosableSeen(Detail):
+    """The issues that the description closed at the merge, as far as whoever merged has triage rights there."""
+
+    issues: tuple[IssueId, ...]
+
+
+@kind("close-merged")
+@dataclass(frozen=True, slots=True)
+class CloseMerged(Action):
+    """Close ``item`` for a merge ``at`` this time."""
+
+    item: IssueId
+    at: Instant
+
+
+@kind("closed-by-merge")
+@dataclass(frozen=True, slots=True)
+class ClosedByMerge(Message):
+    """``pull`` is ``None`` if the readers may not know of it."""
+
+    pull: IssueId | None
+
+
+def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
+    if is_imported(inbound):
+        return
+    state = changes.after
+    for issue, pull in (
+        dict(_promised(inbound, changes)) | dict(_said(inbound, situation, state))
+    ).items():
+        at = state.since.get(pull, situation.now)
+        if not _is_unchanged(issue, at, state) or not adoption.adopted(issue.repo, state):
+            continue
+        yield CloseMerged(issue, at)
+        may_write = silent_until(issue, state) <= situation.now
+        if (
+            may_write
+            and reply_limit.has_room(issue, situation)
+            and not _by_github(pull, issue, state)
+        ):
+            named = pull if may_know(state, pull.repo, issue.repo) else None
+            yield Reply(issue, (ClosedByMerge(named),))
+
+
+def _said(
+    inbound: Inbound, situation: Situation, state: State
+) -> Iterator[tuple[IssueId, IssueId]]:
+    seen = situation.observed.details.get(ClosableSeen)
+    if seen is not None and isinstance(inbound, ItemWritten):
+        for issue in seen.issues:
+            record = state.links.get(Link(inbound.item.id, Relation.CLOSES, issue))
+            unlinked = record is not None and not record.stands
+            if issue in state.items and not unlinked and may_close(issue, for_readers(state, None)):
+                yield issue, inbound.item.id
+
+
+def _promised(inbound: Inbound, changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
+    """When the pull request reaches the default branch, or is named after that."""
+    before, after = changes.before, changes.after
+    links = {*window.changed(before.links, after.links)}
+    for pull in {*changes.faces, *BRANCHES.changed(before, after)}:
+        links.update(Link(pull, Relation.CLOSES, issue) for issue in closed_by(pull, after))
+
+    def holds(link: Link, state: State) -> bool:
+        pull = state.items.get(link.source)
+        merged = pull is not None and pull.state is ItemState.MERGED
+        return merged and is_promised(link, state) and is_done(link.source, state)
+
+    for link in sorted(one for one in links if one.relation is Relation.CLOSES):
+        if holds(link, after) and not holds(link, before):
+            yield link.target, link.source
+
+
+def _by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
+    """Whether GitHub closes it too, and says so itself."""
+    statement = state.statements.get(Origin(pull))
+    return (
+        any(one.keyword and one.link.target == issue for one in statement.evidence)
+        if statement
+        else False
+    )
+
+
+def _is_unchanged(issue: IssueId, at: Instant, state: State) -> bool:
+    """Whether it is open, and nobody has reopened it since the merge."""
+    return is_workable(issue, state) and state.since.get(issue, 0) <= at
+
+
+def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+    for pull in carried_by(inbound, state):
+        yield from map(item_key, closed_by(pull, state))
+
+
+async def _ask(asked: Asked, asking: Asking) -> Answers:
+    """The description is that of the merge's own webhook: the state may know a later one already."""
+    merge, state = asked.inbound, asked.state
+    if not isinstance(merge, ItemWritten) or merge.change is not ItemChange.CLOSED:
+        return (), ()
+    branches, body, where = merge.branches, merge.item.body, merge.source.repository
+    if branches is None or branches.base or not branches.merged_at or body is None:
+        return (), ()
+    homes = {
+        repo: (one.installation, one.snapshot.name)
+        for repo, one in state.repositories.items()
+        if one.installation is not None and closes_issues(state, one.snapshot)
+    }
+    if not homes:
+        return (), ()
+    grammar = name_lookup.grammar_of(state, asked.app, where)
+    reading = (
+        await asking.look(Look((body,), ((body, None),), grammar, bodies=(body,)))
+    ).readings.get(body)
+    claims = [one for one in in_pull_request(reading.claims if reading else ()) if one.closes]
+    found = ((name_lookup.look_up(one.mention, where, state), one) for one in claims)
+    named = [
+        (one[1], claim.known_to_github) for one, claim in found if one and one[1].repo in homes
+    ]
+    issues = sorted({one for one, _ in named} - {one for one, native in named if native})[:MOST]
+    by, repos = merge.merged_by or merge.source.sender, sorted({one.repo for one in issues})
+    calls = tuple(reader.permission_call(*homes[repo], by.login) for repo in repos)
+    rights = (
+        reader.read_permission(one, by.id) for one in await needs.ask(asking, calls, asked.own)
+    )
+    allowed = {
+        repo for repo, right in zip(repos, rights, strict=True) if right.covers(Permission.TRIAGE)
+    }
+    issues = [one for one in issues if one.repo in allowed]
+    asked.wanted.update(item_key(one) for issue in issues for one in grounds(issue, state))
+    return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
+
+
+def _worded(task: Task, action: CloseMerged, audience: Audience) -> Task:
+    if not _is_unchanged(action.item, action.at, audience.state):
+        return task
+    return replace(task, plan=closing_call(task))
+
+
+WORDING = Wording(
+    ClosedByMerge,
+    lambda said, audience: TEXTS[audience.language].closed(
+        name=audience.name(said.pull) if said.pull else ""
+    ),
+)
+NEEDS = Needs(_keys, ask=_ask)
+WRITE = WriteKind(
+    action=CloseMerged,
+    target=place("state"),
+    urgency=Urgency.GATE,
+    late_duplicate=Harm.NONE,
+    lookup="none",
+    already="GitHub ignores a repetition",
+    perform=send_planned,
+    settle=send_again,
+    told=lambda action, log: f"close {log.item(action.item)}",
+    worded=_worded,
+    idle=lambda task, _: unplanned(task),
+)

@@ -1,0 +1,147 @@
+"""Keeps the branches of open pull requests, and follows the change of a merged one to the default branch.
+
+No commits are compared, so a squash counts as any other merge does.
+"""
+
+from collections.abc import Iterator
+
+from bot.frozen import dataclass, replace
+from bot.github.port import Call, Outcome
+from bot.github.pulls import branches_of
+from bot.orchestrator.audience import Audience
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.log_text import LogText, Sentence
+from bot.orchestrator.needs import Answers, Asked, Asking, Needs, ask
+from bot.orchestrator.situation import Situation
+from bot.record.detail import Detail
+from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
+from bot.record.kind import kind
+from bot.record.snapshots import Branches
+from bot.state.branches import BRANCHES, BranchesObserved
+from bot.state.claims import closed_by
+from bot.state.events import state_of
+from bot.state.facts import Fold
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState
+
+MOST_ASKED = 50
+"""Pull requests whose branches one decision asks for."""
+
+
+@kind("branches-seen")
+@dataclass(frozen=True, slots=True)
+class BranchesSeen(Detail):
+    item: IssueId
+    branches: Branches
+
+
+def observed(inbound: Inbound, situation: Situation) -> Decision:
+    state = situation.known
+    seen = {one.item: one.branches for one in situation.observed.details.every(BranchesSeen)}
+    if isinstance(inbound, ItemWritten) and inbound.item.kind is ItemKind.PULL_REQUEST:
+        seen |= _shown(inbound, state)
+    kept = {item: _kept(item, one, state) for item, one in seen.items() if item in state.items}
+    rows = BRANCHES.of(state)
+    facts = tuple(
+        BranchesObserved(item, one) for item, one in kept.items() if one != rows.get(item)
+    )
+    return Decision(facts) if facts else NOTHING
+
+
+def _kept(item: IssueId, branches: Branches, state: State) -> Branches | None:
+    is_open = state_of(state, item) is ItemState.OPEN
+    if branches.merged_at:
+        return branches if branches.base or is_open else None
+    # a late webhook may show a merged pull request as open
+    merged = state_of(state, item) is ItemState.MERGED
+    return branches if is_open else BRANCHES.of(state).get(item) if merged else None
+
+
+def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branches]]:
+    item, known = written.item, state.items.get(written.item.id)
+    if (merge := _merge(written, state)) is not None:
+        yield item.id, merge
+        for one, carried in _carried(item.id, merge, state):
+            yield one, replace(carried, base=merge.base, merged_at=merge.merged_at)
+        return
+    current = known is not None and known.updated_at <= item.updated_at
+    branches = written.branches or BRANCHES.of(state).get(item.id)
+    if branches and current and item.state is not ItemState.MERGED:
+        yield item.id, branches
+
+
+def _merge(written: ItemWritten, state: State) -> Branches | None:
+    """The branches, if this is the news of a merge. Later events show where it was merged, not where it is by then."""
+    item, known = written.item, BRANCHES.of(state).get(written.item.id)
+    if item.state is not ItemState.MERGED:
+        return None
+    if written.branches is not None and written.change is ItemChange.CLOSED:
+        return written.branches
+    if known is None or known.merged_at:
+        return None
+    return written.branches or replace(known, merged_at=written.since or item.updated_at)
+
+
+def _carried(pull: IssueId, merge: Branches, state: State) -> Iterator[tuple[IssueId, Branches]]:
+    """The pull requests whose changes were on the branch of ``pull`` when that was merged."""
+    for one, known in BRANCHES.of(state).items() if merge.head else ():
+        earlier = 0 < known.merged_at <= merge.merged_at
+        if one.repo == pull.repo and one != pull and known.base == merge.head and earlier:
+            yield one, known
+
+
+def carried_by(inbound: Inbound, state: State) -> list[IssueId]:
+    merge = _merge(inbound, state) if isinstance(inbound, ItemWritten) else None
+    if merge is None or not isinstance(inbound, ItemWritten):
+        return []
+    return [one for one, _ in _carried(inbound.item.id, merge, state)]
+
+
+def unknown(item: IssueId, audience: Audience) -> LookDue | None:
+    """What an open pull request closes depends on its base, which is unknown if no webhook or list has shown it."""
+    state = audience.state
+    lacks = state.items[item].is_open_pull and item not in BRANCHES.of(state)
+    needed = lacks and item.repo not in state.imports and closed_by(item, state)
+    return LookDue(item) if needed else None
+
+
+async def _ask(asked: Asked, asking: Asking) -> Answers:
+    """A list of issues does not say into which branch a pull request was merged."""
+
+    async def send(call: Call) -> Outcome:
+        return (await ask(asking, (call,), asked.own))[0]
+
+    due = asked.inbound.item if isinstance(asked.inbound, LookDue) else None
+    pulls = [
+        one
+        for one in asked.awaited
+        if one.item.state is ItemState.MERGED or (one.item.id == due and one.item.is_open_pull)
+    ]
+    found = []
+    for one in pulls[:MOST_ASKED]:
+        ref = IssueRef(one.repository, one.item.id.number)
+        if (branches := await branches_of(send, one.installation, ref)) is not None:
+            found.append(BranchesSeen(one.item.id, branches))
+            asked.wanted.update(map(item_key, closed_by(one.item.id, asked.state)))
+    return tuple(found), ()
+
+
+def _fold(branch: State, fact: BranchesObserved, index: Index, now: Instant) -> None:
+    if fact.branches is None:
+        BRANCHES.drop(branch, fact.item, index)
+    else:
+        BRANCHES.put(branch, fact.item, fact.branches, index)
+
+
+def _sentence(fact: BranchesObserved, log: LogText) -> str:
+    name, branches = log.item(fact.item), fact.branches
+    if branches is None:
+        return f"{name} waits on no branch any more"
+    where = "a side branch" if branches.base else "the default branch"
+    return f"{name} is {'merged' if branches.merged_at else 'to be merged'} into {where}"
+
+
+FOLD = Fold(BranchesObserved, _fold)
+SENTENCE = Sentence(BranchesObserved, _sentence)
+NEEDS = Needs(lambda inbound, state: map(item_key, carried_by(inbound, state)), ask=_ask)

@@ -1,0 +1,154 @@
+"""The dependencies that a pull request's texts state and that lead to no link. Pure.
+
+The texts are read here again, so that nothing between reading and linking can let a pull request merge too early.
+"""
+
+import re
+from collections.abc import Iterator
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.orchestrator import name_lookup
+from bot.orchestrator.audience import Audience
+from bot.orchestrator.upstream import is_upstream
+from bot.record.link import Link, Origin
+from bot.state.model import State
+from bot.text.links import read_links
+from bot.text.mentions import Mention
+from bot.text.reader import read
+from bot.text.relations import Grammar
+from bot.vocabulary import IssueId, Permission, Relation, TextId
+from bot.work.status import is_done
+
+_MAY_WAIT = re.compile(
+    r"^.*?(?:d[eé]pend|block|bloqu|need|besoin|requi|n[eé]cessit|wait|attend|stack|top of|based on|after|apr[eè]s).*",
+    re.IGNORECASE | re.MULTILINE,
+)
+"""The lines that are read of what follows the limit of a text."""
+
+
+class Cause(StrEnum):
+    """``UNKNOWN`` is the same for what is hidden and what does not exist."""
+
+    UNKNOWN = "unknown"
+    FOREIGN = "foreign"
+    """Of another owner, and not found in a public repository within the limits."""
+    ADDRESS = "address"
+    WORDS = "words"
+    """The value of a label, which looks like no reference."""
+    LATE = "late"
+    """It exists, but the text was read before that, or by an earlier version of ecos."""
+    CUT = "cut"
+    """It comes after the point up to which the text is read."""
+    LOST = "lost"
+    """A command named an upstream item that is no longer public."""
+
+
+@dataclass(frozen=True, slots=True)
+class Unresolved:
+    """``words`` of the text at ``origin``, in this ``line``, counted from 1. ``meant``: what they may be meant to say.
+
+    ``inverse``: they say what waits for the pull request, which is only worth a warning.
+    """
+
+    origin: Origin
+    line: int
+    words: str
+    cause: Cause
+    meant: str | None = None
+    inverse: bool = False
+
+
+def texts_of(item: IssueId, state: State) -> dict[Origin, TextId]:
+    """Its description, and the comments that can make it wait and say that it does."""
+    known = state.items.get(item)
+    found = {Origin(item): known.body} if known is not None and known.body else {}
+    for origin in state.origins_of.get(item, ()) if known else ():
+        said = state.statements[origin]
+        counts = said.provenance.right.covers(Permission.TRIAGE) or (
+            known and said.provenance.by == known.author.id
+        )
+        if origin.comment and said.waits and said.text and counts:
+            found[origin] = said.text
+    return found
+
+
+def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
+    state = audience.state
+    if state.app is None:
+        return
+    grammar = name_lookup.grammar_of(state, state.app, audience.where)
+    for origin, text in texts_of(item, state).items():
+        if source := audience.words(text):
+            yield from _in_text(source, origin, grammar, audience)
+    for link in state.links_of.get(item, ()):
+        if link.relation is Relation.DEPENDS_ON and _is_lost(link, item, audience):
+            yield Unresolved(Origin(item), 1, "", Cause.LOST)
+
+
+def _in_text(
+    source: str, origin: Origin, grammar: Grammar, audience: Audience
+) -> Iterator[Unresolved]:
+    document = read(source)
+    said = read_links(document, grammar, description=not origin.comment)
+    found = [
+        (
+            one.start,
+            one.end,
+            _cause_of(source[one.start : one.end], shaped=one.shaped),
+            one.meant,
+            False,
+        )
+        for one in said.unread
+        if one.shaped or not origin.comment
+    ]
+    for claim in said.claims:
+        mention = claim.mention
+        if claim.relation is Relation.DEPENDS_ON and not (claim.inverse and origin.comment):
+            cause = _cause(mention, origin, audience)
+            if cause is not None and (claim.waits or cause is Cause.UNKNOWN):
+                found.append((mention.start, mention.end, cause, None, claim.inverse))
+    for start, end, cause, meant, inverse in sorted({one[0]: one for one in found}.values()):
+        yield Unresolved(
+            origin, source.count("\n", 0, start) + 1, source[start:end], cause, meant, inverse
+        )
+    if _states_more(source, document.read_to, grammar):
+        yield Unresolved(origin, source.count("\n", 0, document.read_to) + 1, "", Cause.CUT)
+
+
+def _states_more(source: str, read_to: int, grammar: Grammar) -> bool:
+    rest = "\n\n".join(_MAY_WAIT.findall(source, read_to)) if read_to < len(source) else ""
+    if not rest:
+        return False
+    document = read(rest)
+    said = read_links(document, grammar)
+    return (
+        document.read_to < len(rest) or bool(said.unread) or any(one.waits for one in said.claims)
+    )
+
+
+def _cause_of(words: str, *, shaped: bool) -> Cause:
+    if not shaped:
+        return Cause.WORDS
+    return Cause.ADDRESS if "://" in words or words.startswith("www.") else Cause.UNKNOWN
+
+
+def _cause(mention: Mention, origin: Origin, audience: Audience) -> Cause | None:
+    """``None`` if the text proves a dependency on that item, even one that somebody overruled."""
+    state = audience.state
+    found = name_lookup.look_up(mention, audience.where, state)
+    if found is None or found[1] not in state.items or not audience.readable(found[1]):
+        return (
+            Cause.FOREIGN if name_lookup.foreign(mention, audience.where, state) else Cause.UNKNOWN
+        )
+    record = state.links.get(Link(origin.item, Relation.DEPENDS_ON, found[1]))
+    proved = record is not None and any(one.origin == origin for one in record.proofs)
+    return None if proved or found[1] == origin.item else Cause.LATE
+
+
+def _is_lost(link: Link, item: IssueId, audience: Audience) -> bool:
+    """GitHub answers alike for an upstream repository that is private and one that is gone, so this tells nothing."""
+    state, said = audience.state, audience.state.links[link].declaration
+    here = said is not None and said.origin is not None and said.origin.item.repo == item.repo
+    hidden = is_upstream(link.target, state) and not audience.readable(link.target)
+    return link.source == item and here and hidden and not is_done(link.target, state)

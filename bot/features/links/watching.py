@@ -1,0 +1,78 @@
+"""Asks GitHub every hour about the upstream items, and the merges into side branches, that open items wait for.
+
+The client sends conditional requests. Only a change leads to an entry of the log.
+"""
+
+from functools import partial
+
+from bot.errors import Outage
+from bot.github import reader
+from bot.github.pulls import branches_of
+from bot.orchestrator import upstream
+from bot.orchestrator.context import Context
+from bot.orchestrator.feature_worker import FeatureWorker
+from bot.record.inbound import LookDue
+from bot.record.payload import Decided, Received
+from bot.state.branches import BRANCHES, BranchesObserved, is_on_side_branch
+from bot.state.imports import is_scan
+from bot.state.model import State
+from bot.vocabulary import HOUR, Instant, IssueId, IssueRef, Visibility
+from bot.work.status import for_readers
+
+PREFIX = "look"
+
+
+class Watcher(FeatureWorker):
+    """It also looks at the start of a term, since ecos may have been away."""
+
+    def decided(self, decided: Decided) -> None:
+        """A side branch may have been merged before the news of a merge into it came."""
+        context = self._context
+        for fact in decided.facts if not decided.cause.startswith(f"{PREFIX}:") else ():
+            if type(fact) is BranchesObserved and is_on_side_branch(fact.item, context.state):
+                context.scheduler.start(self._look(fact.item))
+
+    async def run(self) -> None:
+        context = self._context
+        while True:
+            began = context.now
+            for item in _watched(context.state):
+                await self._look(item)
+            await context.scheduler.sleep_until(Instant(began + HOUR))
+
+    async def _look(self, item: IssueId) -> None:
+        context = self._context
+        try:
+            changed = await _has_changed(item, context)
+        except Outage:
+            return  # the next look asks again
+        if changed:
+            cause = f"{PREFIX}:{item.repo}/{item.number}@{context.state.applied}"
+            await context.propose(Received(LookDue(item)), cause)
+
+
+def _watched(state: State) -> list[IssueId]:
+    work = for_readers(state, None)
+    aside = (one for one in BRANCHES.of(state) if is_on_side_branch(one, state))
+    awaited = (one for one in aside if any(map(work.is_open, work.needed_by(one))))
+    return sorted({*upstream.followed(state), *awaited})
+
+
+async def _has_changed(item: IssueId, context: Context) -> bool:
+    state, send = context.state, partial(context.send, patient=True)
+    known, home = state.items.get(item), state.repositories.get(item.repo)
+    installation = (home.installation or upstream.reader_of(state)) if home else None
+    if known is None or home is None or installation is None or is_scan(installation):
+        return False
+    ref = IssueRef(home.snapshot.name, item.number)
+    if home.installation is None:
+        found = reader.read_repository(await send(reader.repository_call(installation, ref.repo)))
+        public = found is not None and found.visibility is Visibility.PUBLIC
+        if public != (home.snapshot.visibility is Visibility.PUBLIC):
+            return True
+        seen = reader.read_item(await send(reader.item_call(installation, ref))) if public else None
+        if seen is not None and (seen.state, seen.updated_at) != (known.state, known.updated_at):
+            return True
+    if not is_on_side_branch(item, state):
+        return False
+    return await branches_of(send, installation, ref) not in (None, BRANCHES.of(state)[item])

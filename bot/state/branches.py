@@ -1,0 +1,35 @@
+"""The branches of pull requests. ``features/branches`` writes the table."""
+
+from bot.frozen import dataclass
+from bot.record.kind import Fact, kind
+from bot.record.snapshots import Branches
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import IssueId, ItemState
+
+BRANCHES = FeatureTable("branches", IssueId, Branches)
+"""Of open pull requests, and of merged ones whose change is not on the default branch: ``base`` is where it is now."""
+
+
+@kind("branches-observed")
+@dataclass(frozen=True, slots=True)
+class BranchesObserved(Fact):
+    """``branches`` is ``None`` once the change of ``item`` is on the default branch, or it was closed unmerged."""
+
+    item: IssueId
+    branches: Branches | None
+
+
+def is_on_side_branch(item: IssueId, state: State) -> bool:
+    """Whether it is merged, and its change has not reached the default branch."""
+    branches, known = BRANCHES.of(state).get(item), state.items.get(item)
+    return bool(branches and branches.base and known and known.state is ItemState.MERGED)
+
+
+def based_on(pull: IssueId, state: State) -> list[IssueId]:
+    """The open pull requests from the branch that is the base of ``pull``. It scans the table."""
+    table = BRANCHES.of(state)
+    if (own := table.get(pull)) is None or not own.base:
+        return []
+    same = (one for one, other in table.items() if one.repo == pull.repo and other.head == own.base)
+    return sorted(one for one in same if (known := state.items.get(one)) and known.is_open_pull)

@@ -1,0 +1,76 @@
+"""Which issues the merge of a pull request closes, and who does that."""
+
+from collections.abc import Callable
+from enum import Enum
+from typing import Protocol
+
+from bot.record.link import Link, Origin
+from bot.state.branches import BRANCHES
+from bot.state.claims import closed_by, is_promised
+from bot.state.model import State
+from bot.state.repo_settings import closes_issues
+from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
+
+
+class Closer(Enum):
+    GITHUB = "github"
+    ECOS = "ecos"
+    NOBODY = "nobody"
+
+
+class Model(Protocol):
+    """What this file needs of ``Work``."""
+
+    state: State
+
+    @property
+    def sees(self) -> Callable[[RepoId], bool]: ...
+
+    @property
+    def masters(self) -> frozenset[IssueId]: ...
+
+    def open_work(self, item: IssueId) -> tuple[IssueId, ...]: ...
+
+
+def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
+    """The open issues that the description says it closes, and those whose holder named it in ``done``.
+
+    It has none while its branches are unknown, nor those that an earlier version of ecos read.
+    """
+    state = work.state
+    branches, statement = BRANCHES.of(state).get(pull), state.statements.get(Origin(pull))
+    if branches is None:
+        return {}
+    found: dict[IssueId, Closer] = {}
+    for one in statement.evidence if statement else ():
+        issue = one.link.target
+        if one.keyword is None or one.link.source != pull or not _is_open_issue(issue, work):
+            continue
+        if branches.base:
+            found[issue] = Closer.NOBODY
+        elif one.keyword:
+            found[issue] = Closer.GITHUB
+        else:
+            found[issue] = Closer.ECOS if may_close(issue, work) else Closer.NOBODY
+    for issue in closed_by(pull, state):
+        promised = is_promised(Link(pull, Relation.CLOSES, issue), state)
+        if promised and _is_open_issue(issue, work) and found.get(issue) is not Closer.GITHUB:
+            found[issue] = Closer.ECOS
+    return {
+        issue: by
+        for issue, by in found.items()
+        if state.links[Link(pull, Relation.CLOSES, issue)].stands
+    }
+
+
+def may_close(issue: IssueId, work: Model) -> bool:
+    """Whether ecos closes ``issue`` for the words of a description."""
+    home = work.state.repositories[issue.repo]
+    if home.installation is None or not closes_issues(work.state, home.snapshot):
+        return False
+    return issue not in work.masters and not work.open_work(issue)
+
+
+def _is_open_issue(item: IssueId, work: Model) -> bool:
+    known = work.state.items.get(item) if work.sees(item.repo) else None
+    return known is not None and known.kind is ItemKind.ISSUE and known.state is ItemState.OPEN
