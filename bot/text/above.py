@@ -1,14 +1,17 @@
 """What a heading, or a line before a list, says of the items below it."""
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from bot.text import clauses
+from bot.text.address import whole_row
 from bot.text.document import Block, Line
-from bot.text.groups import ONE_OF
-from bot.text.phrases import VAGUE
+from bot.text.groups import ONE_OF, Named
+from bot.text.headings import Topic, topic_of
+from bot.text.labels import label
+from bot.text.phrases import NEEDS, VAGUE
 from bot.text.relations import Grammar, RelationWord
 from bot.text.tokens import tokens
+from bot.text.word_lists import NOT, OPTIONS, OTHERWISE, RETRACTED, WAITING
 from bot.vocabulary import Relation
 
 LONGEST_LABEL = 120
@@ -21,11 +24,16 @@ _COUNTED = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
 
 @dataclass(frozen=True, slots=True)
 class Over:
-    """What a label says of the entries below it. ``either``: not 0 if one of them is enough."""
+    """What a label says of the entries below it. ``either``: not 0 if one of them is enough.
 
-    word: RelationWord
+    Without a ``word`` it weakens what they say: ``Options:`` leaves guesses, and ``Removed:`` (``void``) nothing.
+    """
+
+    word: RelationWord | None
     vague: bool = False
     either: int = 0
+    sure: bool = True
+    void: bool = False
 
 
 @dataclass(slots=True)
@@ -37,12 +45,35 @@ class Above:
     _line: tuple[int, Over | None] | None = None
     """The depth of the line before a list, and what it says."""
     _end: int = -9
+    _outer: tuple[int, Over | None] = (0, None)
+    """The level of the last heading that is about dependencies, and what it says."""
+    _child: int | None = None
+    """The depth of the entry, which began with an item, that the lines are in."""
 
-    def over(self, line: Line, source: str, named: bool) -> Over | None:
-        """What is said of the item that begins ``line``. ``named``: the line names items."""
+    def over(self, named: Named, source: str) -> Over | None:
+        """What is said of the items of a line."""
+        line = named.line
         if line.block is Block.HEADING:
-            self._heading, self._line = None if named else self._label(line), None
+            self._below(line, source, named=bool(named.groups))
             return None
+        nested = self._child is not None and line.depth > self._child
+        if not nested:
+            self._child = line.depth if line.depth and named.opens and named.names else None
+        said = self._over(line, source, named=bool(named.groups))
+        return Over(None) if nested and said is None else said
+
+    def _below(self, heading: Line, source: str, *, named: bool) -> None:
+        level = source.count("#", whole_row(source, heading.start)[0], heading.start)
+        said = None if named else self._label(heading)
+        if said is not None and said.word == NEEDS:
+            self._outer = (level, said)
+        elif level <= self._outer[0]:
+            self._outer = (0, None)
+        elif said is None and not named:
+            said = _continued(self._outer[1], heading)
+        self._heading, self._line, self._child = said, None, None
+
+    def _over(self, line: Line, source: str, *, named: bool) -> Over | None:
         if not line.text.strip(" \x02"):
             return None
         follows = source[max(0, self._end) : line.start] in ("\n", "\r\n") or _COUNTED.match(
@@ -51,13 +82,15 @@ class Above:
         self._end = line.end
         if self._line is not None and line.depth <= self._line[0] and not follows:
             self._line = None
-        if not named:
-            word = self._label(line)
-            if word is not None or self._line is None or line.depth <= self._line[0]:
-                labels = word is not None or line.text.rstrip().endswith(":")
-                self._line = (line.depth, word) if labels else None
-            return None
-        return self.label()
+        if named:
+            return self.label()
+        said = self._label(line)
+        if said is not None:
+            self._line = (line.depth, said)
+        elif self._line is None or line.depth <= self._line[0]:
+            introduces = line.text.rstrip().endswith(":")
+            self._line = (line.depth, _continued(self._heading, line)) if introduces else None
+        return None
 
     def label(self) -> Over | None:
         """What is said of the items of a table at this place."""
@@ -67,8 +100,29 @@ class Above:
         if len(line.text) > LONGEST_LABEL:
             return None
         words = tokens(line.text)
-        word = clauses.label(words, self.grammar)
+        said, word = [one.word for one in words if one.word.isalpha()], label(words, self.grammar)
+        if 0 < len(said) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
+            if said[0] in RETRACTED and (len(said) == 1 or said[1] in VAGUE):
+                return Over(None, void=True) if line.block is not Block.HEADING else None
+            if said[-1] in OPTIONS:
+                return Over(None)
         if word is None or word.relation is Relation.CLOSES:
             return None
-        vague = any(one.word in VAGUE for one in words)
-        return Over(word, vague, line.start + 1 if _ONE_OF.search(line.text) else 0)
+        either = line.start + 1 if _ONE_OF.search(line.text) else 0
+        return Over(word, not VAGUE.isdisjoint(said), either)
+
+
+def _continued(heading: Over | None, line: Line) -> Over | None:
+    """What a heading still says after a sentence that introduces the list, or after the name of a group."""
+    if heading is None or heading.word is None:
+        return heading
+    said = {one.word for one in tokens(line.text[: 3 * LONGEST_LABEL])}
+    if not said.isdisjoint(OTHERWISE):
+        return None
+    if heading.word == NEEDS and not said.isdisjoint(WAITING):
+        denied = not said.isdisjoint(NOT) and said.isdisjoint(("until", "before", "avant", "tant"))
+        either = line.start + 1 if _ONE_OF.search(line.text) else heading.either
+        return None if denied else replace(heading, either=either)
+    if not said.isdisjoint(NOT) or topic_of(line.text) in (Topic.EXCLUDED, Topic.REMARKS):
+        return None
+    return replace(heading, sure=heading.word != NEEDS and len(said) <= 6)

@@ -5,41 +5,76 @@ Patterns are matched against the words before or after the items, joined by blan
 
 import re
 from collections.abc import Sequence
+from typing import NamedTuple
 
-from bot.text.phrases import LABELS, LONGEST, PHRASES
+from bot.text.phrases import LABELS, LONGEST, NEEDS, PHRASES
 from bot.text.relations import RelationWord
+from bot.text.subjects import Subject, clause_of, subject_of
 from bot.text.tokens import ITEM
-from bot.text.word_lists import ADDED, ASIDE, NOT, PAST, SOFT_ENDS, THIS, UNSURE, words
+from bot.text.word_lists import (
+    ADDED,
+    ASIDE,
+    DETAILS,
+    ENDINGS,
+    NOT,
+    PAST,
+    PREPOSITIONS,
+    SOFT_ENDS,
+    THIS,
+    UNSURE,
+    words,
+)
 from bot.vocabulary import Relation
 
-_NEEDS = RelationWord(Relation.DEPENDS_ON)
+
+class Meaning(NamedTuple):
+    """``sure``: this item is one end and the items are the other, with no noun between."""
+
+    word: RelationWord
+    sure: bool
+
+
 _NEEDED = RelationWord(Relation.DEPENDS_ON, inverse=True)
 _PART = RelationWord(Relation.PART_OF)
 _CLOSES = RelationWord(Relation.CLOSES)
 
 _NO = (
-    r"\b(?:not|no|never|nothing|cannot|impossible|t|cant|dont|wont|hold|stuck|waits?|waiting|park|parked|parking|paused?|draft"
-    r"|pas|rien|attendre)\b"
+    r"\b(?:(?:do|does|can|could|should|must|will|won|don|doesn|shouldn|mustn) )?"
+    r"(?:not|no|never|nothing|cannot|impossible|t|cant|dont|wont|hold|holding|stuck|waits?|waiting|park|parked|parking"
+    r"|paused?|draft|blocked|postponed|ne|n|pas|rien|attendre|bloquee?|brouillon)\b"
 )
 _UNTIL = r"\b(?:before|until|till|without|avant(?: que| d| de)?|tant que|sans)"
 _THIS = r"(?:this|ce|cet|cette|celui|celle)\b"
-_MUST = r"(?:has|have|must|needs?|doit|doivent) (?!this|it|ce)(?:to )?"
+_MUST = r"(?:has|have|must|needs?|should|doit|doivent) (?!this|it|ce|not)(?:to )?"
+_KIND = r"(?: (?:the|l|la|le))?(?: (?:pr|mr|issue|ticket|epic|epopee|pull request))?"
+_ENDING = "|".join(sorted(ENDINGS))
 _SOMETHING = (
-    r"(?: (?:the|a|le|la|les|l|these|that|it|they|we|you|someone|somebody)\b[^,;()]{0,60}[(:]?)?"
+    rf"(?:(?: we (?:have|get|merge|land)| (?:the|la|le) (?:{_ENDING}) (?:of|de))?{_KIND}"
+    r"|(?P<noun> (?:the|a|le|la|les|l|these|that|it|they|we|you|someone|somebody)\b[^,;()]{0,60}[(:]?))"
 )
-"""What the items bring about: ``until the audit log exists (#3)``."""
+"""The items, or what they bring about: ``until the audit log exists (#3)``."""
+_PIECE = r"(?:step|part|phase|stage|slice|half|sub ?task|sub ?issue|task|etape|lot|volet|partie|sous tache)"
+_MERGE = r"(?:merge|land|finish|have|get|fusionner|merger|terminer|finir)"
 
 _BEFORE = (
-    (rf"{_NO}[^,:;()]*{_UNTIL}{_SOMETHING}(?: que)?$", _NEEDS),
-    (rf"\b(?:only|qu|que)\b[^,:;()]*\b(?:after|once|when|apres|fois){_SOMETHING}$", _NEEDS),
+    (rf"{_NO}[^,:;()]*{_UNTIL}{_SOMETHING}(?: que)?$", NEEDS),
+    (rf"\b(?:only|(?:ne|n)\b[^,:;()]* que?|que?)\b[^,:;()]*\b(?:after|once|when|apres|fois){_SOMETHING}$", NEEDS),
+    (
+        (
+            r"\b(?:(?:must|should|needs? to|has to|to|doit|a) )?(?:be |etre )?"
+            rf"(?:merged?|land|go in|fusionner|fusionnee?)(?: this(?: one| pr)?)? (?:after|once|apres){_KIND}$"
+        ),
+        NEEDS,
+    ),
     (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", _NEEDED),
     (
         (
-            r"\b(?:blocks|blocking|holds|holding|stops|bloque|retient) (?:us|this|me|it|nous)"
+            r"(?:^|(?<=: ))[^,:;()]*\b(?:blocks|blocking|holds|holding|stops|bloque|retient) (?:us|this|me|it|nous)"
             r"(?: up)?(?: is| are| c est)?$"
         ),
-        _NEEDS,
+        NEEDS,
     ),
+    (rf"\b(?:should|must|needs? to|have to|faut) (?:first|d abord) {_MERGE}{_KIND}$", NEEDS),
     (
         (
             r"\b(?:moved|moving|put|putting|added|adding|filed|hung)(?: this(?: one| issue| ticket)?)? "
@@ -47,14 +82,10 @@ _BEFORE = (
         ),
         _PART,
     ),
-    (
-        (
-            r"\b(?:step|part|phase|slice|etape|lot|volet|partie) \d+(?: ?(?:/|of|sur) ?\d+)?"
-            r"(?: of| from| for| de| du)?$"
-        ),
-        _PART,
-    ),
-    (r"^(?:this is )?(?:the )?(?:first|second|last|other) (?:half|part|step) of$", _PART),
+    (rf"\b{_PIECE} \d+(?: ?(?:/|of|sur) ?\d+)?(?: of| from| for| de| du)?{_KIND}$", _PART),
+    (rf"\b(?:first|second|third|last|final|next|other) {_PIECE} of{_KIND}$", _PART),
+    (rf"\b(?:an?|the|une?) (?:\w+ )?{_PIECE} (?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$", _PART),
+    (rf"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) (?:for|to|under|pour){_KIND}$", _PART),
     (r"\b(?:merge|land|ship|release) this (?:one |pr )?(?:before|avant)(?: the)?$", _NEEDED),
     (
         r"\b(?:one|first|second|third|last|un|une) (?:of|des|de) (?:\w+ ){1,3}(?:of|from|for|in|de|du)$",
@@ -67,17 +98,21 @@ _BEFORE = (
         ),
         _CLOSES,
     ),
-)
+)  # fmt: skip
+"""The subject is what precedes the match."""
 _BEHIND = (
-    (rf"(?:, which |[^,:;()]* and )?{_MUST}(?:\w+ ){{1,4}}?(?:first|d abord)\b", _NEEDS),
+    (rf"(?:, which |[^,:;()]* and )?{_MUST}(?:\w+ ){{1,4}}?(?:first|d abord)\b", NEEDS),
     (
         (
             rf"(?:, which |[^,:;()]* and )?{_MUST}(?:\w+ ){{1,4}}?(?:before|avant)(?: que)? "
             r"(?:this|we|it|anyone|somebody|ce|cette|on)\b"
         ),
-        _NEEDS,
+        NEEDS,
     ),
-    (r"qui (?:nous |me )?bloque", _NEEDS),
+    (r"(?:doit|doivent) (?:\w+ ){1,3}avant$", NEEDS),
+    (r"qui (?:nous |me )?bloque", NEEDS),
+    (r"(?:, |\( )?(?:which|that) this (?:pr |one )?(?:is )?(?:based|stacked|builds|depends) on\b", NEEDS),
+    (r"(?:is|are) (?:still )?(?:a |the )?(?:real |hard )?(?:blocker|prerequisite)s?(?: here)?$", NEEDS),
     (
         (
             rf"(?:can t|cannot|can not|cant|ne|[^,:;()]* on hold|est bloquee?) [^,:;()]*{_UNTIL} "
@@ -88,26 +123,56 @@ _BEHIND = (
     (r"is (?:the|its|our) (?:parent|epic)\b", _PART),
     (r"en (?:a|ont)(?: aussi)? besoin", _NEEDED),
     (r"en est un doublon", RelationWord(Relation.DUPLICATES, inverse=True)),
-)
+)  # fmt: skip
+"""The items are the subject."""
 _AROUND = (
-    (rf"{_NO}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", _NEEDED),
-    (r"\b(?:must|needs? to|faut|doit)\b[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,3}}?{_THIS}", _NEEDS),
+    (rf"{_NO}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", _NEEDED, True),
+    (
+        r"\b(?:must|should|needs? to|like|faut|doit)\b[^,:;()]*$",
+        rf"(?:in |merged )?{_UNTIL} (?:\w+ ){{0,3}}?{_THIS}",
+        NEEDS,
+        True,
+    ),
+    (
+        rf"(?:^|\b(?:must|should|please|needs? to|have to|requirement to|faut) ){_MERGE}{_KIND}$",
+        rf"(?:(?:in|merged|finished|done) )?(?:first\b|d abord|en premier|before {_THIS})",
+        NEEDS,
+        True,
+    ),
     (
         r"\b(?:once|after|when|apres|des que|une fois(?: que)?)$",
         r"[^,:;()]*, (?:then )?(?:we|this|i|on|nous) (?:can|peut|pouvons)\b",
-        _NEEDS,
+        NEEDS,
+        False,
     ),
-    (r"\btant que$", r"[^,:;()]*\b(?:pas|plus)\b", _NEEDS),
-    (r"\b(?:keeping|keeps|stopping|stops)$", r"from being\b", _NEEDED),
+    (r"\btant que$", r"[^,:;()]*\b(?:pas|plus)\b", NEEDS, False),
+    (r"\b(?:keeping|keeps|stopping|stops)$", r"from being\b", _NEEDED, False),
+    (r"\b(?:review|consider|relire)$", r"(?:first|d abord)\b", NEEDS, False),
+    (r"\bconsider$", r"(?:as )?an? (?:\w+ )?blocker\b", NEEDS, True),
 )
+"""(before, behind, relation, whether that can be a statement)."""
 _OVER_A_LIST = (
-    (rf"\b{_MUST}[^,:;()]*\bbefore (?:this|we)\b", _NEEDS),
+    (r"^this (?:pr )?(?:must|has to|needs to|should) (?:be merged|land|go in) before$", _NEEDED),
+    (rf"\b{_MUST}[^,:;()]*\bbefore (?:this|we)\b", NEEDS),
+    (
+        (
+            r"^(?:this|it)\b(?: \w+){0,2} (?:depends on|is blocked by|requires|needs"
+            r"|(?:has to|must) wait (?:for|until))"
+            r" (?:the following|these)\b"
+        ),
+        NEEDS,
+    ),
     (r"(?:this|ce) \w+ (?:coordinates|coordonne)\b", RelationWord(Relation.COORDINATES)),
 )
-_OVER = (
+_OVER = re.compile(
     r"\b(?:for most of|(?:until|till) (?:january|last|now|yesterday)|last (?:week|month|year)"
     r"|back then|jusqu en)\b|^(?:no longer|any ?more)\b"
+    r"|^[(—–-] (?:removed|dropped|obsolete|no longer(?: needed| true)?|not any ?more|retiree?)(?: \)|$)"
 )
+_PAST_WORDS = words(
+    "most until till last back jusqu longer more anymore removed dropped obsolete retire retiree"
+)
+"""Each of those has one."""
 _SAME = words("same meme duplicate dupe dup doublon double identical identique")
 _CLOSING = words("closing close clos ferme fermer marking")
 _SOLVES = frozenset(
@@ -116,25 +181,39 @@ _SOLVES = frozenset(
 """These state the relation only if "this" follows: ``#3 handles this``."""
 _BETWEEN = ASIDE | words(") to it its comme both tous deux trois two three four known")
 """Words that may be between the items and what is said of them."""
+_INTENDED = words("rebase merge land put ll")
+_ENDS = SOFT_ENDS - {":", "("}
+_SELF = THIS - {"it", "us", "i", "we"}
+
+_ANY_BEFORE = [(re.compile(pattern), word) for pattern, word in _BEFORE]
+_ANY_BEHIND = [(re.compile(pattern), word) for pattern, word in _BEHIND]
+_ANY_AROUND = [(re.compile(one), re.compile(then), word, sure) for one, then, word, sure in _AROUND]
 
 
-def stated(before: Sequence[str], behind: Sequence[str]) -> RelationWord | None:
-    """What the words ``before`` and ``behind`` the items of a sentence state together."""
-    clause = _since(before, SOFT_ENDS - {":", "("})
-    if not (UNSURE | PAST).isdisjoint(clause):
+def stated(before: Sequence[str], behind: Sequence[str]) -> Meaning | None:
+    """What the words ``before`` and ``behind`` the items of a sentence say together."""
+    clause = clause_of(before, _ENDS)
+    if not (UNSURE.isdisjoint(clause) and PAST.isdisjoint(clause)):
         return None
     said, rest = " ".join(clause), " ".join(behind).removeprefix(") ")
-    if clause and ITEM not in clause:
-        for pattern, word in _BEFORE:
-            if re.search(pattern, said):
-                return word
-        for first, then, word in _AROUND:
-            if re.search(first, said) and re.match(then, rest):
-                return word
-    for pattern, word in _BEHIND:
-        if re.match(pattern, rest):
-            return word
-    return _reversed(behind) if NOT.isdisjoint(_since(before, SOFT_ENDS)) else None
+    apposed = before[-1:] == ["("] and behind[:1] == [")"]  # "the parser (#3) has to land first"
+    direct = apposed or not before or before[-1] not in PREPOSITIONS
+    if clause and ITEM not in clause and "did not" not in said:
+        for pattern, word in _ANY_BEFORE:
+            if match := pattern.search(said):
+                verb = len(before) - len(clause) + said.count(" ", 0, match.start())
+                clear = subject_of(before[:verb]) is not Subject.UNCLEAR
+                return Meaning(word, clear and not match.groupdict().get("noun"))
+        for first, then, word, sure in _ANY_AROUND:
+            if then.match(rest) and first.search(said):
+                return Meaning(word, sure and direct)
+    for pattern, word in _ANY_BEHIND:
+        if pattern.match(rest):
+            return Meaning(word, direct)
+    found = _reversed(behind) if NOT.isdisjoint(clause_of(before)) else None
+    if found is not None and not _INTENDED.isdisjoint(clause_of(before)):
+        return Meaning(found.word, False)  # "Happy to rebase #3 on top of this"
+    return found
 
 
 def label(said: Sequence[str]) -> RelationWord | None:
@@ -145,7 +224,10 @@ def label(said: Sequence[str]) -> RelationWord | None:
 
 def is_over(behind: Sequence[str]) -> bool:
     """Whether the words after the items say that something is over."""
-    return re.search(_OVER, " ".join(behind).partition(",")[0]) is not None
+    return (
+        not _PAST_WORDS.isdisjoint(behind)
+        and _OVER.search(" ".join(behind).partition(",")[0]) is not None
+    )
 
 
 def is_same(sentence: Sequence[str]) -> bool:
@@ -159,30 +241,25 @@ def closes(line: Sequence[str]) -> bool:
     return not _CLOSING.isdisjoint(line)
 
 
-def _since(said: Sequence[str], ends: frozenset[str]) -> Sequence[str]:
-    """The last words of ``said``, after any of ``ends``."""
-    start = len(said)
-    while start and said[start - 1] not in ends:
-        start -= 1
-    return said[start:]
-
-
-def _reversed(behind: Sequence[str]) -> RelationWord | None:
+def _reversed(behind: Sequence[str]) -> Meaning | None:
     """``#3 depends on this``, ``#3 is ready and closes this``, ``#3 and #4 as its sub-tasks``."""
+    if not behind or (_SELF.isdisjoint(behind) and behind[0] not in ("as", "comme")):
+        return None
     starts = [0, *(nth + 1 for nth, word in enumerate(behind) if word in ("and", "et", ","))]
     for start in starts:
         begin = start
         while begin < len(behind) and behind[begin] in _BETWEEN:
             begin += 1
-        if not (NOT | UNSURE | PAST).isdisjoint(behind[start:begin]):
+        if any(word in NOT or word in UNSURE or word in PAST for word in behind[start:begin]):
             return None
         for end in range(min(len(behind), begin + LONGEST), begin, -1):
             phrase = " ".join(behind[begin:end])
             if start == 0 and behind[0] in ("as", "comme") and phrase in LABELS:
-                return LABELS[phrase]
+                return Meaning(LABELS[phrase], True)
             word = _CLOSES if phrase in _SOLVES else PHRASES.get(phrase)
-            if word and end < len(behind) and behind[end] in THIS - {"it", "us", "i", "we"}:
-                return RelationWord(word.relation, not word.inverse)
+            if word and end < len(behind) and behind[end] in _SELF:
+                whole = DETAILS.isdisjoint(behind[end + 1 : end + 2])
+                return Meaning(RelationWord(word.relation, not word.inverse), whole)
     return None
 
 

@@ -7,9 +7,9 @@ lines gives three lines.
 
 import re
 from bisect import bisect_right
-from dataclasses import dataclass
 from enum import Enum
 
+from bot.frozen import dataclass
 from bot.text.inline import Kind
 
 SIGNS = {Kind.BREAK: "\x00", Kind.CODE: "\x01", Kind.TAG: "\x02", Kind.SPACE: " "}
@@ -71,6 +71,8 @@ class Line:
 
     def span(self, begin: int, end: int) -> tuple[int, int]:
         """Offsets into the source of ``text[begin:end]``, which must not be empty."""
+        if len(self.pieces) == 1 and self.pieces[0].kind is Kind.TEXT:
+            return self.pieces[0].start + begin, self.pieces[0].start + end
         first, last = self._piece_at(begin), self._piece_at(end - 1)
         start, stop = self.pieces[first].start, self.pieces[last].end
         if self.pieces[first].kind is Kind.TEXT:

@@ -2,9 +2,9 @@
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
+from bot.frozen import dataclass
 from bot.text.address import is_addressed, whole_row
 from bot.text.document import Block, Line
 from bot.text.lookalikes import Likeness, Lookalike, lookalikes
@@ -14,9 +14,10 @@ from bot.text.tokens import ITEM, Naming, Token, tokens
 
 Member = Sighting | Lookalike
 
-_REMARK = r"(?:\s{0,9}\([^()]{0,200}\))?"
+_REMARK = r"(?: ?[\u2300-\u2bff\U0001f300-\U0001faff]\ufe0f?)?(?:\s{0,9}\([^()]{0,200}\))?"
+"""An emoji or words in brackets, after an item."""
 _AND = re.compile(
-    rf"{_REMARK}(?P<joint>[\s,;&+/-]*(?:(?:and/or|et/ou|and|et|or|ou bien|ou|soit)\s+)?)"
+    rf"{_REMARK}(?P<joint>–|[\s,;&+/\x00-]*(?:(?:and/or|et/ou|and|et|or|ou bien|ou|soit)\s+)?)"
     r"(?:(?:also|on|by|for|de|par|pr|issue|the)\s+){0,2}",
     re.IGNORECASE,
 )
@@ -73,6 +74,12 @@ class Named:
         """Whether it has more than lookalikes."""
         return any(group.names for group in self.groups)
 
+    @property
+    def opens(self) -> bool:
+        """Whether there are only signs before the first items."""
+        before = takewhile(lambda one: one.word != ITEM, self.words)
+        return bool(self.groups) and all(len(one.word) == 1 for one in before)
+
 
 def named(line: Line, source: str, grammar: Grammar) -> Named:
     seen = lookalikes(line, source, grammar, sightings(line, source, grammar))
@@ -112,10 +119,13 @@ def _group(members: Sequence[Member], text: str) -> Group:
 
 def _is_choice(members: Sequence[Member], text: str) -> bool:
     """``#3, #4 or #5``. A mix such as ``#3 and #4 or #5`` can be read in two ways, so all of it is needed."""
+    one_of = _ONE_OF.search(text, max(0, members[0].begin - 60), members[0].begin)
+    if not one_of and not _OR.search(text, members[0].end, members[-1].begin):
+        return False
     between = (_AND.fullmatch(text, one.end, other.begin) for one, other in pairwise(members))
     joints = [match["joint"] if match else "" for match in between]
     offered = [bool(_OR.search(one)) for one in joints]
-    if _ONE_OF.search(text, max(0, members[0].begin - 60), members[0].begin):
+    if one_of:
         return all(one.strip() in (",", "/", "") or _OR.search(one) for one in joints[:-1])
     listed = (one.strip() == "," or said for one, said in zip(joints, offered, strict=True))
     return offered[-1] and all(listed)

@@ -19,8 +19,10 @@ from bot.text.outline import Outline
 from bot.text.phrases import NEEDS
 from bot.text.reader import read
 from bot.text.relations import Grammar, RelationWord
+from bot.text.stacks import stacked
 from bot.text.statements import Told, told
 from bot.text.tables import Cell, noted, tables_of
+from bot.text.tasklists import unfenced
 from bot.text.trailers import Trailer, of_row, trailers
 from bot.vocabulary import Relation
 
@@ -111,10 +113,10 @@ def read_links(
     Lines that address the bot claim nothing. The caller must check whether a target is the item itself.
     ``outline``: of a text that may be a plan. ``description``: it is no comment, so its author's notes count.
     """
-    lines = document.lines
+    source = document.source
+    found = [*_read(document.lines, source, grammar), *_in_tasklists(source, grammar)]
     if description and document.notes:
-        lines = tuple(sorted((*lines, *document.notes), key=lambda line: line.start))
-    found = [*_read(lines, document.source, grammar)]
+        found = sorted((*found, *_in_notes(document, grammar)), key=lambda one: one.start)
     claims = (one for one in found if isinstance(one, Claim))
     unread = tuple(one for one in found if isinstance(one, Unread))
     return Said(_distinct(_in_plan(claims, outline) if outline else claims), unread)
@@ -171,6 +173,26 @@ def _sureness(claim: Claim) -> int:
     return 2 if claim.relation is not Relation.RELATES else int(claim.guess is not None)
 
 
+def _in_notes(document: Document, grammar: Grammar) -> Iterator[Claim | Unread]:
+    """Only statements, and none that closes anything: a note may still be somebody else's words."""
+    for one in _read(document.notes, document.source, grammar):
+        if isinstance(one, Unread) or one.relation not in (Relation.RELATES, Relation.CLOSES):
+            yield one
+
+
+def _in_tasklists(source: str, grammar: Grammar) -> Iterator[Claim | Unread]:
+    """The dependencies in ``[tasklist]`` blocks. Their other entries are a matter of the plan."""
+    bare, blocks = unfenced(source)
+    lines = read(bare).lines if blocks else ()
+    starts = [line.start for line in lines]
+    for start, end in blocks:
+        for one in _read(
+            lines[bisect_left(starts, start) : bisect_left(starts, end)], bare, grammar
+        ):
+            if isinstance(one, Unread) or one.relation is Relation.DEPENDS_ON:
+                yield one
+
+
 def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Claim | Unread]:
     above = Above(grammar)
     for tabled, run in groupby(lines, lambda line: line.block is Block.CELL):
@@ -178,10 +200,17 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Clai
         if tabled:
             yield from _of_tables(all_named, source, grammar, above.label())
             continue
+        stack = stacked(all_named, source)
         for one in all_named:
-            over = above.over(one.line, source, named=bool(one.groups))
-            labels = trailers(one.line, one.groups, source, grammar)
-            yield from _of_line(one, labels, over, source, grammar)
+            over = above.over(one, source)
+            if one.line.start in stack:
+                for nth, group in enumerate(one.groups):
+                    yield from _of_group(
+                        one.line, group, Told(None if nth else stack[one.line.start])
+                    )
+            else:
+                labels = trailers(one.line, one.groups, source, grammar)
+                yield from _of_line(one, labels, over, source, grammar)
 
 
 def _of_tables(
@@ -202,6 +231,7 @@ def _of_tables(
         note, labels = notes.get(start), values.get(start, [])
         if note is None or not note.others:
             said = Over(note.word, vague=True) if note and note.word else None
+            said = Over(None) if note and note.unclear else said
             yield from _of_line(one, labels, said, source, grammar)
         else:
             for group in one.groups:
@@ -214,6 +244,8 @@ def _of_line(
     if one.groups:
         for group, said in zip(one.groups, told(one, labels, over, source, grammar), strict=True):
             yield from _of_group(one.line, group, said)
+    if not labels or (over is not None and over.word is None):
+        return
     begins = [group.begin for group in one.groups]
     for label in labels:
         empty = bisect_left(begins, label.begin) == bisect_left(begins, label.end)

@@ -5,9 +5,9 @@ They matter only where a text says that its item depends on them. No address is 
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from enum import IntEnum
 
+from bot.frozen import dataclass
 from bot.text.document import Line
 from bot.text.mentions import KIND, TRAIL, Mention, Sighting, most_mentions, read_reference
 from bot.text.phrases import LABELS, PHRASES
@@ -39,10 +39,11 @@ class Lookalike:
     mention: Mention | None = None
 
 
+_TAKEN = "\x03"
 _NAME = r"[\w.-]{1,100}"
 _SHAPES = re.compile(
     rf"""
-      (?P<url> (?<![A-Za-z0-9+.-]) (?:[A-Za-z][A-Za-z0-9+.-]{{1,31}}://|www\.) [^\s<>\x00-\x02]+ )
+      (?P<url> (?<![A-Za-z0-9+.-]) (?:[A-Za-z][A-Za-z0-9+.-]{{1,31}}://|www\.) [^\s<>\x00-\x03]+ )
     | (?P<code> \x01 (?:\#[0-9]+)? )
     | (?<![\w\#&@./\\!-]) (?:
         (?:[\w.-]{{1,100}}/){{0,3}} (?P<name>{_NAME})? (?:
@@ -65,8 +66,7 @@ _DIGIT = re.compile(r"[ /°o.][1-9]")
 _ANY = re.compile(r"(?<!#)#(?!#)(?<!^#)|^#(?![# ])|![0-9]|[A-Z0-9]-[1-9]|://|www\.|\]\(|\]:|href")
 _KINDS = words("pr mr issue ticket")
 _NAMED = re.compile(
-    r"(?:(?P<earlier>\w{1,30})\s{1,3})?(?<![\w./-])"
-    r"(?P<name>[A-Z][A-Z0-9_]{2,39}|[A-Z]?[a-z]{1,20}[A-Z]\w{1,30}|\w{1,39}[/_-][\w./-]{1,60})[ \u00a0\u202f]\Z"
+    r"[A-Z][A-Z0-9_]{2,39}|[A-Z]?[a-z]{1,20}[A-Z]\w{1,30}|\w{1,39}[/_-][\w./-]{0,60}\w"
 )
 """A word that is spelt like the name of a repository, and not like a word of the language."""
 _OF_AN_ITEM = re.compile(
@@ -103,14 +103,25 @@ def lookalikes(
 ) -> list[Sighting | Lookalike]:
     """``seen``, the mentions of ``line``, and what only looks like one, in the order of the text."""
     found: list[Sighting | Lookalike] = [_after_a_name(line, one, grammar) for one in seen]
-    taken = bytearray(len(line.text))
-    for one in found:
-        taken[one.begin : one.end] = b"\x01" * (one.end - one.begin)
-    for like in (*_linked(line), *_shaped(line, source, grammar), *_numbered(line, grammar)):
-        if like.begin < like.end and not any(taken[like.begin : like.end]):
-            taken[like.begin : like.end] = b"\x01" * (like.end - like.begin)
-            found.append(like)
-    return sorted(found, key=lambda one: one.begin)
+    text = _without(line.text, found)
+    if not line.anchors and not _HINT.search(text) and not _DIGIT.search(text):
+        return found
+    linked = [*_linked(line, text)]
+    text = _without(text, linked)
+    shaped = [*_shaped(line, text, source, grammar)]
+    found += (*linked, *shaped, *_numbered(line, _without(text, shaped), grammar))
+    return sorted(found, key=lambda one: one.begin) if len(found) > len(seen) else found
+
+
+def _without(text: str, taken: Sequence[Sighting | Lookalike]) -> str:
+    """``text`` with a sign in place of every letter of ``taken``, which are in order."""
+    parts: list[str] = []
+    at = 0
+    for one in taken:
+        if one.end > at:
+            parts += (text[at : one.begin], _TAKEN * (one.end - max(at, one.begin)))
+            at = one.end
+    return "".join(parts) + text[at:]
 
 
 def _after_a_name(line: Line, seen: Sighting, grammar: Grammar) -> Sighting | Lookalike:
@@ -118,28 +129,32 @@ def _after_a_name(line: Line, seen: Sighting, grammar: Grammar) -> Sighting | Lo
     text, at = line.text, seen.begin
     if seen.mention.repo or text[at] != "#" or not text[at - 1 : at].isspace():
         return seen
-    word = text[max(0, at - 41) : at].split()[-1:]
-    if not word or (word[0].isalpha() and word[0][1:].islower()):
+    *earlier, word = text[max(0, at - 100) : at - 1].rsplit(None, 2) or [""]
+    word = word.lstrip("([")
+    if not _NAMED.fullmatch(word) or not text.endswith(word, 0, at - 1):
         return seen
-    match = _NAMED.search(text, max(0, at - 100), at)
-    if match is None or (name := folded(match["name"])) in grammar.words:
+    parts = folded(word.replace("/", " ")).split()
+    if (
+        _WORDS.issuperset(parts)
+        or parts[-1] in ("issue", "up", "pr")
+        or folded(word) in grammar.words
+    ):
         return seen
-    if _WORDS.issuperset(name.split()) or name.split()[-1:] in (["issue"], ["up"], ["pr"]):
+    if earlier and earlier[-1].isalpha() and folded(earlier[-1]) not in _WORDS:
         return seen
-    if match["earlier"] and folded(match["earlier"]) not in _WORDS:
-        return seen
-    begin = match.start("name")
+    begin = at - 1 - len(word)
     return Lookalike(begin, seen.end, line.span(begin, seen.end), mention=seen.mention)
 
 
-def _linked(line: Line) -> Iterator[Lookalike]:
+def _linked(line: Line, text: str) -> Iterator[Lookalike]:
     for one in line.anchors:
-        if "://" in one.href and line.text[one.first : one.last].strip(" \x00\x02"):
+        label = text[one.first : one.last]
+        if "://" in one.href and _TAKEN not in label and label.strip(" \x00\x02"):
             yield Lookalike(one.first, one.last, (one.start, one.end), likeness=_likeness(one.href))
 
 
-def _shaped(line: Line, source: str, grammar: Grammar) -> Iterator[Lookalike]:
-    for match in _SHAPES.finditer(line.text) if _HINT.search(line.text) else ():
+def _shaped(line: Line, text: str, source: str, grammar: Grammar) -> Iterator[Lookalike]:
+    for match in _SHAPES.finditer(text) if _HINT.search(text) else ():
         begin, end = match.span()
         if match["url"]:
             url = match["url"].rstrip(TRAIL)
@@ -167,10 +182,12 @@ def _is_shaped(match: re.Match[str] | None, grammar: Grammar) -> bool:
     return not (match["empty"] and match["name"]) or _is_name(match["name"], grammar)  # "C#"
 
 
-def _numbered(line: Line, grammar: Grammar) -> Iterator[Lookalike]:
-    for match in _unsigned(line.text):
+def _numbered(line: Line, text: str, grammar: Grammar) -> Iterator[Lookalike]:
+    reached = 0
+    for match in _unsigned(text):
         name, (begin, end) = match["name"], match.span()
-        if _is_name(name, grammar) and "\x01" not in match[0]:
+        if begin >= reached and _is_name(name, grammar):
+            reached = end
             own = name.casefold() not in grammar.aliases
             meant = _reference(f"{'' if own else name}#{match['number']}", grammar)
             yield Lookalike(begin, end, line.span(begin, end), meant)

@@ -5,8 +5,9 @@ That is what GitHub links, and also an alias before the number. The owner for an
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
+from bot import frozen
 from bot.text.document import Line
 from bot.text.relations import Grammar
 
@@ -29,7 +30,7 @@ class Mention:
         return (self.owner or "").casefold(), (self.repo or "").casefold(), self.number
 
 
-@dataclass(frozen=True, slots=True)
+@frozen.dataclass(frozen=True, slots=True)
 class Sighting:
     """A mention and the visible words ``line.text[begin:end]`` it takes up."""
 
@@ -63,6 +64,8 @@ _WORDS = re.compile(
     """,
     re.VERBOSE,
 )
+_CALLED = re.compile(rf"{_BEFORE}(?P<name>{_ALIAS}|\x01)(?:['’]s)?{_GAP}{KIND}{_GAP}\Z")
+_KIND_ENDS = re.compile(rf"(?i:ue|ic|et|[pm]r|st|ll|ug|re|se|nt|te|al|le){_GAP}\Z")
 _ITEM = re.compile(
     rf"(?i:https?)://(?P<host>[^/\s@]+)/(?P<owner>{_OWNER})/(?P<repo>{_REPO})/(?:issues|pull)/"
     r"(?P<number>[1-9][0-9]{0,9})(?=[/?#]|$)"
@@ -82,6 +85,8 @@ def most_mentions(source: str) -> int:
 
 def sightings(line: Line, source: str, grammar: Grammar) -> list[Sighting]:
     """The mentions of one line in the order of the text; a link comes before the words of its label."""
+    if not line.anchors:
+        return [*_written(line, source, grammar)]
     linked = list(_linked(line, grammar))
     found: list[Sighting] = []
     nth = 0
@@ -129,13 +134,30 @@ def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
         code = line.code_at(match.start(), source) if match["code"] else None
         seen = _mention(match, grammar, code)
         if seen is not None and _unbroken(line, match, seen):
+            seen = _after_its_kind(line, source, grammar, seen)
             start, end = line.span(seen.begin, seen.end)
             last = seen.end
             yield Sighting(_at(seen.mention, start, end), seen.begin, seen.end)
 
 
+def _after_its_kind(line: Line, source: str, grammar: Grammar, seen: Sighting) -> Sighting:
+    """``WAZAA Master Issue #29`` is of WAZAA."""
+    text, at = line.text, seen.begin
+    if seen.mention.repo or not _KIND_ENDS.search(text, max(0, at - 4), at):
+        return seen
+    match = _CALLED.search(text, max(0, at - 140), at)
+    if match is None:
+        return seen
+    name = line.code_at(match.start(), source) if match["name"] == "\x01" else match["name"]
+    if name.casefold() not in grammar.aliases:
+        return seen
+    return Sighting(replace(seen.mention, repo=name), match.start(), seen.end)
+
+
 def _unbroken(line: Line, match: re.Match[str], seen: Sighting) -> bool:
     """Whether no markup is within name, number or address: ``octo/_x_#1`` does not name octo/x."""
+    if len(line.pieces) == 1:
+        return True
     if match["url"] or match["gh"]:
         parts = [(seen.begin, seen.end)]
     else:

@@ -26,6 +26,7 @@ from bot.text.relations import Grammar
 from bot.text.relations import grammar as plain_grammar
 from bot.text.roles import Named, Role, is_statement, roles
 from bot.text.tables import tables_of
+from bot.text.tasklists import unfenced
 
 
 class EntryKind(StrEnum):
@@ -82,7 +83,6 @@ _ENTRY = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][
 _BOX = re.compile(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
 _LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
 _HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
-_FENCE = re.compile(r"^ {0,3}(`{3,}|~{3,})([^\r\n]*)", re.MULTILINE)
 _STRUCK = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
 _FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
 """A box of an issue form: "I have read the FAQ"."""
@@ -132,7 +132,7 @@ def read_outline(document: Document, grammar: Grammar) -> Outline:
 
 class _Reader:
     def __init__(self, document: Document, grammar: Grammar, limit: int, awaited: bool) -> None:
-        self.source, self.blocks = _unfenced(document.source)
+        self.source, self.blocks = unfenced(document.source)
         self.lines = (read(self.source) if self.blocks else document).lines
         self.grammar, self.limit, self.awaited = grammar, limit, awaited
         self.found = Outline()
@@ -407,22 +407,6 @@ def _lists(lines: Sequence[Line], source: str) -> Iterator[list[tuple[Line, bool
             yield entries
             entries = []
     yield entries
-
-
-def _unfenced(source: str) -> tuple[str, list[tuple[int, int]]]:
-    """``source`` with blanks in place of the fences of its ``[tasklist]`` blocks, and where these blocks are."""
-    blocks: list[tuple[int, int]] = []
-    letters, opened = [*source] if "[tasklist]" in source else [], None
-    for fence in _FENCE.finditer(source, 0, LENGTH_LIMIT) if letters else ():
-        if opened is None:
-            opened = fence
-        elif fence[1].startswith(opened[1]) and not fence[2].strip():
-            if opened[2].strip() == "[tasklist]":
-                blocks.append((opened.start(), fence.end()))
-                for one in (opened, fence):
-                    letters[one.start() : one.end()] = " " * len(one[0])
-            opened = None
-    return "".join(letters) if blocks else source, blocks
 
 
 def _level(before: str, after: str) -> int:

@@ -15,6 +15,7 @@ LONGEST = 5
 """Words of a phrase, at most."""
 
 NEEDS = RelationWord(Relation.DEPENDS_ON)
+PARTS = RelationWord(Relation.PART_OF, inverse=True)
 
 Rows = tuple[tuple[Relation, bool, str], ...]
 
@@ -51,7 +52,9 @@ PHRASES = _table(
             held|hung up by|on, on hold until|for, waits|wait|waiting|awaits|awaiting on|for|until|till,
             awaits|awaiting|wait, waits|waiting the, relies|rely|relying|hinges|rests on, blocked until,
             start|started|starts|do|done after, needs|need|needing|requires|require|requiring,
-            stacked on|upon top? of?, sits|sit on top of, only after, builds|built|based on top? of?,
+            stacked|stacks on|upon|onto top? of?, sits|sit? on top of, only after,
+            builds|built|based|rebased on|upon|onto top? of?, based off of?, basee|base sur,
+            rebased|stacked this|it|pr on|onto top? of?, s appuie sur,
             merge|merged|land|landed only? after,
             depend|depends|dependre|dependra|dependant|dependante|dependent|depens de|du|des|d,
             depend|dependent plus que de|du|d,
@@ -78,7 +81,8 @@ PHRASES = _table(
             Relation.PART_OF,
             False,
             """
-            part from, parent issue|ticket|epic|task? is, moved|put|filed|hung this under|below,
+            part from, connects|connected to the? master|parent,
+            parent issue|ticket|epic|task? is, moved|put|filed|hung this under|below,
             part|piece|slice|portion|chunk|child|subtask|subissue|subticket|subtasks|subissues of,
             sub|child task|issue|ticket|item|tasks|issues|tickets|items of, belongs|belong|belonging to,
             gehort zu, falls|fall under, folded|moved|put|merged into|under|below,
@@ -171,7 +175,7 @@ LABELS = _table(
             False,
             """
             hard? dependencies|dependency|deps|dep, blockers|blocker,
-            prerequisites|prerequisite|prereqs|prereq, blocked|waiting, dependances|dependance|depend,
+            prerequisites|prerequisite|prereqs|prereq, blocked|waiting|pending, base pr, dependances|dependance|depend,
             prerequis|prealable|prealables
             """,
         ),
@@ -179,7 +183,8 @@ LABELS = _table(
             Relation.PART_OF,
             False,
             """
-            new? parent|umbrella|master|tracking issue|ticket|epic|task?, epic parente?, epic,
+            new? parent|umbrella|master|tracking issue|ticket|epic|task?,
+            parent roadmap|story|feature|initiative|plan|tracker|project|pr, epic parente?, epic,
             epique, ticket|issue|tache parent|parente, epopee
             """,
         ),
@@ -202,8 +207,21 @@ VAGUE = frozenset(
     _spelt(
         """
         dependencies|dependency|deps|dep|dependances|dependance, prerequisites|prerequisite|prereqs|prereq,
-        prerequis|prealable|prealables, builds|built|based on top? of?, wait|need|attends|attendre|require
+        prerequis|prealable|prealables, builds|built|based on top? of?, wait|need|pending|attends|attendre|require
         """
     )
 )
 """Labels that are often followed by packages, sources or plain prose. Only references count after them."""
+
+EVERYDAY = frozenset(
+    _spelt(
+        """
+        builds|built|based|rebased on|upon|onto top? of?, based off of?, basee|base sur, on top of,
+        rebased this|it|pr on|onto top? of?, s appuie sur,
+        wait for|on|until|till?, need|needing|require|requiring, depending on|upon, unblocking, done|do after,
+        closed|fixed|resolved|solved by|in|via|with, implemented by|in,
+        uses|use|using|reuses, covers|cover|includes|contain|containing, moved|put|merged into
+        """
+    )
+)
+"""Phrases that are as often said of something else, or give credit. They need a clear subject and a plain reference."""

@@ -68,7 +68,7 @@ Named = tuple[Mention, Role]
 def roles(line: Line, source: str, grammar: Grammar) -> Iterator[Named]:
     """Each mention of ``line``. Those in one list, such as ``#3 and #4``, have the same role."""
     for group in _groups(line, source, grammar):
-        role = _role(line.text, group[0].begin, group[-1].end, grammar)
+        role = role_at(line.text, group[0].begin, group[-1].end, grammar)
         for one in (seen.mention for seen in group):
             of_comment = role is not Role.REQUIRED and _COMMENT.search(source, one.start, one.end)
             yield one, Role.CITED if of_comment else role
@@ -93,7 +93,8 @@ def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
     return groups
 
 
-def _role(text: str, begin: int, end: int, grammar: Grammar) -> Role:
+def role_at(text: str, begin: int, end: int, grammar: Grammar) -> Role:
+    """That of the items ``text[begin:end]``."""
     before, after = text[max(0, begin - LONGEST_WORD) : begin], text[end : end + LONGEST_WORD]
     if (said := _said(_last_words(text, begin), grammar)) is not None:
         return said

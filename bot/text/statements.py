@@ -2,8 +2,8 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
 
+from bot.frozen import dataclass, replace
 from bot.text.above import Over
 from bot.text.address import whole_row
 from bot.text.clauses import Stated, stated
@@ -11,15 +11,24 @@ from bot.text.groups import Group, Named
 from bot.text.lookalikes import Likeness
 from bot.text.phrases import NEEDS
 from bot.text.relations import Grammar
-from bot.text.tokens import ITEM, NEW_LINE, Token
+from bot.text.roles import Role, role_at
 from bot.text.trailers import Trailer
+from bot.text.word_lists import ITEM_KINDS, NOT, OTHERWISE
 
+_LONGEST_NAME = 14
+"""Words of an entry before its item, at most."""
 _EACH = re.compile(
-    r"\s*(?:(?:for|pour|:)\s[^.;#()]{1,60}|\([^()]{1,60}\))[,;&\s]\s*(?:(?:and|et)\s+)?"
+    r"\s*(?:(?:for|pour|[:—–])\s[^.;#()]{1,60}|\([^()]{1,60}\))[,;&\s]\s*(?:(?:and|et)\s+)?"
     r"|,? (?:and|et) (?:on |by |de )?(?:either|one of|soit) ",
     re.IGNORECASE,
 )
 """What may be between two lists of which the same is said: ``#3 for the server and #4 for the app``."""
+_NOT_NEEDED = re.compile(
+    r"\s?(?:[(—–:,-] ?|is )(?:optional|optionnel|facultati|soft\b|nice to have|related(?: only|\))"
+    r"|no[nt][ -](?:an? )?(?:hard |strictly )?(?:block|bloqu|requir|needed|dependency))",
+    re.IGNORECASE,
+)
+"""After an entry's item: ``#3 (optional)``."""
 _OPENED = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
 _NOT = re.compile(
     r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
@@ -49,17 +58,61 @@ def told(
         trailer = trailers[nth] if nth < len(trailers) else None
         remark = bool(reached) and _OPENED.match(text, reached, group.begin) is not None
         found = Told(None if form and said is not None and said.begin else said)
+        if over is not None and not reached:
+            found = _in_entry(found, named, over, grammar)
         if trailer is not None and trailer.begin <= group.begin and not remark:
             found = _in_value(found, group, trailer, text)
         elif group.option and found.stated is not None and found.stated.word == NEEDS:
             found = Told(replace(found.stated, sure=False))
-        if found.stated is None and over is not None and not reached and _opens(named.words):
-            found = Told(Stated(over.word, 0), _least(vague=over.vague), over.either)
         if found.stated is None and last and _EACH.fullmatch(text, reached, group.begin):
             found = replace(last, either=0)
-        yield found
+        yield _weakened(found, over)
         if not remark:
             last, reached = found, group.end
+
+
+def _weakened(found: Told, over: Over | None) -> Told:
+    if over is None or over.word is not None or found.stated is None:
+        return found
+    return Told(None if over.void else replace(found.stated, sure=False))
+
+
+def _in_entry(found: Told, named: Named, over: Over, grammar: Grammar) -> Told:
+    """What the label above says of the first items of a line, unless its own words say something else."""
+    said = found.stated
+    if over.word is None or (said is not None and said.word != over.word):
+        return found
+    if said is not None and said.sure:
+        return replace(found, either=over.either)
+    if over.word == NEEDS and _NOT_NEEDED.match(named.line.text, named.groups[0].end):
+        return Told(None)
+    sure = True if said is not None else _stands_for(named, over, grammar)
+    if sure is None:
+        return found
+    least = _least(vague=over.vague or not named.opens)
+    return Told(Stated(over.word, 0, sure and over.sure), least, over.either)
+
+
+def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
+    """Whether an entry is about its first items: ``#3 …``, ``A1 (#3) …``, ``Load tests (#3)``. ``None``: surely not."""
+    if named.opens:
+        return True
+    line, group = named.line, named.groups[0]
+    before = [word.word for word in named.words if word.end <= group.begin]
+    if ITEM_KINDS.issuperset(before):
+        return True
+    if not line.depth and (over.vague or over.word != NEEDS):
+        return None
+    if not OTHERWISE.isdisjoint(before[:3]) or not NOT.isdisjoint(before):
+        return None
+    role = role_at(line.text, group.begin, group.end, grammar)
+    if role is Role.FIRST or (role is Role.REQUIRED and over.word == NEEDS):
+        return True
+    if over.word != NEEDS or role not in (Role.APART, Role.IN_PROSE):
+        return None
+    called = before[-1] in ITEM_KINDS or before[-1] in grammar.aliases
+    apart = called or not before[-1].isalnum()
+    return apart and line.depth > 0 and len(before) <= _LONGEST_NAME
 
 
 def _in_value(found: Told, group: Group, trailer: Trailer, text: str) -> Told:
@@ -82,9 +135,3 @@ def _is_unticked(named: Named, source: str) -> bool:
     """Whether the line follows an empty checkbox, as in a form: then it does not apply."""
     start, _ = whole_row(source, named.line.start)
     return source[start : named.line.start].rstrip().endswith("[ ]")
-
-
-def _opens(words: Sequence[Token]) -> bool:
-    """Whether there are only signs before the first items."""
-    at = next(nth for nth, word in enumerate(words) if word.word == ITEM)
-    return all(word.word == NEW_LINE or len(word.word) == 1 for word in words[:at])

@@ -5,14 +5,12 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from bot.text.address import whole_row
-from bot.text.clauses import is_self, label
 from bot.text.document import Line
+from bot.text.labels import is_self, label
+from bot.text.phrases import PARTS
 from bot.text.relations import Grammar, RelationWord
 from bot.text.tokens import ITEM, Naming, Token
 from bot.text.word_lists import SELF
-from bot.vocabulary import Relation
-
-_PARTS = RelationWord(Relation.PART_OF, inverse=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,11 +27,15 @@ class Cell:
 
 @dataclass(frozen=True, slots=True)
 class Noted:
-    """``word``: what is said of the items of ``cell``. ``others``: its row is about other items."""
+    """``word``: what is said of the items of ``cell``. ``others``: its row is about other items.
+
+    ``unclear``: its row is about something that may not be this item.
+    """
 
     cell: Cell
     word: RelationWord | None = None
     others: bool = False
+    unclear: bool = False
 
 
 def noted(
@@ -48,7 +50,7 @@ def noted(
         table = [[of[line.start] for line in row] for row in lines]
         header = {column_of(cell.line, source): label(cell.words, grammar) for cell in table[0]}
         columns = list(header.values())
-        parts = len(columns) > 1 and columns[0] == _PARTS  # each row is about the sub-issue in it
+        parts = len(columns) > 1 and columns[0] == PARTS  # each row is about the sub-issue in it
         own = None not in columns and not parts
         for row in table:
             over = {} if row is table[0] else header
@@ -82,7 +84,7 @@ def _row(
         elif cell is first and word is not None and word.inverse:
             yield Noted(cell, word)  # a column of sub-issues, with more about each
         else:
-            yield Noted(cell, others=denied or len(naming) > 1)
+            yield Noted(cell, others=denied or len(naming) > 1, unclear=len(row) > 2)
 
 
 def _field(row: Sequence[Cell], grammar: Grammar) -> RelationWord | None:

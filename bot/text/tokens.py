@@ -3,9 +3,9 @@
 import re
 import unicodedata
 from collections.abc import Container, Iterator, Sequence
-from dataclasses import dataclass
 from enum import Enum
 
+from bot.frozen import dataclass
 from bot.text.relations import unaccented
 
 # Markers are white space, so no text can spell one: ``_TOKEN`` skips white space, and folding adds only blanks.

@@ -5,8 +5,8 @@ Such a value is never passed over: a dependency that is silently none would let 
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.text.document import Line
 from bot.text.groups import Group
 from bot.text.misspelt import meant
@@ -21,7 +21,7 @@ _LABEL = re.compile(
 _CELL = re.compile(rf"\W{{0,8}}{_WORDS}[:：]?")
 _AROUND = re.compile(
     r"^(?:(?:this|cette|ce) (?:(?:pr|mr|pull request|issue|change|ticket) )?(?:is |est )?)?(?:currently |still )?"
-    r"|(?: (?:prs?|pull requests?|issues?|tickets?))?(?:\(e?s\))?$"
+    r"|(?:(?<!blocked)(?<!waiting) (?:prs?|pull requests?|issues?|tickets?))?(?:\(e?s\))?$"
 )
 _END = re.compile(r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]")
 _BLANK = re.compile(r"[\s\x00\x02]*")
@@ -87,6 +87,8 @@ def _bare(label: str) -> str:
 
 
 def _means(said: str, grammar: Grammar) -> RelationWord | None:
+    if said.startswith(("blocked pr", "blocked issue")):
+        return None  # it names what waits
     return grammar.words.get(said) or PHRASES.get(said) or LABELS.get(said) or meant(said)
 
 

@@ -20,6 +20,7 @@ SOFT_ENDS = (
 FILLERS = POINTERS | words(
     '( [ " « “ / # the issue issues ticket tickets pr prs mr request requests pull task tasks epic both no number n ° '
     "also on by only first at that here bug bugs toujours either soit "
+    "upstream new current latest updated "
     "le la les l demande tache taches chantier epopee que ici"
 )
 """Words that may be between a phrase and the items that it is about."""
@@ -38,12 +39,14 @@ THIS = words(
 SELF = words("this ce cet cette celui celle")
 PRONOUNS = words("this it we i on nous je il elle cela ceci ca")
 ITEM_NOUNS = words(
-    "issue issues ticket tickets pr mr task tasks request pull release feature change story demande tache taches"
+    "issue issues ticket tickets pr mr task tasks request pull release feature change changes story demande tache "
+    "taches"
 )
 ASIDE = words(
     "a an the these following two at moment must next last first second third fourth fifth one today now still "
     "currently also really actually only just already again effectively partly mostly simply so far as of that which "
-    "who all "
+    "who all obviously additionally therefore technically strictly directly unfortunately logically definitely "
+    "further temporarily hard evidemment directement egalement "
     "is are am s re m ve be been being has have had ll will can should makes "
     "closing closed confirmed fyi please note update edit mark marking link "
     "un une le la les premier premiere deuxieme troisieme quatrieme dernier derniere toujours encore aussi "
@@ -59,7 +62,7 @@ NOT = words(
 TALK = words("comment comments reply vote commentaire")
 """``needs a comment in #3`` does not need the item."""
 DENIED = words(
-    "none removed removes remove drops dropped stops stopped instead against doubt avoid avoids without "
+    "old none removed removes remove drops dropped stops stopped instead against doubt avoid avoids without "
     "aucun aucune retire supprime contre evite doute"
 )
 """Words that negate what follows them: ``we removed the dependency on``."""
@@ -67,8 +70,10 @@ UNSURE = words(
     "let make making unless whether would could might may maybe perhaps suppose imagine wonder why "
     "serait seraient pourrait pourraient imaginons supposons faudra faudrait"
 )
-CONDITIONS = words("if unless whether si imaginons sinon")
-PAST = words("was were had used formerly etait etaient avait avaient fut")
+CONDITIONS = words("if unless whether otherwise si imaginons sinon")
+PAST = words(
+    "was were had didn wasn used formerly previously originally initially etait etaient avait avaient fut"
+)
 VERBS = words(
     "was were is are has have had will would can could should may might does did do found seems seem looks merged "
     "shipped landed went came got turned of by "
@@ -76,12 +81,45 @@ VERBS = words(
 )
 """After the items of a label, these show that the label was a subject."""
 BEFORE = words("before until till without avant que sans")
+ORDER = BEFORE | words("after once when first apres fois abord tant")
+"""A sentence without a phrase needs one of these to say that something must wait."""
 
 QUESTIONS = words("is are does do did can could should why how when which est faut peut on qui")
 TAGS = words("or right isn doesn ou non n")
 """First words of a question that doubts what was said before: ``doesn't it?``"""
 ADDED = {"which", "that", "who", "qui", "dont"} | ARTICLES
 """After an item and a comma, they begin a description of that item."""
+
+ITEM_KINDS = words("issue issues ticket tickets pr prs mr request epic epopee bug")
+"""What an item is called right before its number."""
+ENDINGS = words("merge merging landing completion fusion livraison fin sortie achevement")
+"""To wait for ``the merge of #3`` is to wait for the item."""
+PIECES = words("task step phase item part point stage tache etape")
+DETAILS = words(
+    "commit commits line lines file function method test tests comment child row entry option step check code "
+    "nit part "
+    "ligne fichier fonction commentaire etape"
+)
+"""After "this" they mean something in the item, and not the item."""
+PREPOSITIONS = words("in on from of for with about by ( de du dans sur pour avec")
+OPENERS = words("yes yep ok okay thanks right sorry nb hi hey ah oh oui merci status draft wip for")
+"""Words at the beginning of a sentence that are about nothing."""
+RETRACTED = words(
+    "removed was previously formerly old dropped obsolete outdated before example "
+    "retire supprime avant auparavant anciennement exemple"
+)
+"""Before a colon they take back what follows."""
+OPTIONS = words("options alternatives possibilities choices choix possibilites")
+WAITING = words(
+    "hard upstream internal external wait waits first before until need needs needed require requires required "
+    "must depends blocked blocking attendre attend abord avant besoin doit doivent necessite depend"
+)
+OTHERWISE = words(
+    "enables unlocks unblocks blocks supersedes replaces complements conflicts follow followup followups downstream "
+    "dependents dependants optional soft nice related parallel independent later future after context see removed "
+    "dropped previously formerly none debloque bloque remplace facultatif optionnel suite ensuite aucun aucune voir"
+)
+"""Under a heading such as "Dependencies", these words say that an entry is something else."""
 
 COMMON = (
     FILLERS

@@ -11,7 +11,8 @@ import yaml
 
 from bot.config.plain_text import NotText, read_text
 from bot.config.yaml_fault import fault
-from bot.text.links import Claim, find_links, in_pull_request
+from bot.text.links import Claim, in_pull_request, read_links
+from bot.text.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import Relation
 
@@ -31,14 +32,14 @@ class Labelled:
     links: frozenset[str]
 
     def found(self) -> frozenset[str]:
-        claims = find_links(self.text, GRAMMAR)
+        claims = read_links(read(self.text), GRAMMAR, description=self.where != "comment").claims
         if self.where == "pull":
             claims = in_pull_request(claims)
         return frozenset(map(_spelt, claims))
 
 
 def typed(links: frozenset[str]) -> frozenset[str]:
-    return frozenset(link for link in links if not link.startswith("mentions"))
+    return frozenset(link for link in links if not link.startswith(("mentions", "maybe")))
 
 
 def labelled(path: Path) -> Iterator[Labelled]:
@@ -70,10 +71,12 @@ def score(texts: list[Labelled]) -> tuple[int, int, int]:
 def _spelt(claim: Claim) -> str:
     mention = claim.mention
     name = _name(f"{mention.repo or ''}#{mention.number}")
-    if claim.relation is Relation.RELATES:
+    word = claim.guess or claim
+    if word.relation is Relation.RELATES:
         return f"mentions {name}"
-    relation = claim.relation.value
-    return f"{name} {relation} this" if claim.inverse else f"this {relation} {name}"
+    relation = word.relation.value
+    link = f"{name} {relation} this" if word.inverse else f"this {relation} {name}"
+    return f"maybe {link}" if claim.guess else link
 
 
 def _folded(link: str) -> str:

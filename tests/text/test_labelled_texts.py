@@ -27,6 +27,13 @@ def test_typed_links_are_right_and_few_are_lost(
     assert right / wanted >= 0.94
 
 
+def test_labelled_guesses_are_offered() -> None:
+    guesses = [(one, link) for one in TEXTS for link in one.links if link.startswith("maybe")]
+
+    assert guesses
+    assert [one.text for one, link in guesses if link not in one.found()] == []
+
+
 def test_texts_of_a_story_are_judged_as_well() -> None:
     if not STORY.is_file():
         pytest.skip("the story of labelled texts is not here")

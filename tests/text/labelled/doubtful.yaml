@@ -22,7 +22,7 @@
   kind: joined
   text: |-
     Once #4 lands, we can begin
-  links: ['this depends-on #4']
+  links: ['maybe this depends-on #4']
 - where: issue
   kind: table
   text: |-

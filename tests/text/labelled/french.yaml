@@ -2,7 +2,7 @@
   kind: pause
   text: |-
     Bon, je mets ce ticket en pause : tant que #14 n'est pas fusionnée, je n'ai aucun moyen d'essayer l'export sur de vraies factures.
-  links: ['this depends-on #14']
+  links: ['maybe this depends-on #14']
 - where: comment
   kind: duplicate
   text: |-

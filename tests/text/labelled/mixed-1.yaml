@@ -218,7 +218,7 @@
   kind: coordinates
   text: |-
     As agreed in the call, this issue coordinates the three clinic rollouts #42, #43 and #44. Status updates go there, only decisions go here.
-  links: ['this coordinates #42', 'this coordinates #43', 'this coordinates #44']
+  links: ['maybe this coordinates #42', 'maybe this coordinates #43', 'maybe this coordinates #44']
 - where: comment
   kind: inline-code
   text: |-
@@ -248,12 +248,12 @@
   kind: prose
   text: |-
     Please hold this until the audit log exists (#57). The inspectors want to see who changed a dose, and we'd have to redo the whole screen otherwise.
-  links: ['this depends-on #57']
+  links: ['maybe this depends-on #57']
 - where: comment
   kind: reverse
   text: |-
     This is what's holding up the 3.0 release (#50). Can we get a second pair of eyes on it today?
-  links: ['#50 depends-on this']
+  links: ['maybe #50 depends-on this']
 - where: comment
   kind: denial
   text: |-
@@ -373,7 +373,7 @@
   kind: implements
   text: |-
     Implements the event naming rules we voted on in #9. Scope is the tracking library only, the apps follow when they upgrade.
-  links: ['this implements #9']
+  links: ['maybe this implements #9']
 - where: issue
   kind: table
   text: |-
@@ -428,7 +428,7 @@
   kind: uses
   text: |-
     Letter page for the alumni office: choose recipients, choose a template, print. It uses the address picker from #45, so no new search field please.
-  links: ['this uses #45']
+  links: ['maybe this uses #45']
 - where: issue
   kind: integrates
   text: |-
@@ -589,7 +589,7 @@
   kind: prose
   text: |-
     Invoices in Swiss francs are rounded to the cent, should be 5 cents. Needs the rounding helper from #56 to land before anyone can start.
-  links: ['this depends-on #56']
+  links: ['maybe this depends-on #56']
 - where: issue
   kind: html-details
   text: |-
@@ -855,7 +855,7 @@
     Absence form for lab courses. It uses the date picker from #52, which is already on main.
 
     Closes #49
-  links: ['this uses #52', 'this closes #49']
+  links: ['maybe this uses #52', 'this closes #49']
 - where: pull
   kind: integrates
   text: |-
@@ -1088,7 +1088,7 @@
   kind: fr-prose
   text: |-
     Il nous faut d'abord les nouveaux codes postaux (#55), sinon la moitié des livraisons part au mauvais dépôt. Je mets donc le ticket au frigo.
-  links: ['this depends-on #55']
+  links: ['maybe this depends-on #55']
 - where: comment
   kind: fr-other-items
   text: |-
@@ -1136,7 +1136,7 @@
   kind: fr-prose
   text: |-
     Les enseignants veulent saisir les notes depuis leur téléphone. Cette page dépend de la nouvelle authentification (#36), inutile de commencer avant.
-  links: ['this depends-on #36']
+  links: ['maybe this depends-on #36']
 - where: issue
   kind: fr-epic
   text: |-
@@ -1181,7 +1181,7 @@
   kind: fr-uses
   text: |-
     Tableau de bord du service achats. Il utilise les données nettoyées de #28, pas celles de l'ancien entrepôt.
-  links: ['this uses #28']
+  links: ['maybe this uses #28']
 - where: issue
   kind: fr-condition
   text: |-

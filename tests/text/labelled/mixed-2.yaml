@@ -71,7 +71,7 @@
     - hover: border #0A5C8F, no movement please
 
     The card uses the spacing scale from #31, so no hard-coded pixels for the paddings. Figma frame is called "Card / Event / v7".
-  links: ['this uses #31']
+  links: ['maybe this uses #31']
 - where: issue
   kind: translation
   text: |-
@@ -82,7 +82,7 @@
     Please note that I am waiting for the string freeze (#40). Last time I translated the delivery page three times because the English changed under my hands, and I would rather not repeat that.
 
     Glossary questions so far: do we say "Warenkorb" or "Einkaufswagen"? Formal or informal address?
-  links: ['this depends-on #40']
+  links: ['maybe this depends-on #40']
 - where: issue
   kind: sysadmin-field
   text: |-
@@ -156,7 +156,7 @@
     The result feeds #52, where the managers will finally see it without asking me for a spreadsheet.
 
     Known problem: barrier 3 at the station counts motorbikes as half a car. I leave that as it is for now.
-  links: ['this feeds #52']
+  links: ['maybe this feeds #52']
 - where: issue
   kind: own-duplicate
   text: |-
@@ -319,7 +319,7 @@
     We can't tag before these are in: #34, #35.
 
     Then the usual round: bump the version, regenerate the screenshots for the store, ask Yuki for the Japanese release notes, tell the forum. Please no "just one more small thing" after Wednesday.
-  links: ['this depends-on #34', 'this depends-on #35']
+  links: ['maybe this depends-on #34', 'maybe this depends-on #35']
 - where: issue
   kind: condition
   text: |-
@@ -459,7 +459,7 @@
     - [ ] pilot with 10 people
     - [ ] check reading time on a phone, target 6 minutes
     - [ ] reminder after 3 days, at most one
-  links: ['this uses #48']
+  links: ['maybe this uses #48']
 - where: issue
   kind: umbrella
   text: |-
@@ -475,7 +475,7 @@
     Probes 2, 5 and 9 show a step of 0.4 on the night of the 11th. I'd take bottle samples at the same spots on the next two boat trips and fit a new offset.
 
     The corrected series feeds #71, so please don't publish monthly means from the raw files in the meantime.
-  links: ['this feeds #71']
+  links: ['maybe this feeds #71']
 - where: issue
   kind: departure-board
   text: |-
@@ -534,7 +534,7 @@
     One table: name, system, since when, granted by whom. I expect about 80 rows and some surprises.
 
     The auditors come on the 3rd and can't start with #66 until this list exists. So a simple spreadsheet in time is better than a nice tool too late.
-  links: ['#66 depends-on this']
+  links: ['maybe #66 depends-on this']
 - where: issue
   kind: html
   text: |-
@@ -707,7 +707,7 @@
   kind: data-flow
   text: |-
     For the record, since it came up in the call: the visitor table we build in this ticket feeds #48 every morning at six. If you rename a column, tell Henrike the day before.
-  links: ['this feeds #48']
+  links: ['maybe this feeds #48']
 - where: comment
   kind: sysadmin
   text: |-
@@ -761,7 +761,7 @@
   kind: design-update
   text: |-
     New mock-up attached. It now uses the icon set from #37, so the little house looks the same as in the app. Line thickness 1.5 px, and yes, the arrow is meant to be a bit off centre.
-  links: ['this uses #37']
+  links: ['maybe this uses #37']
 - where: comment
   kind: coordinated
   text: |-
@@ -945,7 +945,7 @@
     Read bank statements in the new format
 
     Uses the parser from #62 and adds only the mapping to our booking types. Tested with statements from four banks. The fifth sends a fax.
-  links: ['this uses #62']
+  links: ['maybe this uses #62']
 - where: pull
   kind: integrates
   text: |-
@@ -961,7 +961,7 @@
     Takes the till data, removes the closing days, writes `demand_weekly.parquet`. That file feeds #86, please have a look at the column names with that in mind.
 
     Runs in about 3 minutes on a laptop. I cleared the outputs before committing.
-  links: ['this feeds #86']
+  links: ['maybe this feeds #86']
 - where: pull
   kind: refs
   text: |-
@@ -1043,7 +1043,7 @@
     - this uses the badge layout of #63
 
     Closes #64
-  links: ['this uses #63', 'this closes #64']
+  links: ['maybe this uses #63', 'this closes #64']
 - where: pull
   kind: integrates
   text: |-
@@ -1057,7 +1057,7 @@
     This implements the colour concept from #20 for the tram map: one colour per line, patterns for people who can't tell red from green, thinner outlines at night.
 
     I left the ferry line out, it has no colour yet.
-  links: ['this implements #20']
+  links: ['maybe this implements #20']
 - where: pull
   kind: look-alike
   text: |-
@@ -1098,7 +1098,7 @@
     Proposition : trois gros boutons (rendre, trouver, se repérer), rien d'autre. Pour « se repérer », il nous faut d'abord le plan des étages (#14) ; sans lui, la borne ne peut pas ouvrir au public.
 
     Essai pendant les vacances de la Toussaint, bilan avec l'équipe d'accueil la semaine suivante.
-  links: ['this depends-on #14']
+  links: ['maybe this depends-on #14']
 - where: issue
   kind: bug
   text: |-
@@ -1149,7 +1149,7 @@
     Les tourniquets de la piscine nord ont compté les sorties comme des entrées pendant tout le mois de février. Je propose de reprendre les tickets de caisse pour ces quatre semaines.
 
     La série corrigée alimente #33, que la direction des sports regarde tous les lundis. Il faudra donc les avertir que la courbe va bouger.
-  links: ['this feeds #33']
+  links: ['maybe this feeds #33']
 - where: issue
   kind: coordination
   text: |-
@@ -1199,7 +1199,7 @@
     - le bouton « Ajouter » reste visible pendant le défilement
 
     Le fichier est dans l'espace partagé, dossier « Mobile / Fiches ».
-  links: ['this uses #50']
+  links: ['maybe this uses #50']
 - where: issue
   kind: condition
   text: |-
@@ -1344,7 +1344,7 @@
     Dix questions, cinq minutes, en français, en arabe et en portugais.
 
     Pour l'envoi, on utilise la liste de diffusion de #84, déjà nettoyée des adresses mortes. Résultats présentés au conseil des locataires en novembre, sans les commentaires qui nomment des voisins.
-  links: ['this uses #84']
+  links: ['maybe this uses #84']
 - where: issue
   kind: coordination-inverse
   text: |-
@@ -1379,7 +1379,7 @@
     Fait partie du chantier d'accessibilité #86.
 
     Huit panneaux, gros caractères, flèches jaunes. Les mettre à 1,30 m du sol pour qu'ils soient lisibles depuis un fauteuil. Marc a un stock de pieds en métal à la cave.
-  links: ['this part-of #86']
+  links: ['maybe this part-of #86']
 - where: issue
   kind: code
   text: |-
@@ -1419,7 +1419,7 @@
     Doubles fenêtres de connexion
 
     L'audit d'ergonomie a relevé que nos agents se connectent en moyenne onze fois par jour. Ce ticket met en œuvre la mesure décrite dans #89 : une seule connexion le matin, une confirmation par badge pour les actes sensibles.
-  links: ['this implements #89']
+  links: ['maybe this implements #89']
 - where: issue
   kind: coordination-mairie
   text: |-
@@ -1435,7 +1435,7 @@
     Relever toutes les dix minutes, garder deux ans, prévenir au-dessus de 5 °C pendant plus d'une demi-heure.
 
     Ces relevés alimentent le registre sanitaire (#90). L'inspectrice veut des heures locales, pas de l'UTC, elle a été très claire.
-  links: ['this feeds #90']
+  links: ['maybe this feeds #90']
 - where: issue
   kind: tests
   text: |-
@@ -1495,7 +1495,7 @@
   kind: donnees
   text: |-
     Petite précision pour la nouvelle collègue : le fichier produit ici alimente #45 chaque nuit. Si la colonne « commune » est vide, la carte devient blanche et le téléphone sonne.
-  links: ['this feeds #45']
+  links: ['maybe this feeds #45']
 - where: comment
   kind: implemente-par
   text: |-
@@ -1545,12 +1545,12 @@
   kind: admin-systeme
   text: |-
     J'ai regardé les journaux. Le disque est sain, c'est le contrôleur. Pas la peine de continuer ici avant la mise à jour du micrologiciel (LOCK#23), on perdrait une nuit de copie. Je mets le ticket en attente de celle-ci.
-  links: [this depends-on LOCK#23]
+  links: [maybe this depends-on LOCK#23]
 - where: comment
   kind: graphiste
   text: |-
     Nouvelle version de l'affiche en pièce jointe. Elle utilise la photo retenue dans #62, recadrée pour laisser la place au logo de la région (qui est énorme, et non négociable).
-  links: ['this uses #62']
+  links: ['maybe this uses #62']
 - where: comment
   kind: supposition
   text: |-
@@ -1642,7 +1642,7 @@
     Calcul des bourses : nouveaux plafonds
 
     Cette demande utilise le barème ajouté par #25 au lieu des montants écrits en dur. J'ai recalculé les 1 200 dossiers de l'an dernier, trois diffèrent, tous les trois en faveur de l'étudiant.
-  links: ['this uses #25']
+  links: ['maybe this uses #25']
 - where: pull
   kind: integre
   text: |-
@@ -1670,7 +1670,7 @@
     Carnet d'analyse : consommation d'énergie des écoles
 
     Nettoie les relevés, retire les vacances, corrige par les degrés-jours. Le tableau final alimente #38. Merci de vérifier surtout l'école Jean-Macé, qui consomme plus en juillet qu'en janvier.
-  links: ['this feeds #38']
+  links: ['maybe this feeds #38']
 - where: pull
   kind: virgule
   text: |-
@@ -1775,7 +1775,7 @@
     I opened this issue to coordinate #61 (texts, Parks team) and #62 (panneaux, atelier de Gaspé).
 
     Reminder from the lawyers: both languages in the same size. Rappel : le français à gauche au Québec.
-  links: ['this coordinates #61', 'this coordinates #62']
+  links: ['maybe this coordinates #61', 'maybe this coordinates #62']
 - where: issue
   kind: integrates
   text: |-
@@ -1798,7 +1798,7 @@
     Subtitles for the safety video
 
     Sous-titres : FR, EN, NL. The subtitles use the transcript from #64, relu par la responsable sécurité. Deux lignes maximum, 42 caractères par ligne, no jokes.
-  links: ['this uses #64']
+  links: ['maybe this uses #64']
 - where: issue
   kind: agent-french-title
   text: |-

@@ -60,7 +60,7 @@
   kind: sentence
   text: |-
     Raising the priority. Three customers ran into it this week, and the team on #44 can't start until this is done.
-  links: ['#44 depends-on this']
+  links: ['maybe #44 depends-on this']
 - where: comment
   kind: sentence
   text: |-
@@ -174,7 +174,7 @@
   kind: sentence
   text: |-
     Putting this on hold. The SDK upgrade in #42 has to happen first, otherwise we end up writing the adapter twice.
-  links: ['this depends-on #42']
+  links: ['maybe this depends-on #42']
 - where: comment
   kind: agent-plain
   text: |-
@@ -572,7 +572,7 @@
   kind: sentence
   text: |-
     Rate-limit the login form, 10 attempts per minute and address. This uses the token bucket from #8, so there's no new library to add.
-  links: ['this uses #8']
+  links: ['maybe this uses #8']
 - where: issue
   kind: field
   text: |-
@@ -711,7 +711,7 @@
   kind: sentence
   text: |-
     Spike: which of the three map libraries can do offline tiles? Time box is two days. The result feeds into #84.
-  links: ['this feeds #84']
+  links: ['maybe this feeds #84']
 - where: issue
   kind: code
   text: |-
@@ -1147,7 +1147,7 @@
 
     - uses the fake clock from #40
     - fixes #41
-  links: ['this uses #40', 'this closes #41']
+  links: ['maybe this uses #40', 'this closes #41']
 - where: pull
   kind: sentence
   text: |-
@@ -1324,7 +1324,7 @@
   kind: sentence-fr
   text: |-
     Ajoute la signature en bas des devis. Utilise le composant de #32, donc rien de nouveau côté dessin.
-  links: ['this uses #32']
+  links: ['maybe this uses #32']
 - where: pull
   kind: sentence-fr
   text: |-

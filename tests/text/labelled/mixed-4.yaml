@@ -118,7 +118,7 @@
     3. show a toast when all five fail
 
     Step 2 can't be done without the backoff helper from #35, so this has to wait until that is merged.
-  links: ['this depends-on #35']
+  links: ['maybe this depends-on #35']
 - where: comment
   kind: prose
   text: |-
@@ -877,7 +877,7 @@
   kind: series
   text: |-
     This PR is part of the storage rewrite (#88). The first step added the new tables, this one starts writing to both the old and the new ones. Reading stays as it is.
-  links: ['this part-of #88']
+  links: ['maybe this part-of #88']
 - where: pull
   kind: lower-case
   text: |-

@@ -569,7 +569,7 @@
   kind: prose
   text: |-
     Switch the app to the new glossary. We can only begin when the translations in #85 are complete.
-  links: ['this depends-on #85']
+  links: ['maybe this depends-on #85']
 - where: issue
   kind: agent finding
   text: |-
@@ -1295,7 +1295,7 @@
   kind: prose
   text: |-
     Relever la température des serveurs toutes les cinq minutes. Ces mesures alimentent #80.
-  links: ['this feeds #80']
+  links: ['maybe this feeds #80']
 - where: issue
   kind: nothing
   text: |-

@@ -509,7 +509,7 @@
   kind: prose
   text: |-
     Spike, two days at most: compare three OCR services on our 200 worst receipts. The result feeds #55, where we pick the vendor.
-  links: ['this feeds #55']
+  links: ['maybe this feeds #55']
 - where: issue
   kind: html
   text: |-
@@ -1316,7 +1316,7 @@
   kind: prose
   text: |-
     Produire chaque nuit la liste des quais occupés au format GeoJSON. Ce fichier alimente octo/ferry#23, qui dessine la carte du port.
-  links: [this feeds octo/ferry#23]
+  links: [maybe this feeds octo/ferry#23]
 - where: issue
   kind: modele-bogue
   text: |-

@@ -168,7 +168,7 @@
   kind: prose
   text: |-
     Quick note on the approach: this uses the job queue from #24, so we don't need a new dependency.
-  links: ['this uses #24']
+  links: ['maybe this uses #24']
 - where: comment
   kind: prose
   text: |-
@@ -178,7 +178,7 @@
   kind: prose
   text: |-
     This feeds the weekly report in #61. Keep the column names stable, please.
-  links: ['this feeds #61']
+  links: ['maybe this feeds #61']
 - where: comment
   kind: prose
   text: |-
@@ -636,7 +636,7 @@
   kind: prose
   text: |-
     This issue implements the proposal in #15 for the desktop client. The web client is somebody else's job.
-  links: ['this implements #15']
+  links: ['maybe this implements #15']
 - where: issue
   kind: field
   text: |-
@@ -648,7 +648,7 @@
   kind: prose
   text: |-
     Show a progress bar during the export. It uses the event stream from octo/signals#18, so there is nothing to add in the backend.
-  links: [this uses octo/signals#18]
+  links: [maybe this uses octo/signals#18]
 - where: issue
   kind: heading
   text: |-
@@ -1008,7 +1008,7 @@
   kind: prose
   text: |-
     Implements the retry policy described in #51. No change for existing callers.
-  links: ['this implements #51']
+  links: ['maybe this implements #51']
 - where: pull
   kind: label
   text: |-
@@ -1159,7 +1159,7 @@
   kind: prose
   text: |-
     Reuses the cache from #40 for the thumbnails. On my machine the gallery loads in 0.3 s instead of 2 s.
-  links: ['this uses #40']
+  links: ['maybe this uses #40']
 - where: pull
   kind: field
   text: |-
@@ -1179,7 +1179,7 @@
     Integrates the spell checker (octo/ferry#24) into the comment box.
 
     Closes #43
-  links: [this integrates octo/ferry#24, 'this closes #43']
+  links: [maybe this integrates octo/ferry#24, 'this closes #43']
 - where: pull
   kind: prose
   text: |-
@@ -1333,7 +1333,7 @@
   kind: prose
   text: |-
     This is the implementation of the design in octo/ferry#30. I left out the admin view for now.
-  links: [this implements octo/ferry#30]
+  links: [maybe this implements octo/ferry#30]
 - where: pull
   kind: alternative
   text: |-
@@ -1469,7 +1469,7 @@
   kind: prose
   text: |-
     Pour info, ce ticket alimente le tableau de bord prévu dans #48, donc attention au format des dates.
-  links: ['this feeds #48']
+  links: ['maybe this feeds #48']
 - where: comment
   kind: prose
   text: |-
@@ -1685,7 +1685,7 @@
   kind: prose
   text: |-
     Ajouter la carte sur la fiche magasin. On utilise le composant de octo/ferry#44, rien à développer de notre côté.
-  links: [this uses octo/ferry#44]
+  links: [maybe this uses octo/ferry#44]
 - where: issue
   kind: question
   text: |-
@@ -1877,7 +1877,7 @@
   kind: prose
   text: |-
     Se sert du client HTTP de #32 au lieu d'en créer un à chaque appel.
-  links: ['this uses #32']
+  links: ['maybe this uses #32']
 - where: pull
   kind: prose
   text: |-
@@ -2061,7 +2061,7 @@
   kind: non-native
   text: |-
     We want to have the statistics by country. This one is using the data of #51, and it is blocking #52.
-  links: ['this uses #51', '#52 depends-on this']
+  links: ['maybe this uses #51', '#52 depends-on this']
 - where: issue
   kind: pt-en
   text: |-

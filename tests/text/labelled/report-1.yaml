@@ -224,7 +224,7 @@
   kind: prose
   text: |-
     Please keep the props of the colour picker stable for a bit: the theme dialog in this ticket uses #46 as it is today.
-  links: ['this uses #46']
+  links: ['maybe this uses #46']
 - where: comment
   kind: nothing
   text: |-
@@ -253,7 +253,7 @@
   kind: prose
   text: |-
     I can't continue here until someone makes a decision in #50.
-  links: ['this depends-on #50']
+  links: ['maybe this depends-on #50']
 - where: comment
   kind: address
   text: |-
@@ -278,7 +278,7 @@
   kind: prose
   text: |-
     Careful with changing the format. What we write to `out/events.ndjson` here feeds #55, and that importer falls over on unknown columns.
-  links: ['this feeds #55']
+  links: ['maybe this feeds #55']
 - where: comment
   kind: fields
   text: |-
@@ -492,7 +492,7 @@
   kind: prose
   text: |-
     Write a CSV with the daily totals to the shared bucket at 02:00. The file feeds octo/signals#14, so column names have to match what is described there.
-  links: [this feeds octo/signals#14]
+  links: [maybe this feeds octo/signals#14]
 - where: issue
   kind: prose
   text: |-
@@ -506,7 +506,7 @@
     As a warehouse clerk I want to hear a sound when a parcel was scanned twice, so that I don't have to look at the screen.
 
     Depends on the scanner work in #53.
-  links: ['this depends-on #53']
+  links: ['maybe this depends-on #53']
 - where: issue
   kind: release
   text: |-
@@ -737,7 +737,7 @@
   kind: prose
   text: |-
     Dark theme for the admin pages. The colours come from the design tokens in #41, which must be merged before this.
-  links: ['this depends-on #41']
+  links: ['maybe this depends-on #41']
 - where: issue
   kind: debatable
   text: |-
@@ -1003,7 +1003,7 @@
   kind: prose
   text: |-
     Order confirmations are now sent in the background too. This uses the job queue from #49 instead of starting yet another thread.
-  links: ['this uses #49']
+  links: ['maybe this uses #49']
 - where: pull
   kind: backport
   text: |-
@@ -1552,7 +1552,7 @@
   kind: prose
   text: |-
     Générer chaque nuit la liste des élèves absents. Ce fichier alimente #47, qui prépare les courriers aux familles.
-  links: ['this feeds #47']
+  links: ['maybe this feeds #47']
 - where: issue
   kind: code
   text: |-
@@ -1751,7 +1751,7 @@
     La recherche ignore maintenant les accents. Ça utilise la fonction de normalisation de #49, donc pas de nouveau code pour ça.
 
     Closes #50
-  links: ['this uses #49', 'this closes #50']
+  links: ['maybe this uses #49', 'this closes #50']
 - where: pull
   kind: périmètre
   text: |-

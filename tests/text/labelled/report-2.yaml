@@ -213,7 +213,7 @@
   kind: feeds
   text: |-
     Careful with the column order please: the CSV that we produce here feeds LOCK#21, and their importer goes by position.
-  links: [this feeds LOCK#21]
+  links: [maybe this feeds LOCK#21]
 - where: comment
   kind: plain
   text: |-
@@ -680,7 +680,7 @@
     The ARM builds take 50 minutes because everything runs under emulation. Native runners would bring that down to six or so.
 
     We can't start on this before the new base image (#9) is available.
-  links: ['this depends-on #9']
+  links: ['maybe this depends-on #9']
 - where: issue
   kind: question
   text: |-
@@ -778,7 +778,7 @@
     The installation page still tells people to run `setup.py install`. That hasn't worked since we moved to pyproject, and I've now answered the question three times in the chat.
 
     Part of the docs clean-up (#28).
-  links: ['this part-of #28']
+  links: ['maybe this part-of #28']
 - where: issue
   kind: label
   text: |-
@@ -908,7 +908,7 @@
     Let users pick their own notification sound.
 
     Before this can be built we need both #70 (file uploads in the settings page) and octo/signals#22 (custom payloads).
-  links: ['this depends-on #70', this depends-on octo/signals#22]
+  links: ['maybe this depends-on #70', maybe this depends-on octo/signals#22]
 - where: issue
   kind: lookalike
   text: |-
@@ -1213,7 +1213,7 @@
     Il compare des heures locales, il faudrait tout passer en UTC.
 
     Fait partie du lot « fuseaux horaires » (#60).
-  links: ['this part-of #60']
+  links: ['maybe this part-of #60']
 - where: issue
   kind: question
   text: |-

@@ -495,7 +495,7 @@
   kind: feeds
   text: |-
     The report generated here feeds #46, so please keep the column names stable.
-  links: ['this feeds #46']
+  links: ['maybe this feeds #46']
 - where: comment
   kind: first
   text: |-
@@ -905,7 +905,7 @@
     Show the delivery date in the order overview.
 
     This needs the new field from #38, so don't start before that's merged.
-  links: ['this depends-on #38']
+  links: ['maybe this depends-on #38']
 - where: issue
   kind: regression
   text: |-
@@ -1105,7 +1105,7 @@
   kind: implement
   text: |-
     Write the retry logic. This implements the proposal in #14.
-  links: ['this implements #14']
+  links: ['maybe this implements #14']
 - where: issue
   kind: uncertain
   text: |-
@@ -1281,7 +1281,7 @@
   kind: besoin
   text: |-
     Afficher le solde de congés sur la page d'accueil. Nécessite l'API de octo/signals#15.
-  links: [this depends-on octo/signals#15]
+  links: [maybe this depends-on octo/signals#15]
 - where: issue
   kind: plantage
   text: |-
@@ -1494,7 +1494,7 @@
     Adds a progress bar to the import dialog. Uses the event stream from #57.
 
     Closes #58
-  links: ['this uses #57', 'this closes #58']
+  links: ['maybe this uses #57', 'this closes #58']
 - where: pull
   kind: ci
   text: |-
@@ -1846,7 +1846,7 @@
   kind: needs
   text: |-
     Show a map on the contact page. We need the cookie banner from #54 before this can go live.
-  links: ['this depends-on #54']
+  links: ['maybe this depends-on #54']
 - where: issue
   kind: possible-duplicate
   text: |-
@@ -1856,7 +1856,7 @@
   kind: part
   text: |-
     This is part of the accessibility work in #35. The contrast of the grey labels is too low on the light theme.
-  links: ['this part-of #35']
+  links: ['maybe this part-of #35']
 - where: issue
   kind: waiting
   text: |-

@@ -683,7 +683,7 @@
     * Serveur
       * met en œuvre #54
       * aucune migration
-  links: ['this uses #53', 'this implements #54']
+  links: ['maybe this uses #53', 'this implements #54']
 - where: pull
   kind: fr-table-this
   text: |-
@@ -912,7 +912,7 @@
     Costs
     -----
     - 12 € a month.
-  links: ['this depends-on #21']
+  links: ['maybe this depends-on #21']
 - where: issue
   kind: alert-bot
   text: |-
@@ -1101,7 +1101,7 @@
       * at most 200 ms more per booking
 
     Questions to: @jo-lind
-  links: [this uses LOCK#35]
+  links: [maybe this uses LOCK#35]
 - where: issue
   kind: audit
   text: |-
@@ -1269,7 +1269,7 @@
     **Content**: the demo integrates #79 and #80 into one tour of five minutes
     **Hardware**: two tablets, one big screen
     **Backup**: a video
-  links: ['this integrates #79', 'this integrates #80']
+  links: ['maybe this integrates #79', 'maybe this integrates #80']
 - where: issue
   kind: config-sample
   text: |-
@@ -1496,7 +1496,7 @@
     | Bug | Cause | Remedy |
     |---|---|---|
     | wrong month in the title | months start at 0 | #65 closes this issue |
-  links: ['#65 closes this']
+  links: ['maybe #65 closes this']
 - where: comment
   kind: similar-bot
   text: |-
@@ -1586,7 +1586,7 @@
     ❌ Option C (~~buy something, see #83~~)
 
     Votes: 4 to 1
-  links: [this uses LOCK#82]
+  links: [maybe this uses LOCK#82]
 - where: comment
   kind: both-directions
   text: |-

@@ -472,7 +472,7 @@
   kind: third slice
   text: |-
     This is the third slice of the kiosk mode (#50). The first one was #13, the second one is being reviewed in #48. In this slice we hide the address bar and lock the keyboard shortcuts.
-  links: ['this part-of #50', 'mentions #13', 'mentions #48']
+  links: ['maybe this part-of #50', 'mentions #13', 'mentions #48']
 - where: comment
   kind: friendly duplicate
   text: |-
@@ -540,7 +540,7 @@
   kind: implements an RFC
   text: |-
     This issue implements the second chapter of octo/signals#50, "Quiet hours". Chapter one has been in production since March, chapter three needs a lawyer.
-  links: [this implements octo/signals#50]
+  links: [maybe this implements octo/signals#50]
 - where: comment
   kind: impossible until then
   text: |-

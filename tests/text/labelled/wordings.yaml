@@ -429,7 +429,7 @@
     Rename "workspace" to "team" everywhere in the UI.
 
     Needs a decision in #9 first.
-  links: ['this depends-on #9']
+  links: ['maybe this depends-on #9']
 - where: issue
   kind: section
   text: |-
@@ -625,7 +625,7 @@
   kind: prose
   text: |-
     Flaky test `test_reconnect_after_sleep`. It fails in roughly one of ten runs and it's keeping #46 from being merged.
-  links: ['#46 depends-on this']
+  links: ['maybe #46 depends-on this']
 - where: issue
   kind: related
   text: |-

@@ -1,0 +1,91 @@
+"""Which words are a statement about this item, which a guess, and which only name an item."""
+
+import pytest
+
+from tests.text.spelt import said
+
+NEEDS, MAYBE = "depends-on #1", "depends-on? #1"
+STACK = "#3 depends-on, #2, depends-on #1"
+
+STATEMENTS = {
+    "Based on #1 (two commits).": NEEDS,
+    "On top of #1": NEEDS,
+    "This sits on top of (the old) #1.": NEEDS,
+    "Rebased on #1, and the tests pass.": NEEDS,
+    "Adds the lexer (depends on #1).": NEEDS,
+    "Blocked on the upstream parser issue #1": NEEDS,
+    "Needs #1 merged.": NEEDS,
+    "Depends on ~~#2~~, #1": NEEDS,
+    "On attend la livraison de #1.": NEEDS,
+    "Do not merge until #1 is in.": NEEDS,
+    "We must merge #1 first.": NEEDS,
+    "#1, which this is based on, is ready.": NEEDS,
+    "Blocked by #1 (see #3) and #2": f"{NEEDS}, #3, depends-on #2",
+    "Two others are based on this one: #1 and #2": "#1 depends-on, #2 depends-on",
+    "Blocked by WAZAA Master Issue #29": "depends-on WAZAA#29",
+    "This is a design sub-task for Epic #1.": "part-of #1",
+    "This is sub-issue 2 of 5 for #1.": "part-of #1",
+    "Parent roadmap: #1": "part-of #1",
+}
+GUESSES = {
+    "Based on the idea in #1": MAYBE,
+    "Based on #1 by Ada": MAYBE,
+    "Based on [a remark](https://github.com/o/gear/pull/1)": "depends-on? gear#1",
+    "I keep a branch, an ugly one, it's based on #1": MAYBE,
+    "We need a hash (#1)": MAYBE,
+    "The export needs #1": MAYBE,
+    "The image is not small until #1 is done": MAYBE,
+    "Depends on #1 task 2": MAYBE,
+    "I'd like to see this rebased on #1": MAYBE,
+    "Options:\n- Wait for #1\n- Fork it": MAYBE,
+    "- #2 the lexer\n  - Depends on #1": f"#2, {MAYBE}",
+    "| Cut | Saves | Remark |\n|-|-|-|\n| Scanner | 3 MB | depends on #1 |": MAYBE,
+    "**Blocked PR**: #1": "#1 depends-on?",
+    "#1 depends on this commit": "#1 depends-on?",
+    "It uses the queue from #1": "uses? #1",
+    "It also covers the #1 checkout": "#1 part-of?",
+    "- [x] Warnings; solved by #1": "#1 closes?",
+    "This solves #1 only in part": "closes? #1",
+}
+MENTIONS = dict.fromkeys(
+    (
+        "Removed: Depends on #1",
+        "Removed:\n- Depends on #1",
+        "Depends on #1 (removed)",
+        "Previously blocked by #1",
+        'It still had a "Blocked on #1" line',
+        "It didn't pass until #1",
+        "Rebased on the merged #1",
+        "Does this need the parser from #1?",
+    ),
+    "#1",
+)
+LISTS = {
+    "## Dependencies\n\nWe wait until these are in:\n\n- [ ] #1": NEEDS,
+    "## Dependencies\n\nFor context:\n\n- #1": "#1",
+    "## Dependencies\n### Required\n- #1\n## Plan\n### Required\n- #2": f"{NEEDS}, #2",
+    "## Dependencies\nThis must be merged before:\n- #1": "#1 depends-on",
+    "## Dependencies\n- Requires the cache (#1)": NEEDS,
+    "## Prerequisites\n- Load tests (#1)\n- Enables: #2\n- #3 (optional)": f"{NEEDS}, #2, #3",
+    "This depends on the following going in first:\n1. Lexer: #1": NEEDS,
+    "## Sub-issues\n- **Track A:**\n  - A1 (#1) — Design": "#1 part-of",
+    "```[tasklist]\n### Blockers\n- [ ] #1\n```\n```[tasklist]\n### Tasks\n- [ ] #2\n```": NEEDS,
+}
+STACKS = {
+    "Stack from ghstack (oldest at bottom):\n* #3\n* __->__ #2\n* #1": STACK,
+    "- #3\n- #2 ⬅\n- #1\n\n*Part of a stack created by spr.*": STACK,
+    "* **#3**\n* **#2** 👈\n* **#1**\n* `main`": STACK,
+    "- `main`\n  - #1\n    - #2 :point_left:\n      - #3\n    - #4": f"{NEEDS}, #2, #3 depends-on, #4",
+    "Stack:\n1. #1\n2. This PR\n3. #3": f"{NEEDS}, #3 depends-on",
+    "Stack:\n- #1\n- #2 (this PR)": f"{MAYBE}, #2",
+    "Same fix:\n- #1\n- #2 (this PR)": "#1, #2",
+}
+
+
+@pytest.mark.parametrize(
+    "texts",
+    [STATEMENTS, GUESSES, MENTIONS, LISTS, STACKS],
+    ids=["statements", "guesses", "mentions", "lists", "stacks"],
+)
+def test_what_a_text_says(texts: dict[str, str]) -> None:
+    assert {text: said(text) for text in texts} == texts
