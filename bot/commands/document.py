@@ -28,8 +28,8 @@ _RELATIONS = """
 
 The same words state a link without a command: as a label (`Depends on: #12, ALIAS#3`), over a list or in a
 table, or said of the item itself in a sentence (`this is blocked by #12`). Case, accents and hyphens do not
-matter, and other usual wordings in English and French are understood. Questions, conditions and what was only
-once so state nothing. Other mentions *relate*.
+matter, and other usual wordings in English and French are understood. Other mentions *relate*.
+[Links in texts](links.md) has the rules.
 
 | relation | said of this item | said of the other item |
 |---|---|---|

@@ -308,6 +308,8 @@ class Questions:
         return name_lookup.is_ours(name, self._where, self._state)
 
     def _is_unserved(self, name: RepoName) -> bool:
+        if not self._hand.fetches and self._is_ours(name):
+            return False
         if (known := self._state.meant(name)) is not None:
             return known.installation is None
         return name in self._repositories or not self._is_ours(name)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from bot.commands.parser import parse
 from bot.orchestrator.situation import SILENT, Look, Looked, Reading
 from bot.text.links import read_links
-from bot.text.mentions import most_mentions
+from bot.text.lookalikes import may_refer
 from bot.text.outline import Outline, may_list_work, read_outline
 from bot.text.reader import read as read_text
 from bot.text.relations import Grammar
@@ -54,16 +54,16 @@ def unread(look: Look, contents: Mapping[TextId, str]) -> list[TextId]:
     ]
 
 
-def _is_plain(content: str) -> bool:
+def _is_plain(content: str, grammar: Grammar) -> bool:
     """Whether ``content`` has no link or command, as far as that is known without parsing it."""
     short = len(content) <= PLAIN
-    return short and not any(map(content.__contains__, _SIGNS)) and not most_mentions(content)
+    return short and not any(map(content.__contains__, _SIGNS)) and not may_refer(content, grammar)
 
 
 def reading_of(content: str, grammar: Grammar, *, plan: bool, description: bool = True) -> Reading:
     """``plan``: its lists may be work."""
     lists = plan and may_list_work(content)
-    if not lists and _is_plain(content):
+    if not lists and _is_plain(content, grammar):
         return SILENT
     document = read_text(content)
     whole = document.read_to == len(content)

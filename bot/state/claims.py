@@ -23,6 +23,8 @@ from bot.vocabulary import (
 )
 
 MOST_LAPSES = 3
+CLOSING = Duration(60_000)
+"""An issue that is closed within this time after a merge was closed by it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,14 +141,19 @@ def marked(item: IssueId, state: State) -> Marked:
 
 
 def deciding_pull(item: IssueId, state: State) -> ItemSnapshot | None:
-    """An open pull request that closes ``item``; else one that was merged since ``item`` was last opened."""
-    merged = None
+    """An open pull request that closes ``item``; else one that was merged since ``item`` was last opened, or
+    right before it was closed.
+    """
+    merged, known = None, state.items.get(item)
+    since = state.since.get(item, 0) - (
+        CLOSING if known and known.state is not ItemState.OPEN else 0
+    )
     for pull in (state.items.get(one) for one in closers(item, state)):
         if pull is None or pull.kind is not ItemKind.PULL_REQUEST:
             continue
         if pull.state is ItemState.OPEN:
             return pull
-        recent = state.since.get(pull.id, 0) >= state.since.get(item, 0)
+        recent = state.since.get(pull.id, 0) >= since
         if pull.state is ItemState.MERGED and recent:
             merged = pull
     return merged

@@ -130,7 +130,7 @@ def test_a_holder_gets_time_after_ecos_was_down(office: Office) -> None:
 def test_a_pull_request_holds_it_until_it_ends(office: Office, merged: bool) -> None:
     token = office.call("toms", Claim(CHORE))["token"]
     office.call("toms", Done(CHORE, token))  # before the webhook of its pull request
-    office.rewrite("tom", PULL, "Closes WAZAA#31")  # GitHub itself does not close it
+    office.rewrite("tom", PULL, "Closes #31")
     office.wait(3 * HOUR)
     assert (office.status(CHORE), office.is_open(CHORE)) == ("in-review toms", True)
     assert "in review, work of `toms` · [WAZAA" in office.shown("WAZAA#29")[0]

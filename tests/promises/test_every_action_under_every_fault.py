@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 
+from bot.features.branches.closing import CloseMerged
 from bot.features.checks.facts import CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
 from bot.features.claims.filing import FileIssue
@@ -355,6 +356,13 @@ CASES = {
         (Close, None),
         "PATCH",
         lambda s: planned(s, Close(s.item, s.now), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "an issue that a merge closes": Case(
+        (CloseMerged, None),
+        "PATCH",
+        lambda s: planned(s, CloseMerged(s.item, s.now), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
     ),

@@ -22,7 +22,7 @@ from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten,
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
-from bot.state.claims import CLAIMS, LAPSES, Marked, Stage, closers, marked
+from bot.state.claims import CLAIMS, LAPSES, Marked, Stage, closers, deciding_pull, marked
 from bot.state.events import state_of
 from bot.state.keys import item_key
 from bot.state.model import State
@@ -133,7 +133,8 @@ def _issue(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
     if claim is None:
         return
     if closed or (claim.stage is Stage.DONE and written.change is ItemChange.REOPENED):
-        yield ClaimEnded(item, End.CLOSED)
+        pull = deciding_pull(item, state) if closed else None
+        yield ClaimEnded(item, End.MERGED if pull and not pull.is_open_pull else End.CLOSED)
     elif now.theirs:
         yield ClaimEnded(item, End.ASSIGNED)
     elif person is not None and person not in now.ours:  # somebody unassigned the holder
@@ -163,6 +164,8 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
         case CommentWritten() | ItemWritten():
             if inbound.item.kind is ItemKind.PULL_REQUEST:
                 yield from map(item_key, _concerned(inbound.item, state))
+            elif inbound.item.state is not ItemState.OPEN and inbound.item.id in CLAIMS.of(state):
+                yield from map(item_key, closers(inbound.item.id, state))
         case Pushed():
             yield from map(item_key, _pushed_for(inbound))
         case StaffingChanged(offers):

@@ -7,7 +7,7 @@ from typing import Any
 from bot.lab.audit.journal_file import read
 from bot.lab.audit.logbook import Place
 from bot.lab.sandbox.check_records import CheckRun
-from bot.lab.sandbox.merging import missing
+from bot.lab.sandbox.merging import missing_on
 from bot.lab.sandbox.store import Store
 
 
@@ -29,7 +29,7 @@ def pulls_of(store: Store) -> Mapping[Place, Pull]:
         if item.branch is not None:
             head = item.branch.head
             lacking = ", ".join(
-                f"{one.check} is {one.why}" for one in missing(store, at.repo, head)
+                f"{one.check} is {one.why}" for one in missing_on(store, item.branch)
             )
             blocked = lacking if item.open else "it is not open"
             found[at.repo, at.number] = Pull(store.checks_of(head), blocked, item.open)

@@ -98,6 +98,7 @@ class Theatre:
         self.clock.leap(act.at)
         self.names, _ = play(self.world, act, self.names, self.clock())
         self.box.touched()
+        self.run.bot.shell.roused()  # timers are due after the leap, also if the act sent no webhook
 
     async def rest(self) -> None:
         """Wait until everything that was started has ended. Raises the error that ended the bot."""

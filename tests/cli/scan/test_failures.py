@@ -8,6 +8,7 @@ import threading
 from functools import partial
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -16,7 +17,7 @@ from benchmarks.generated import Shape
 from benchmarks.servers.github import TOKEN, Found, Query, serving
 from bot.lab.sandbox import acts
 from bot.orchestrator import reading
-from bot.text.links import find_links
+from bot.text.links import read_links
 from tests.cli.scan.conftest import Shell, complaint
 from tests.cli.scan.hub import (
     API,
@@ -253,14 +254,14 @@ async def test_after_ctrl_c_the_next_scan_goes_on(
 def test_a_bug_in_the_parser_parks_one_text_until_the_next_scan(
     run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch, target: str
 ) -> None:
-    def broken(*arguments: object) -> object:
+    def broken(*arguments: Any, description: bool) -> object:
         if "lib#1" in repr(arguments[0]):
             raise IndexError("planted")
-        return find_links(*arguments)  # type: ignore[arg-type]
+        return read_links(*arguments, description=description)
 
     whole = run.fresh(target)
     with monkeypatch.context() as patch:
-        patch.setattr(reading, "find_links", broken)
+        patch.setattr(reading, "read_links", broken)
         told = run("scan", target, "--json")
 
     assert "could not be handled: `ecos parked`" in told.err

@@ -56,7 +56,8 @@ def test_an_issue_needs_only_its_part_of_the_repositories(run: Shell, hub: Hub, 
     asked = hub.take()
     assert not any("/issues?" in one or "/issues/comments" in one for one in asked)
     assert not any("/api/issues/8" in one or "/api/issues/9" in one for one in asked)
-    assert len(asked) == len({*asked}) <= 60
+    assert sorted(asked) == sorted({*asked})
+    assert len(asked) <= 60
     waits = {one["item"]: one["waits_for"] for one in plan["work"]["waiting"]}
     assert waits == {
         "octo/api#3": ["octo/lib#1"],

@@ -1,0 +1,166 @@
+"""A gate opens only when all that the texts state is resolved and done."""
+
+import random
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.vocabulary import RepoName
+from tests.conftest import LONG
+from tests.work.gate import Gate
+
+DONE = ("#31", "FLUENCE#20", "https://github.com/gerivdb/FLUENCE/issues/20", "far/lib#1")
+OPEN = ("#30", "DevTools#162", "eco#236", "partner/Shop#5", "far/lib#2")
+DROPPED = ("Extension#1", "far/lib#3")
+NOTHING = (
+    *(
+        "FLUENSE#20",
+        "#9000",
+        "Vault#7",
+        "gerivdb/Vault#7",
+        "gerivdb/Gone#1",
+        "far/secret#1",
+        "far/lib#900",
+    ),
+    *("https://gitlab.example.org/a/b/-/merge_requests/12", "QUAYSIDE #29", "`#30`"),
+)
+ONE = (
+    *(
+        "Depends-On: {}",
+        "Depends on {}",
+        "**Blocked by:** {}",
+        "- Requires {}",
+        "Dépend de {}",
+        "Needs {}.",
+    ),
+    *("This is blocked on {}.", "## Blocked by\n\n- [ ] {}", "| Blocked by | {} |\n|---|---|"),
+    *("Depends-On: the new parser in {}", "> [!NOTE]\n> Depends on {}", "Do not merge before {}."),
+)
+BOTH = ("Depends on {} and {}", "Depends-On: {}, {}", "Blocked by:\n- {}\n- {}")
+EITHER = ("Depends on {} or {}", "Blocked by either {} or {}")
+HARMLESS = (
+    *(
+        "Adds a parser.",
+        "See #30.",
+        "Depends-On: none",
+        "Blocked by: n/a",
+        "Removed: Depends on #30",
+    ),
+    *(
+        "```\nDepends-On: #30\n```",
+        "<!-- Depends-On: #30 -->",
+        "Based on the idea in #30.",
+        "~~Depends on #30~~",
+    ),
+)
+
+
+def description(dice: random.Random) -> tuple[str, bool]:
+    """A text, and whether its gate may open."""
+    parts, free = [], True
+    for _ in range(dice.randint(1, 4)):
+        a, b = (
+            dice.choice(dice.choices((DONE, OPEN, DROPPED, NOTHING), (12, 2, 1, 3))[0])
+            for _ in "ab"
+        )
+        forms = dice.choice((ONE, ONE, BOTH, EITHER, HARMLESS))
+        parts.append(dice.choice(forms).format(a, b))
+        if forms is EITHER:
+            free &= (a in DONE or b in DONE) and a not in NOTHING and b not in NOTHING
+        elif forms is not HARMLESS:
+            free &= a in DONE and (forms is ONE or b in DONE)
+    return "\n\n## More\n\n".join(parts), free
+
+
+@pytest.mark.parametrize("seed", range(60 if LONG else 1))
+def test_whatever_a_description_says_a_gate_passes_only_if_all_is_resolved_and_done(
+    seed: int,
+) -> None:
+    dice, gate = random.Random(seed), Gate()
+    for item in ("WAZAA#31", "FLUENCE#20"):
+        gate.does(acts.CloseIssue, "anna", item)
+    for item in ("Extension#1", "far/lib#3"):
+        gate.does(acts.CloseIssue, "anna", item, False)
+    gate.merge("far/lib#1")
+    author = dice.choice(("anna", "stranger", "renobot"))
+    pull, seen = gate.pull(by=author, fork=author == "stranger"), set()
+    for _ in range(40):
+        text, free = description(dice)
+        gate.rewrite(author, pull, text)
+        gate.settle()
+        assert gate.passes(pull) is free, f"{author}: {text}\n\n{gate.summary(pull)}"
+        seen.add(free)
+    assert seen == {True, False}
+
+
+def test_a_hidden_repository_and_a_missing_one_get_the_same_words() -> None:
+    gate = Gate()
+    for hidden, missing in (("gerivdb/Vault", "gerivdb/Vxyzw"), ("far/secret", "far/absent")):
+        first, second = (gate.summary(gate.pull(f"Needs {one}#7")) for one in (hidden, missing))
+        assert "names no issue" in first
+        assert first.replace(hidden, missing) == second
+
+
+def test_a_comment_of_the_author_holds_it_and_one_of_another_outsider_does_not() -> None:
+    gate = Gate()
+    pull = gate.pull(by="stranger", fork=True)
+    gate.says("rita", pull, "Depends on #31 and gaer#1")
+    assert gate.passes(pull)
+    gate.says("stranger", pull, "Depends on gaer#2")
+    assert "in a comment by stranger: `gaer#2`" in gate.summary(pull)
+    gate.says("anna", pull, "/ecos waive")
+    assert gate.passes(pull)
+    gate.says("stranger", pull, "Depends on #31")
+    assert not gate.passes(pull)
+
+
+def test_a_statement_beyond_what_is_read_holds_it() -> None:
+    gate, log = Gate(), "a line\n" * 2_100
+    assert gate.passes(gate.pull(log))
+    assert "too long to be read" in gate.summary(gate.pull(f"{log}\nDepends-On: #31"))
+
+
+def test_a_guess_is_offered_and_counts_once_it_is_confirmed() -> None:
+    gate = Gate()
+    pull = gate.pull("This needs the new format from #31.")
+    assert gate.passes(pull)
+    assert "`/ecos confirm WAZAA#31 as depends-on`" in gate.summary(pull)
+    gate.says("anna", pull, "/ecos status")
+    command = f"/ecos confirm WAZAA#31 as depends-on from {pull}"
+    assert f"`{command}`" in gate.said(pull)[-1]
+
+    gate.says("tom", pull, command)
+
+    assert not gate.passes(pull)
+    assert "confirm" not in gate.summary(pull)
+
+
+def test_an_issue_needs_one_alternative_and_github_gets_none() -> None:
+    gate = Gate()
+    issue = gate.open("anna", "WAZAA", "Strap", "Blocked by #31 or FLUENCE#20")
+    gate.settle()
+    assert gate.labels(issue) == ["blocked"]
+    assert not any(one.native.ours for one in gate.state.links.values())
+    gate.does(acts.CloseIssue, "anna", "WAZAA#31")
+    assert issue in gate.ready()
+    gate.says("anna", issue, "Depends on FLUENCE#20")
+    assert gate.labels(issue) == ["blocked"]
+
+
+def test_a_comment_links_what_is_opened_later() -> None:
+    gate = Gate()
+    gate.says("anna", "WAZAA#31", "Blocked by FLUENCE#21")
+    gate.act(acts.OpenIssue("anna", RepoName("gerivdb", "FLUENCE"), "Later", number=21))
+    gate.settle()
+    assert ("WAZAA#31", "depends-on", "FLUENCE#21") in gate.links()
+
+
+def test_it_waits_for_an_issue_that_it_closes_only_if_somebody_else_says_so() -> None:
+    gate = Gate()
+    gate.pull(head="lower")
+    pull = gate.pull("Closes #31\n\nDepends on #31")
+    assert gate.passes(pull)
+    assert not gate.passes(gate.pull("Closes WAZAA#31\n\nDepends on #31"))
+    assert not gate.passes(gate.pull("Closes #31\n\nDepends on #31", base="lower"))
+    gate.says("tom", pull, "/ecos link #31 as depends-on")
+    assert not gate.passes(pull)

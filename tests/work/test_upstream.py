@@ -1,0 +1,73 @@
+"""Dependencies in public repositories of other owners."""
+
+from bot.agents import tools
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.journal import Requested
+from bot.orchestrator import upstream
+from bot.vocabulary import HOUR, RepoName, Visibility
+from tests.work.gate import Gate
+
+
+def asked(gate: Gate) -> list[Requested]:
+    return [one for one in gate.world.journal if isinstance(one, Requested) and "/far/" in one.path]
+
+
+def test_it_is_asked_for_every_hour_and_nothing_is_written_there() -> None:
+    gate = Gate()
+    gate.says("anna", "WAZAA#31", "This is blocked on far/lib#2")
+    assert gate.labels("WAZAA#31") == ["blocked"]
+    context = gate.call("ada", tools.Context("WAZAA#31"))
+    assert [(one["item"], one["title"]) for one in context["blockers"]] == [("far/lib#2", None)]
+
+    applied = gate.state.applied
+    gate.wait(HOUR)
+    assert not any(one.entry.key.startswith("look") for one in gate.history.read(applied))
+    gate.does(acts.CloseIssue, "anna", "far/lib#2")
+    assert gate.labels("WAZAA#31") == ["blocked"]
+    gate.wait(HOUR)
+
+    assert gate.labels("WAZAA#31") == []
+    assert {one.method for one in asked(gate)} == {"GET"}
+    gate.does(acts.CloseIssue, "anna", "WAZAA#31")
+    count = len(asked(gate))
+    gate.wait(HOUR)
+    assert len(asked(gate)) == count
+
+
+def test_only_dependencies_of_open_items_are_read() -> None:
+    gate = Gate()
+    gate.says("anna", "WAZAA#31", "See far/lib#2. Part of far/lib#3. Blocks far/lib#4.")
+    gate.does(acts.CloseIssue, "anna", "WAZAA#31")
+    gate.says("anna", "WAZAA#31", "Blocked by far/lib#5")
+    assert not asked(gate)
+
+    gate.does(acts.ReopenIssue, "anna", "WAZAA#31")
+
+    assert gate.links() == {("WAZAA#31", "depends-on", "lib#5")}
+
+
+def test_an_outsider_adds_few() -> None:
+    gate = Gate()
+    text = "Depends-On: " + ", ".join(f"far/lib#{number}" for number in range(2, 31))
+    pull = gate.pull(text, by="stranger", fork=True)
+    assert len([*upstream.followed(gate.state)]) == upstream.OUTSIDERS_PER_TEXT
+    assert "one more than ecos follows" in gate.summary(pull)
+    gate.pull(text)
+    assert len([*upstream.followed(gate.state)]) == upstream.OUTSIDERS_PER_TEXT + upstream.PER_TEXT
+
+
+def test_a_repository_that_turns_private_is_not_shown_and_opens_no_gate() -> None:
+    gate = Gate()
+    by_text, by_command = gate.pull("Needs far/lib#1"), gate.pull()
+    gate.says("anna", by_command, "/ecos link far/lib#1 as depends-on")
+    assert (
+        "(https://redirect.github.com/far/lib/issues/1) Faster parser: open upstream"
+        in gate.summary(by_command)
+    )
+
+    gate.act(acts.ChangeVisibility("anna", RepoName("far", "lib"), Visibility.PRIVATE))
+    gate.wait(HOUR)
+
+    for pull in (by_text, by_command):
+        assert not gate.passes(pull)
+        assert "Faster" not in gate.summary(pull)
