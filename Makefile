@@ -169,6 +169,7 @@ test-redis: setup ## all tests of the bus with the newest Redis of conda-forge (
 
 links: setup ## how many links of labelled texts are found: TEXTS=FILE for another file or story
 	@$(BIN)/python -m tests.text.judge $(TEXTS)
+	@$(if $(TEXTS),,$(BIN)/python -m tests.text.recorded)
 
 references: setup ## how well labelled references are checked, with stand-ins for arXiv and Crossref
 	@$(BIN)/python -m tests.research.judge
