@@ -10,7 +10,7 @@ from benchmarks import machine
 from benchmarks.report import Rows
 from benchmarks.size import Size
 from bot.commands.parser import parse
-from bot.text.links import find_links
+from bot.text.links import read_links
 from bot.text.reader import LENGTH_LIMIT, read
 from bot.text.relations import grammar
 

@@ -44,6 +44,7 @@ from bot.vocabulary import (
     IssueId,
     IssueRef,
     ItemKind,
+    ItemState,
     Relation,
     RepoName,
 )
@@ -125,6 +126,7 @@ class ThreadReader:
     def dependencies(self, item: IssueId) -> None:
         """Read what decides whether ``item`` waits: blockers, parents and originals, at any depth."""
         self.rehearsal.decide("branches", LookDue(item), ())
+        self._naming(item)
         read, due = {item}, [*self._onward(item)]
         most = len(due) + MOST_THREADS
         while due and len(read) <= most:
@@ -134,6 +136,20 @@ class ThreadReader:
                 read.add(one)
                 self.thread(known.snapshot, one.number)
                 due += () if is_done(one, self.rehearsal.state) else self._onward(one)
+
+    def _naming(self, item: IssueId) -> None:
+        """Read the open items that name ``item`` on its timeline: they may say that it needs them."""
+        state = self.rehearsal.state
+        home = state.repositories[item.repo].snapshot
+        call = listing.timeline_call(_installation(home), IssueRef(home.name, item.number))
+        try:
+            naming = at_once(listing.whole(self.rehearsal.send, call, listing.read_references))
+        except NotOffered:
+            return
+        ours = (one for one in naming if name_lookup.is_ours(one.repository, home, state))
+        for found in [one for one in ours if one.state is ItemState.OPEN][:MOST_THREADS]:
+            if (there := self.repository(found.repository)) is not None:
+                self.thread(there, found.number)
 
     def _onward(self, item: IssueId) -> Iterator[IssueId]:
         """Also closed issues: only their threads say whether they were dropped."""

@@ -4,7 +4,9 @@ https://docs.github.com/rest/pulls/pulls
 """
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
+from itertools import islice
+from operator import attrgetter
 
 from bot.github.fields import Fields, objects
 from bot.github.port import Call, Outcome
@@ -12,8 +14,8 @@ from bot.github.reader import ABSENT, good, repository_path, spoken
 from bot.record.snapshots import Branches
 from bot.vocabulary import InstallationId, Instant, IssueRef
 
-DEPTH = 10
-"""Merges from one side branch into another that are followed."""
+MOST_BRANCHES = 10
+"""Side branches whose pull requests are looked at for one change."""
 Send = Callable[[Call], Awaitable[Outcome]]
 
 
@@ -46,7 +48,7 @@ def pull_from(found: Fields) -> PullRead | None:
 
 
 async def branches_of(send: Send, installation: InstallationId, ref: IssueRef) -> Branches | None:
-    """For a merged pull request, ``base`` is the last branch that merges have carried its change to.
+    """For a merged pull request, also where later merges have carried its change.
 
     ``None`` if GitHub does not show it. Raises Outage.
     """
@@ -55,19 +57,15 @@ async def branches_of(send: Send, installation: InstallationId, ref: IssueRef) -
     pull = None if answer.status in ABSENT else pull_from(Fields.of(good(answer, what).body, what))
     if pull is None:
         return None
-    ahead, last = [pull] if pull.merged_at else [], pull
-    for _ in range(DEPTH):
-        if not ahead or last.base is None:
+    found, ahead = pull.branches, [pull.base] if pull.merged_at else []
+    for branch in islice(ahead, MOST_BRANCHES):
+        if not found.base:
             break
-        last = ahead.pop()
-        if last.base is not None:
-            head = f"{ref.repo.owner}:{last.base}"
-            query = (("state", "closed"), ("head", head), ("per_page", "100"))
-            answer = good(spoken(await send(Call(installation, "GET", path, query)), what), what)
-            listed = filter(None, map(pull_from, objects(answer.body, what)))
-            later = [
-                one for one in listed if one.head == last.base and one.merged_at >= last.merged_at
-            ]
-            # the first merge into the default branch is looked at next, else the first merge
-            ahead += sorted(later, key=lambda one: (one.base is None, -one.merged_at))
-    return replace(last, head=pull.head).branches
+        query = (("state", "closed"), ("head", f"{ref.repo.owner}:{branch}"), ("per_page", "100"))
+        answer = good(spoken(await send(Call(installation, "GET", path, query)), what), what)
+        listed = filter(None, map(pull_from, objects(answer.body, what)))
+        for one in sorted(listed, key=attrgetter("merged_at")):
+            if (carried := found.carried_by(one.branches)) is not None:
+                found = carried
+                ahead.append(one.base)
+    return found

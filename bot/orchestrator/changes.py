@@ -110,7 +110,11 @@ def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:
 
 def _face(state: State, item: IssueId) -> object:
     seen = state.items.get(item)
-    return seen and (seen.title, seen.state, is_on_side_branch(item, state))
+    return seen and (seen.title, seen.state, _reached(state, item))
+
+
+def _reached(state: State, item: IssueId) -> object:
+    return BRANCHES.of(state)[item] if is_on_side_branch(item, state) else None
 
 
 def _look(state: State, link: Link) -> object:

@@ -11,7 +11,9 @@ from bot.github.listing import CommentRead, HeadRead
 from bot.github.reader import ItemRead
 from bot.orchestrator.import_piece import Batch, Import, Piece
 from bot.orchestrator.import_rights import Rights, rights_in
+from bot.orchestrator.name_lookup import grammar_of
 from bot.orchestrator.questions import TARGET_LIMIT
+from bot.orchestrator.reading import reading_of
 from bot.orchestrator.scheduler import Signal
 from bot.record.inbound import (
     Actor,
@@ -103,7 +105,8 @@ class Entries:
                 if found.id == own_comment(item, state):  # somebody may have edited it
                     await work.say(Piece(name, SweepDue((item,))))
             elif known is None:
-                if mentions := most_mentions(found.body):
+                mentions = most_mentions(found.body)
+                if mentions or self._holds(item, found.body):
                     texts = work.texts(Place(work.repo, found.number, found.id))
                     text = texts.lay_aside(found.body)
                     listed = ListedText(origin, text, found.author, found.updated_at)
@@ -217,6 +220,14 @@ class Entries:
             work.source(), item, CommentSnapshot(found.id, *said), imported=True
         )
         await work.say(Piece(name, written, texts.all))
+
+    def _holds(self, item: IssueId, comment: str) -> bool:
+        """Whether a comment that names no item may keep a gate shut."""
+        state = self.work.state
+        if not state.items[item].is_open_pull or state.app is None or self.work.scans:
+            return False
+        grammar = grammar_of(state, state.app, self.work.home.snapshot)
+        return reading_of(comment, grammar, plan=False, description=False).unread
 
     def _is_news(self, found: ItemRead) -> bool:
         item = IssueId(self.work.repo, found.number)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from bot.commands.command import Command, Mistake, mentions_of
 from bot.commands.parser import parse_line
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.github import reader
 from bot.github.comment import comment_call, read_comment
 from bot.github.port import Call, NoToken, Outcome
@@ -259,14 +259,16 @@ class Questions:
         found, repository = reader.read_item(outcome), self._repository(ref.repo)
         wanted = repository and IssueRef(repository.name.folded(), ref.number)
         stands = found and IssueRef(found.repository.folded(), found.number)
-        if found is None or repository is None or stands != wanted:
-            # a transferred item is another one, and these readers may not know its new repository
+        if found is None or repository is None:
             self.items[ref] = ItemSeen(ref, None, repository)
             return
         id_ = IssueId(repository.id, ref.number)
-        known = self._state.items.get(id_) if ref in self._unserved else None
-        same = known and (known.state, known.updated_at) == (found.state, found.updated_at)
-        item = known if same else self._snapshot(id_, found)
+        item = known = self._state.items.get(id_) if ref in self._unserved else None
+        if stands != wanted:
+            # these readers may not know the new repository of a transferred item; an upstream one still ends
+            item = known and replace(known, state=found.state, updated_at=found.updated_at)
+        elif known is None or (known.state, known.updated_at) != (found.state, found.updated_at):
+            item = self._snapshot(id_, found)
         self.items[ref] = ItemSeen(ref, item, repository, found.marks.not_planned)
 
     def _hear(self, command: Command | Mistake, here: IssueId | None, by: Actor | None) -> None:

@@ -17,8 +17,8 @@ from bot.vocabulary import TextId
 
 PLAIN = 1_000
 """Texts of at most so many characters are not parsed if they contain no sign of a link or command."""
-_SIGNS = ("@", "/", "&", "\\")
-"""Each command contains one of them."""
+_SIGNS = ("@", "/", "&", "\\", ":", "：", "|")
+"""Each command, and each label with a value, contains one of them."""
 
 
 def read(look: Look, words: Callable[[TextId], str | None]) -> Looked:
@@ -70,5 +70,5 @@ def reading_of(content: str, grammar: Grammar, *, plan: bool, description: bool 
     outline = read_outline(document, grammar) if lists else None
     outline = None if outline == Outline() else outline
     said = read_links(document, grammar, outline, description=description)
-    unread = any(one.shaped for one in said.unread)
+    unread = any(not one.inverse for one in said.unread)
     return Reading(said.claims, parse(document, grammar), whole, outline, unread)

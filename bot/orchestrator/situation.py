@@ -30,7 +30,7 @@ class Reading:
     """What one text says: a pure function of the text, the policy's words and the known names.
 
     ``whole`` is false for a text that is too long to be read to its end. ``outline``: of a description that lists work.
-    ``unread``: it states a dependency on something that looks like a reference, and is none.
+    ``unread``: it states a dependency on something that is no mention.
     """
 
     claims: tuple[Claim, ...] = ()

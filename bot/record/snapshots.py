@@ -2,7 +2,7 @@
 
 from hashlib import sha256
 
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.vocabulary import (
     CommentId,
     DeliveryId,
@@ -79,12 +79,30 @@ class Marks:
 @dataclass(frozen=True, slots=True)
 class Branches:
     """Digests of the names of a pull request's branches. ``base`` is empty for the default branch, and ``head`` for a
-    branch of a fork. ``merged_at``: when its change reached ``base``; 0 before.
+    branch of a fork. ``merged_at`` is 0 before the merge. ``onward``: the side branches that later merges carried its
+    change to, each with the time, sorted.
     """
 
     base: str
     head: str
     merged_at: Instant = Instant(0)
+    onward: tuple[tuple[str, Instant], ...] = ()
+
+    @property
+    def reached(self) -> dict[str, Instant]:
+        """The side branches that have its change, and since when."""
+        return (
+            {**dict(self.onward), self.base: self.merged_at} if self.base and self.merged_at else {}
+        )
+
+    def carried_by(self, merge: "Branches") -> "Branches | None":
+        """After the ``merge`` of another pull request; ``None`` if that takes its change nowhere."""
+        since = self.reached.get(merge.head)
+        if since is None or since > merge.merged_at or merge.base in self.reached:
+            return None
+        if not merge.base:
+            return Branches("", self.head, self.merged_at)
+        return replace(self, onward=tuple(sorted((*self.onward, (merge.base, merge.merged_at)))))
 
     @classmethod
     def named(cls, base: str | None, head: str | None, merged_at: Instant) -> "Branches":

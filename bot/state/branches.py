@@ -8,7 +8,7 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import IssueId, ItemState
 
 BRANCHES = FeatureTable("branches", IssueId, Branches)
-"""Of open pull requests, and of merged ones whose change is not on the default branch: ``base`` is where it is now."""
+"""Of open pull requests, and of merged ones whose change is not on the default branch."""
 
 
 @kind("branches-observed")
@@ -24,6 +24,14 @@ def is_on_side_branch(item: IssueId, state: State) -> bool:
     """Whether it is merged, and its change has not reached the default branch."""
     branches, known = BRANCHES.of(state).get(item), state.items.get(item)
     return bool(branches and branches.base and known and known.state is ItemState.MERGED)
+
+
+def has_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
+    """Whether ``other`` was merged into the branch of the open ``pull``, or into its base."""
+    own, theirs = BRANCHES.of(state).get(pull), BRANCHES.of(state).get(other)
+    if own is None or theirs is None or pull.repo != other.repo:
+        return False
+    return own.head in theirs.reached or own.base in theirs.reached
 
 
 def based_on(pull: IssueId, state: State) -> list[IssueId]:

@@ -41,6 +41,7 @@ _NO_ITEM = (Naming.LOOKALIKE, Naming.ADDRESS)
 """Such a word is like any other noun, unless something is said of it."""
 _DUPLICATES = RelationWord(Relation.DUPLICATES)
 _COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
+_REBASED = frozenset(("rebased", "rebasing"))
 _PROPOSED = frozenset(("can", "should", "to"))
 _NOT_NOW = UNSURE | PAST | DENIED
 _CLOSING_QUOTE = {'"': '"', "“": "”", "«": "»"}
@@ -141,13 +142,15 @@ def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
         return False
     if _lists_parts(said, phrase):
         return True
+    if not _REBASED.isdisjoint(clause_of(said)):
+        return False  # it tells what was done, as often after the other was merged as before
     if said[: phrase.end] == ["as", "part", "of"] and SELF.isdisjoint(rest):
         return False  # "As part of #3, it turned out that"
     if " ".join(said[phrase.begin : phrase.end]).removesuffix(" this") not in EVERYDAY:
         return subject is not Subject.UNCLEAR
     proposed = not _PROPOSED.isdisjoint(clause_of(said[: phrase.begin]))
     if rest[:1] == ["by"] or (proposed and said[phrase.begin] not in ("wait", "done", "do")):
-        return False  # "Based on #3 by Ada", "I'd like to see this rebased on #3"
+        return False  # "Based on #3 by Ada", "I'd like to see this based on #3"
     if sentence.continues and not phrase.begin and not sentence.told:
         return False  # "Tighter warnings; solved by #3"
     return subject is Subject.NAMED and sentence.naming is Naming.PLAIN and not phrase.described

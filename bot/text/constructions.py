@@ -41,7 +41,7 @@ _CLOSES = RelationWord(Relation.CLOSES)
 _NO = (
     r"\b(?:(?:do|does|can|could|should|must|will|won|don|doesn|shouldn|mustn) )?"
     r"(?:not|no|never|nothing|cannot|impossible|t|cant|dont|wont|hold|holding|stuck|waits?|waiting|park|parked|parking"
-    r"|paused?|draft|blocked|postponed|ne|n|pas|rien|attendre|bloquee?|brouillon)\b"
+    r"|paused?|draft|drafted|blocked|postponed|ne|n|pas|rien|attendre|bloquee?|brouillon)\b"
 )
 _UNTIL = r"\b(?:before|until|till|without|avant(?: que| d| de)?|tant que|sans)"
 _THIS = r"(?:this|ce|cet|cette|celui|celle)\b"
@@ -67,6 +67,7 @@ _BEFORE = (
         NEEDS,
     ),
     (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", _NEEDED),
+    (r"\b(?:required|needed|necessary) (?:to (?:finish|merge|land|simplify|unblock)|as part of|before)$", _NEEDED),
     (
         (
             r"(?:^|(?<=: ))[^,:;()]*\b(?:blocks|blocking|holds|holding|stops|bloque|retient) (?:us|this|me|it|nous)"
@@ -181,7 +182,7 @@ _SOLVES = frozenset(
 """These state the relation only if "this" follows: ``#3 handles this``."""
 _BETWEEN = ASIDE | words(") to it its comme both tous deux trois two three four known")
 """Words that may be between the items and what is said of them."""
-_INTENDED = words("rebase merge land put ll")
+_INTENDED = words("rebase rebased rebasing merge land put ll")
 _ENDS = SOFT_ENDS - {":", "("}
 _SELF = THIS - {"it", "us", "i", "we"}
 

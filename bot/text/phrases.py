@@ -53,7 +53,7 @@ PHRASES = _table(
             awaits|awaiting|wait, waits|waiting the, relies|rely|relying|hinges|rests on, blocked until,
             start|started|starts|do|done after, needs|need|needing|requires|require|requiring,
             stacked|stacks on|upon|onto top? of?, sits|sit? on top of, only after,
-            builds|built|based|rebased on|upon|onto top? of?, based off of?, basee|base sur,
+            builds|built|based|rebased on|upon|onto top? of?, build on top of, based|built off of?, basee|base sur,
             rebased|stacked this|it|pr on|onto top? of?, s appuie sur,
             merge|merged|land|landed only? after,
             depend|depends|dependre|dependra|dependant|dependante|dependent|depens de|du|des|d,
@@ -216,7 +216,8 @@ VAGUE = frozenset(
 EVERYDAY = frozenset(
     _spelt(
         """
-        builds|built|based|rebased on|upon|onto top? of?, based off of?, basee|base sur, on top of,
+        builds|built|based|rebased on|upon|onto top? of?, build on top of, based|built off of?,
+        basee|base sur, on top of,
         rebased this|it|pr on|onto top? of?, s appuie sur,
         wait for|on|until|till?, need|needing|require|requiring, depending on|upon, unblocking, done|do after,
         closed|fixed|resolved|solved by|in|via|with, implemented by|in,

@@ -19,7 +19,7 @@ SOFT_ENDS = (
 """Where a clause ends, and another one may be about something else."""
 FILLERS = POINTERS | words(
     '( [ " « “ / # the issue issues ticket tickets pr prs mr request requests pull task tasks epic both no number n ° '
-    "also on by only first at that here bug bugs toujours either soit "
+    "req also on by only first at that here bug bugs toujours either soit "
     "upstream new current latest updated "
     "le la les l demande tache taches chantier epopee que ici"
 )

@@ -76,7 +76,7 @@ def shape(item: IssueId, work: Work) -> object:
         (work.original(item), ending(work.original(item), state), [*near.originals]),
         (work.ancestors(item), [*work.wholes(item)], work.dropped_parents(item)),
         (work.needs(item), work.dependencies(item), work.unmet(item)),
-        (ENTRIES.of(state).get(item), work.entries(item)),
+        (ENTRIES.of(state).get(item), work.entries(item), BRANCHES.of(state).get(item)),
     )
 
 

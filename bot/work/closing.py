@@ -15,7 +15,14 @@ from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 class Closer(Enum):
     GITHUB = "github"
     ECOS = "ecos"
-    NOBODY = "nobody"
+    SIDE_BRANCH = "side-branch"
+    """This one and the following are reasons why nobody does."""
+    PLAN = "plan"
+    WORDS = "words"
+
+    @property
+    def closes(self) -> bool:
+        return self in (Closer.GITHUB, Closer.ECOS)
 
 
 class Model(Protocol):
@@ -47,11 +54,11 @@ def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
         if one.keyword is None or one.link.source != pull or not _is_open_issue(issue, work):
             continue
         if branches.base:
-            found[issue] = Closer.NOBODY
+            found[issue] = Closer.SIDE_BRANCH
         elif one.keyword:
             found[issue] = Closer.GITHUB
         else:
-            found[issue] = Closer.ECOS if may_close(issue, work) else Closer.NOBODY
+            found[issue] = closer_by_words(issue, work)
     for issue in closed_by(pull, state):
         promised = is_promised(Link(pull, Relation.CLOSES, issue), state)
         if promised and _is_open_issue(issue, work) and found.get(issue) is not Closer.GITHUB:
@@ -63,12 +70,13 @@ def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
     }
 
 
-def may_close(issue: IssueId, work: Model) -> bool:
-    """Whether ecos closes ``issue`` for the words of a description."""
+def closer_by_words(issue: IssueId, work: Model) -> Closer:
+    """For words in a description that GitHub does not know."""
     home = work.state.repositories[issue.repo]
-    if home.installation is None or not closes_issues(work.state, home.snapshot):
-        return False
-    return issue not in work.masters and not work.open_work(issue)
+    if issue in work.masters or work.open_work(issue):
+        return Closer.PLAN
+    allowed = home.installation is not None and closes_issues(work.state, home.snapshot)
+    return Closer.ECOS if allowed else Closer.WORDS
 
 
 def _is_open_issue(item: IssueId, work: Model) -> bool:

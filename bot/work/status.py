@@ -13,7 +13,7 @@ from bot.frozen import dataclass
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link, Origin
 from bot.state import repo_settings
-from bot.state.branches import is_on_side_branch
+from bot.state.branches import has_change_of, is_on_side_branch
 from bot.state.claims import Stage, Taken, marked, taken
 from bot.state.model import State
 from bot.state.plans import DIGESTS
@@ -21,7 +21,7 @@ from bot.state.visibility import may_know
 from bot.state.waivers import WAIVED
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
-from bot.work.closing import Closer, closings
+from bot.work.closing import closings
 from bot.work.graph import Graph, own_proofs, reached
 
 OUTSIDER_DAYS = 14
@@ -371,7 +371,13 @@ class Work(Graph):
             since = self.state.links[dependency.link].since
             if any(waiver.covers(one, since) for one in (dependency.item, dependency.named)):
                 return False
-        return not is_done(dependency.item, self.state)
+        return not self.is_met(item, dependency)
+
+    def is_met(self, item: IssueId, dependency: Dependency) -> bool:
+        """A pull request need not wait until a change that its own branches have is on the default one."""
+        return is_done(dependency.item, self.state) or has_change_of(
+            item, dependency.item, self.state
+        )
 
     def to_merge(self, pull: IssueId) -> Iterator[tuple[Dependency, IssueId | None]]:
         """What a pull request needs before it merges, done or not, each with the issue for which it needs that.
@@ -382,7 +388,7 @@ class Work(Graph):
         near = self.near(pull)
         own = [link for link in near.unconfirmed if link.source == pull]
         closes = (link.target for link in own if link.relation is Relation.CLOSES)
-        closed = {issue for issue, by in closings(pull, self).items() if by is not Closer.NOBODY}
+        closed = {issue for issue, by in closings(pull, self).items() if by.closes}
         for issue in sorted({*near.closes, *closes}):
             needed = (one for one in self._inherited(issue) if one.item != pull)
             yield from ((one, issue) for one in needed if one.item not in closed)
@@ -392,9 +398,12 @@ class Work(Graph):
                 yield one, None
 
     def _is_imposed(self, dependency: Dependency) -> bool:
-        """Whether somebody else than the author of a pull request states its dependency."""
+        """Whether somebody else than the author of a pull request states its dependency, outside its description."""
         record, author = self.state.links[dependency.link], self.state.items[dependency.of].author
-        said = (record.declaration, *record.weighty, *own_proofs(dependency.link, self.state))
+        said = (
+            record.declaration,
+            *(one for one in record.weighty if one.origin != Origin(dependency.of)),
+        )
         return any(one.provenance.by != author.id for one in said if one is not None)
 
     def open_work(self, item: IssueId) -> tuple[IssueId, ...]:

@@ -1,12 +1,20 @@
 """A gate opens only when all that the texts state is resolved and done."""
 
+import json
 import random
+from dataclasses import replace
 
 import pytest
 
+from bot.cli import check
+from bot.config.settings import read_settings
+from bot.github.check_run import Conclusion
+from bot.github.port import Answer, Call, Outcome
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.conftest import LONG
+from tests.replica.village import place
+from tests.sandbox.client import Client
 from tests.work.gate import Gate
 
 DONE = ("#31", "FLUENCE#20", "https://github.com/gerivdb/FLUENCE/issues/20", "far/lib#1")
@@ -84,13 +92,35 @@ def test_whatever_a_description_says_a_gate_passes_only_if_all_is_resolved_and_d
     gate.merge("far/lib#1")
     author = dice.choice(("anna", "stranger", "renobot"))
     pull, seen = gate.pull(by=author, fork=author == "stranger"), set()
-    for _ in range(40):
+    for nth in range(40):
         text, free = description(dice)
         gate.rewrite(author, pull, text)
         gate.settle()
         assert gate.passes(pull) is free, f"{author}: {text}\n\n{gate.summary(pull)}"
+        assert nth % 4 or verdict_of_ecos_check(gate, pull) is free, f"{author}: {text}"
         seen.add(free)
     assert seen == {True, False}
+
+
+def verdict_of_ecos_check(gate: Gate, pull: str) -> bool:
+    """With a token, and without the App's state."""
+    client = Client(gate.world, gate.now).signed_in()
+
+    def ask(call: Call) -> Outcome:
+        said = client.call(call.method, call.path, **dict(call.query))
+        return Answer(said.status, said.headers, json.loads(said.body or "null"))
+
+    settings = replace(read_settings({}, complete=False), policy=gate.state.policy)
+    (run,), _ = check._checked(place(pull), None, settings, check._patient(ask))
+    return run.conclusion is Conclusion.SUCCESS
+
+
+def test_ecos_check_reads_what_says_that_it_blocks_the_pull_request() -> None:
+    gate = Gate()
+    pull = gate.pull()
+    gate.says("anna", "FLUENCE#20", f"Blocks gerivdb/{pull}")
+    assert not gate.passes(pull)
+    assert not verdict_of_ecos_check(gate, pull)
 
 
 def test_a_hidden_repository_and_a_missing_one_get_the_same_words() -> None:
@@ -106,8 +136,8 @@ def test_a_comment_of_the_author_holds_it_and_one_of_another_outsider_does_not()
     pull = gate.pull(by="stranger", fork=True)
     gate.says("rita", pull, "Depends on #31 and gaer#1")
     assert gate.passes(pull)
-    gate.says("stranger", pull, "Depends on gaer#2")
-    assert "in a comment by stranger: `gaer#2`" in gate.summary(pull)
+    gate.says("stranger", pull, "Depends-On: the parser")
+    assert "in a comment by stranger: `the parser`" in gate.summary(pull)
     gate.says("anna", pull, "/ecos waive")
     assert gate.passes(pull)
     gate.says("stranger", pull, "Depends on #31")
@@ -158,9 +188,11 @@ def test_a_comment_links_what_is_opened_later() -> None:
 def test_it_waits_for_an_issue_that_it_closes_only_if_somebody_else_says_so() -> None:
     gate = Gate()
     gate.pull(head="lower")
-    pull = gate.pull("Closes #31\n\nDepends on #31")
+    pull = gate.pull("Closes #31\n\nDepends on #31", by="tom", fork=True)
+    gate.rewrite("anna", pull, "Closes #31.\n\nDepends on #31.")
+    gate.settle()
     assert gate.passes(pull)
     assert not gate.passes(gate.pull("Closes WAZAA#31\n\nDepends on #31"))
     assert not gate.passes(gate.pull("Closes #31\n\nDepends on #31", base="lower"))
-    gate.says("tom", pull, "/ecos link #31 as depends-on")
+    gate.says("anna", pull, "/ecos link #31 as depends-on")
     assert not gate.passes(pull)

@@ -59,7 +59,7 @@ def test_it_closes_for_the_description_at_the_merge_but_no_plan() -> None:
         fork=True,
     )
     assert "FLUENCE" not in gate.summary(pull)
-    assert "DevTools" in gate.summary(pull)
+    assert gate.summary(pull).count("ecos closes no master issue") == 2
 
     gate.act(acts.MergePull("anna", place(pull).repo, place(pull).number))
     gate.rewrite("stranger", pull, "Closes eco#236")
@@ -94,3 +94,21 @@ def test_done_with_a_pull_request_closes_the_issue_when_that_reaches_the_default
     assert gate.is_open("WAZAA#31")
     gate.merge(low)
     assert not gate.is_open("WAZAA#31")
+
+
+def test_a_branch_that_is_merged_elsewhere_first_still_carries_the_change() -> None:
+    gate = Gate()
+    gate.pull(head="release")
+    develop = gate.pull(head="develop")
+    change = gate.pull(base="develop")
+    gate.merge(change)
+    waiting = gate.pull(f"Depends-On: {change}")
+    gate.rewrite("anna", develop, f"Depends-On: {change}")
+    assert gate.passes(gate.pull(f"Depends-On: {change}", base="develop"))
+    assert gate.passes(develop)
+
+    gate.merge(gate.pull(head="develop", base="release"))
+    assert not gate.passes(waiting)
+    gate.merge(develop)
+
+    assert gate.passes(waiting)

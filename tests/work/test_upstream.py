@@ -59,6 +59,8 @@ def test_an_outsider_adds_few() -> None:
 def test_a_repository_that_turns_private_is_not_shown_and_opens_no_gate() -> None:
     gate = Gate()
     by_text, by_command = gate.pull("Needs far/lib#1"), gate.pull()
+    gate.says("anna", "WAZAA#31", "Blocked by far/lib#1")
+    closing = gate.pull("Closes #31")
     gate.says("anna", by_command, "/ecos link far/lib#1 as depends-on")
     assert (
         "(https://redirect.github.com/far/lib/issues/1) Faster parser: open upstream"
@@ -68,6 +70,6 @@ def test_a_repository_that_turns_private_is_not_shown_and_opens_no_gate() -> Non
     gate.act(acts.ChangeVisibility("anna", RepoName("far", "lib"), Visibility.PRIVATE))
     gate.wait(HOUR)
 
-    for pull in (by_text, by_command):
+    for pull in (by_text, by_command, closing):
         assert not gate.passes(pull)
         assert "Faster" not in gate.summary(pull)

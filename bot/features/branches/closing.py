@@ -36,7 +36,7 @@ from bot.state.visibility import may_know
 from bot.text.links import in_pull_request
 from bot.text.templates import Texts
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
-from bot.work.closing import may_close
+from bot.work.closing import closer_by_words
 from bot.work.status import for_readers, grounds, is_done, is_workable
 
 TEXTS = Texts(__file__)
@@ -95,10 +95,11 @@ def _said(
 ) -> Iterator[tuple[IssueId, IssueId]]:
     seen = situation.observed.details.get(ClosableSeen)
     if seen is not None and isinstance(inbound, ItemWritten):
+        work = for_readers(state, None)
         for issue in seen.issues:
             record = state.links.get(Link(inbound.item.id, Relation.CLOSES, issue))
             unlinked = record is not None and not record.stands
-            if issue in state.items and not unlinked and may_close(issue, for_readers(state, None)):
+            if issue in state.items and not unlinked and closer_by_words(issue, work).closes:
                 yield issue, inbound.item.id
 
 

@@ -62,8 +62,7 @@ def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branch
     item, known = written.item, state.items.get(written.item.id)
     if (merge := _merge(written, state)) is not None:
         yield item.id, merge
-        for one, carried in _carried(item.id, merge, state):
-            yield one, replace(carried, base=merge.base, merged_at=merge.merged_at)
+        yield from _carried(item.id, merge, state)
         return
     current = known is not None and known.updated_at <= item.updated_at
     branches = written.branches or BRANCHES.of(state).get(item.id)
@@ -84,11 +83,10 @@ def _merge(written: ItemWritten, state: State) -> Branches | None:
 
 
 def _carried(pull: IssueId, merge: Branches, state: State) -> Iterator[tuple[IssueId, Branches]]:
-    """The pull requests whose changes were on the branch of ``pull`` when that was merged."""
+    """The pull requests whose changes were on the branch of ``pull`` when that was merged, and where they are now."""
     for one, known in BRANCHES.of(state).items() if merge.head else ():
-        earlier = 0 < known.merged_at <= merge.merged_at
-        if one.repo == pull.repo and one != pull and known.base == merge.head and earlier:
-            yield one, known
+        if one.repo == pull.repo and one != pull and (carried := known.carried_by(merge)):
+            yield one, carried
 
 
 def carried_by(inbound: Inbound, state: State) -> list[IssueId]:

@@ -13,7 +13,6 @@ from bot.state.model import Proof, State
 from bot.state.waivers import WAIVED, Waiver
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.work.closing import Closer, closings
-from bot.work.status import is_done
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +52,7 @@ class Findings:
     misread: tuple[Unresolved, ...] = ()
     guessed: tuple[tuple[Link, Proof], ...] = ()
     based_on: tuple[IssueId, ...] = ()
-    left_open: tuple[IssueId, ...] = ()
+    left_open: tuple[tuple[IssueId, Closer], ...] = ()
     circle: Path | None = None
     waiver: Waiver | None = None
 
@@ -95,9 +94,7 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
         ),
         guessed=tuple(one for one in _guessed(item, audience) if one[0].target not in stated),
         based_on=tuple(one for one in based_on(item, state) if one not in stated),
-        left_open=tuple(
-            one for one, by in sorted(closings(item, audience.work).items()) if by is Closer.NOBODY
-        ),
+        left_open=tuple(one for one in closings(item, audience.work).items() if not one[1].closes),
         circle=_circle(item, left, audience),
         waiver=waiver,
     )
@@ -115,7 +112,7 @@ def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> I
     state = audience.state
     for one, closes in audience.work.to_merge(item):
         record = state.links[one.link]
-        done = is_done(one.item, state) or one.item in beside
+        done = audience.work.is_met(item, one) or one.item in beside
         yield Dependency(
             one.item,
             audience.state_of(one.item),

@@ -11,12 +11,13 @@ from bot.orchestrator.name_suggestion import nearest
 from bot.orchestrator.upstream import is_upstream
 from bot.orchestrator.wording import minute
 from bot.record.link import Link
-from bot.state.branches import BRANCHES, is_on_side_branch
+from bot.state.branches import is_on_side_branch
 from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, IssueId
+from bot.work.closing import Closer
 from bot.work.status import Why, ending, is_dropped
 
 TEXTS = Texts(__file__)
@@ -88,7 +89,7 @@ def _title(found: Sequence[Findings], audience: Audience) -> str:
     if excused is not None:
         return str(say.excused(login=excused.by.login))
     free = say.free(any=any(one.done for one in found))
-    left = [issue for one in found for issue in one.left_open]
+    left = [issue for one in found for issue, _ in one.left_open]
     return str(
         say.warns(free=free, name=audience.short(left[0]), more=len(left) - 1) if left else free
     )
@@ -108,7 +109,7 @@ def _about(one: Findings, audience: Audience) -> str:
         _list(
             say.left_open_head(),
             one.left_open,
-            lambda row: _left_open(row, one.item, audience),
+            lambda row: _left_open(*row, one.item, audience),
             say,
         ),
         _needed_by(one, audience),
@@ -203,12 +204,12 @@ def _based_on(one: Findings, audience: Audience) -> str:
     )
 
 
-def _left_open(issue: IssueId, pull: IssueId, audience: Audience) -> str:
+def _left_open(issue: IssueId, why: Closer, pull: IssueId, audience: Audience) -> str:
     home = audience.state.repositories[issue.repo].snapshot
     return str(
         TEXTS[audience.language].left_open(
             name=audience.name(issue),
-            side=bool(BRANCHES.of(audience.state)[pull].base),
+            why=why.value,
             words=f"Closes {'' if issue.repo == pull.repo else home.name}#{issue.number}",
         )
     )

@@ -10,7 +10,6 @@ from enum import StrEnum
 from bot.frozen import dataclass
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
-from bot.orchestrator.upstream import is_upstream
 from bot.record.link import Link, Origin
 from bot.state.model import State
 from bot.text.links import read_links
@@ -18,7 +17,7 @@ from bot.text.mentions import Mention
 from bot.text.reader import read
 from bot.text.relations import Grammar
 from bot.vocabulary import IssueId, Permission, Relation, TextId
-from bot.work.status import is_done
+from bot.work.status import Work
 
 _MAY_WAIT = re.compile(
     r"^.*?(?:d[eé]pend|block|bloqu|need|besoin|requi|n[eé]cessit|wait|attend|stack|top of|based on|after|apr[eè]s).*",
@@ -41,7 +40,7 @@ class Cause(StrEnum):
     CUT = "cut"
     """It comes after the point up to which the text is read."""
     LOST = "lost"
-    """A command named an upstream item that is no longer public."""
+    """An upstream item is no longer public."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,9 +80,8 @@ def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
     for origin, text in texts_of(item, state).items():
         if source := audience.words(text):
             yield from _in_text(source, origin, grammar, audience)
-    for link in state.links_of.get(item, ()):
-        if link.relation is Relation.DEPENDS_ON and _is_lost(link, item, audience):
-            yield Unresolved(Origin(item), 1, "", Cause.LOST)
+    if _has_lost(item, audience):
+        yield Unresolved(Origin(item), 1, "", Cause.LOST)
 
 
 def _in_text(
@@ -97,10 +95,9 @@ def _in_text(
             one.end,
             _cause_of(source[one.start : one.end], shaped=one.shaped),
             one.meant,
-            False,
+            one.inverse,
         )
         for one in said.unread
-        if one.shaped or not origin.comment
     ]
     for claim in said.claims:
         mention = claim.mention
@@ -146,9 +143,23 @@ def _cause(mention: Mention, origin: Origin, audience: Audience) -> Cause | None
     return None if proved or found[1] == origin.item else Cause.LATE
 
 
-def _is_lost(link: Link, item: IssueId, audience: Audience) -> bool:
-    """GitHub answers alike for an upstream repository that is private and one that is gone, so this tells nothing."""
-    state, said = audience.state, audience.state.links[link].declaration
-    here = said is not None and said.origin is not None and said.origin.item.repo == item.repo
-    hidden = is_upstream(link.target, state) and not audience.readable(link.target)
-    return link.source == item and here and hidden and not is_done(link.target, state)
+def _has_lost(item: IssueId, audience: Audience) -> bool:
+    """GitHub answers alike for another owner's repository that is private and one that is gone, so this tells nothing.
+
+    What its own texts name is reported there.
+    """
+    state = audience.state
+    lost = {
+        repo
+        for repo, one in state.repositories.items()
+        if one.installation is None and not audience.may_name(repo)
+        if not name_lookup.is_ours(one.snapshot.name, audience.where, state)
+    }
+    if not lost:
+        return False
+    work = Work(state, lambda repo: repo in lost or audience.may_name(repo), audience.now)
+    return any(
+        one.item.repo in lost and not work.is_met(item, one)
+        for one, _ in work.to_merge(item)
+        if one.of != item or not state.links[one.link].live
+    )
