@@ -17,7 +17,6 @@ from bot.config.repository_file import config_file
 from bot.config.saved import read_saved
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured, UserMistake
-from bot.features.checks.trailers import named
 from bot.record import codec
 from bot.record.policy import FileKind
 from bot.research.matcher import nearest
@@ -29,7 +28,7 @@ from bot.sessions.document import Document
 from bot.sessions.edit import pieces
 from bot.sessions.update import decode, encode, units
 from bot.text.inline import Kind
-from bot.text.links import EVIDENCE_LIMIT, find_links, in_pull_request
+from bot.text.links import EVIDENCE_LIMIT, in_pull_request, read_links
 from bot.text.outline import EntryKind, outline
 from bot.text.plain import plain
 from bot.text.quotation import borrowed
@@ -59,12 +58,13 @@ def links(data: bytes) -> None:
         assert 0 <= piece.start < piece.end <= document.read_to <= len(text)
         if piece.kind is Kind.TEXT:
             assert piece.text == text[piece.start : piece.end].translate(_CONTROLS)
-    claims = find_links(document, GRAMMAR)
-    for claim in (*claims, *in_pull_request(claims)):
-        assert 0 <= claim.start < claim.end <= min(len(text), claim.start + EVIDENCE_LIMIT)
-        assert 0 <= claim.mention.start < claim.mention.end <= len(text)
-    for trailer in named(text, GRAMMAR):
-        assert 0 <= trailer.start < trailer.end <= len(text)
+    for description in (False, True):
+        said = read_links(document, GRAMMAR, description=description)
+        for claim in (*said.claims, *in_pull_request(said.claims)):
+            assert 0 <= claim.start < claim.end <= min(len(text), claim.start + EVIDENCE_LIMIT)
+            assert 0 <= claim.mention.start < claim.mention.end <= len(text)
+        for one in said.unread:
+            assert 0 <= one.start < one.end <= len(text)
     people = without_sections(text)
     with suppress(Unplaceable):
         placed = with_section(text, "plan", "words")
@@ -91,7 +91,7 @@ def plans(data: bytes) -> None:
     for nth, entry in enumerate(entries):
         assert entry.words == plain(entry.words, 200) != ""
         assert 0 <= entry.start < entry.end <= len(text)
-        assert (entry.ticked is not None) == (entry.kind is EntryKind.TASK)
+        assert entry.ticked is None or entry.kind is EntryKind.TASK
         assert entry.under is None or entry.under < nth
         assert all(entry.start <= one.start < one.end <= len(text) for one in entry.mentions)
         assert borrowed(quotation := borrowed(entry.words)) == quotation

@@ -10,7 +10,10 @@ from hypothesis import strategies as st
 from tests.fuzz.seeds import FRAGMENTS, seeds
 from tests.fuzz.targets import TARGETS
 
-PLACES = (b"%s", b"See %s of #2", b"| a |\n|---|\n| %s |", b"- [ ] %s", b"/ecos link %s")
+PLACES = (
+    *(b"%s", b"See %s of #2", b"| a |\n|---|\n| %s |", b"- [ ] %s", b"/ecos link %s"),
+    *(b"> Depends-On: %s", b"Blocks: %s", b"%s depends\non #2"),
+)
 
 parts = st.sampled_from(FRAGMENTS) | st.characters(exclude_categories=())
 texts = st.lists(parts, min_size=3, max_size=12).map("".join)

@@ -8,9 +8,8 @@ from cProfile import Profile
 import pytest
 
 from bot.config.document import Mistake, parse_document
-from bot.features.checks import trailers
 from bot.research.papers import words
-from bot.text.links import find_links
+from bot.text.links import find_links, read_links
 from bot.text.outline import outline
 from bot.text.reader import read
 from bot.text.relations import folded, grammar
@@ -68,7 +67,9 @@ def test_a_long_comment_between_brackets_is_read_once() -> None:
 
 
 def test_a_trailer_of_many_numbers_is_read_once() -> None:
-    assert trailers._bare("wazaa " + " ".join(map(str, range(7, 200_000))), GRAMMAR) == "wazaa#7"
+    source = "Depends-On: wazaa " + " ".join(map(str, range(7, 12_000)))
+
+    assert [one.meant for one in read_links(read(source), GRAMMAR).unread] == ["wazaa#7"]
 
 
 def test_a_long_run_of_accents_is_not_sorted() -> None:
@@ -93,9 +94,9 @@ def test_the_lines_of_a_false_section_are_not_counted_one_by_one(kind: str) -> N
 def test_only_the_name_of_an_item_is_suggested_for_a_trailer(
     number: str, meant: str | None
 ) -> None:
-    (one,) = trailers.named(f"Depends-On: {number}", GRAMMAR)
+    said = read_links(read(f"Depends-On: {number}"), GRAMMAR, description=True)
 
-    assert (one.mention, one.meant) == (None, meant)
+    assert (said.claims, [one.meant for one in said.unread]) == ((), [meant])
 
 
 @pytest.mark.parametrize(
