@@ -7,7 +7,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from bot.text.phrases import LABELS, LONGEST, NEEDS, PHRASES
+from bot.text.phrases import LABELS, LONGEST, NEEDED, NEEDS, PHRASES
 from bot.text.relations import RelationWord
 from bot.text.subjects import Subject, clause_of, subject_of
 from bot.text.tokens import ITEM
@@ -34,7 +34,6 @@ class Meaning(NamedTuple):
     sure: bool
 
 
-_NEEDED = RelationWord(Relation.DEPENDS_ON, inverse=True)
 _PART = RelationWord(Relation.PART_OF)
 _CLOSES = RelationWord(Relation.CLOSES)
 
@@ -66,8 +65,8 @@ _BEFORE = (
         ),
         NEEDS,
     ),
-    (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", _NEEDED),
-    (r"\b(?:required|needed|necessary) (?:to (?:finish|merge|land|simplify|unblock)|as part of|before)$", _NEEDED),
+    (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", NEEDED),
+    (r"\b(?:required|needed|necessary) (?:to (?:finish|merge|land|simplify|unblock)|as part of|before)$", NEEDED),
     (
         (
             r"(?:^|(?<=: ))[^,:;()]*\b(?:blocks|blocking|holds|holding|stops|bloque|retient) (?:us|this|me|it|nous)"
@@ -87,7 +86,7 @@ _BEFORE = (
     (rf"\b(?:first|second|third|last|final|next|other) {_PIECE} of{_KIND}$", _PART),
     (rf"\b(?:an?|the|une?) (?:\w+ )?{_PIECE} (?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$", _PART),
     (rf"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) (?:for|to|under|pour){_KIND}$", _PART),
-    (r"\b(?:merge|land|ship|release) this (?:one |pr )?(?:before|avant)(?: the)?$", _NEEDED),
+    (r"\b(?:merge|land|ship|release) this (?:one |pr )?(?:before|avant)(?: the)?$", NEEDED),
     (
         r"\b(?:one|first|second|third|last|un|une) (?:of|des|de) (?:\w+ ){1,3}(?:of|from|for|in|de|du)$",
         _PART,
@@ -119,15 +118,15 @@ _BEHIND = (
             rf"(?:can t|cannot|can not|cant|ne|[^,:;()]* on hold|est bloquee?) [^,:;()]*{_UNTIL} "
             rf"(?:(?:\w+ ){{0,4}}?{_THIS}|we [^,:;()]* here\b)"
         ),
-        _NEEDED,
+        NEEDED,
     ),
     (r"is (?:the|its|our) (?:parent|epic)\b", _PART),
-    (r"en (?:a|ont)(?: aussi)? besoin", _NEEDED),
+    (r"en (?:a|ont)(?: aussi)? besoin", NEEDED),
     (r"en est un doublon", RelationWord(Relation.DUPLICATES, inverse=True)),
 )  # fmt: skip
 """The items are the subject."""
 _AROUND = (
-    (rf"{_NO}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", _NEEDED, True),
+    (rf"{_NO}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", NEEDED, True),
     (
         r"\b(?:must|should|needs? to|like|faut|doit)\b[^,:;()]*$",
         rf"(?:in |merged )?{_UNTIL} (?:\w+ ){{0,3}}?{_THIS}",
@@ -147,13 +146,13 @@ _AROUND = (
         False,
     ),
     (r"\btant que$", r"[^,:;()]*\b(?:pas|plus)\b", NEEDS, False),
-    (r"\b(?:keeping|keeps|stopping|stops)$", r"from being\b", _NEEDED, False),
+    (r"\b(?:keeping|keeps|stopping|stops)$", r"from being\b", NEEDED, False),
     (r"\b(?:review|consider|relire)$", r"(?:first|d abord)\b", NEEDS, False),
     (r"\bconsider$", r"(?:as )?an? (?:\w+ )?blocker\b", NEEDS, True),
 )
 """(before, behind, relation, whether that can be a statement)."""
 _OVER_A_LIST = (
-    (r"^this (?:pr )?(?:must|has to|needs to|should) (?:be merged|land|go in) before$", _NEEDED),
+    (r"^this (?:pr )?(?:must|has to|needs to|should) (?:be merged|land|go in) before$", NEEDED),
     (rf"\b{_MUST}[^,:;()]*\bbefore (?:this|we)\b", NEEDS),
     (
         (

@@ -14,6 +14,7 @@ from bot.text.above import Above, Over
 from bot.text.clauses import Stated
 from bot.text.document import Block, Document, Line
 from bot.text.groups import Group, Named, named
+from bot.text.lookalikes import Likeness
 from bot.text.mentions import Mention, Sighting, read_reference
 from bot.text.outline import Outline
 from bot.text.phrases import NEEDS
@@ -79,12 +80,14 @@ class Unread:
     """``source[start:end]`` is stated as something that the text's item depends on, and is no mention.
 
     ``shaped``: it looks like a reference; else it is the value of a label. ``meant``: the reference that it may mean.
+    ``inverse``: it waits for the text's item instead, as in ``Blocks: gaer#1``. Then it is always shaped.
     """
 
     start: int
     end: int
     shaped: bool = True
     meant: str | None = None
+    inverse: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -249,7 +252,7 @@ def _of_line(
     begins = [group.begin for group in one.groups]
     for label in labels:
         empty = bisect_left(begins, label.begin) == bisect_left(begins, label.end)
-        if empty and not label.none:
+        if empty and not label.none and not label.inverse:
             number = f"#{one.line.text[label.begin : label.end]}"
             meant = number if read_reference(number, 0, grammar) else None
             if meant or not label.vague:
@@ -271,6 +274,8 @@ def _of_group(line: Line, group: Group, said: Told) -> Iterator[Claim | Unread]:
             yield replace(claim, keyword=not place, listed=place > 0) if closing else claim
         elif waits and one.likeness >= said.least:
             yield Unread(*one.span, meant=one.meant)
+        elif said.waiting and one.likeness is Likeness.ITEM:
+            yield Unread(*one.span, meant=one.meant, inverse=True)
         elif one.mention is not None:
             yield _mentioned(one.mention)
 

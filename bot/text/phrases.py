@@ -15,6 +15,7 @@ LONGEST = 5
 """Words of a phrase, at most."""
 
 NEEDS = RelationWord(Relation.DEPENDS_ON)
+NEEDED = RelationWord(Relation.DEPENDS_ON, inverse=True)
 PARTS = RelationWord(Relation.PART_OF, inverse=True)
 
 Rows = tuple[tuple[Relation, bool, str], ...]

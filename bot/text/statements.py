@@ -9,7 +9,7 @@ from bot.text.address import whole_row
 from bot.text.clauses import Stated, stated
 from bot.text.groups import Group, Named
 from bot.text.lookalikes import Likeness
-from bot.text.phrases import NEEDS
+from bot.text.phrases import NEEDED, NEEDS
 from bot.text.relations import Grammar
 from bot.text.roles import Role, role_at
 from bot.text.trailers import Trailer
@@ -38,11 +38,15 @@ _NOT = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """What is said of one group. ``least``: lookalikes count from there. ``either``: the choice that it belongs to."""
+    """What is said of one group. ``least``: lookalikes count from there. ``either``: the choice that it belongs to.
+
+    ``waiting``: it is in the value of a label such as ``Blocks:``.
+    """
 
     stated: Stated | None
     least: Likeness = Likeness.ITEM
     either: int = 0
+    waiting: bool = False
 
 
 def told(
@@ -60,15 +64,26 @@ def told(
         found = Told(None if form and said is not None and said.begin else said)
         if over is not None and not reached:
             found = _in_entry(found, named, over, grammar)
-        if trailer is not None and trailer.begin <= group.begin and not remark:
-            found = _in_value(found, group, trailer, text)
+        label = trailer if trailer and trailer.begin <= group.begin and not remark else None
+        if label is not None and not label.inverse:
+            found = _in_value(found, group, label, text)
         elif group.option and found.stated is not None and found.stated.word == NEEDS:
             found = Told(replace(found.stated, sure=False))
         if found.stated is None and last and _EACH.fullmatch(text, reached, group.begin):
             found = replace(last, either=0)
-        yield _weakened(found, over)
+        if label is not None and label.inverse and _is_waiting(found, label, over):
+            yield replace(found, waiting=True)
+        else:
+            yield _weakened(found, over)
         if not remark:
             last, reached = found, group.end
+
+
+def _is_waiting(found: Told, label: Trailer, over: Over | None) -> bool:
+    """Whether items in the value of an inverse label wait for this one: no other words say something else."""
+    if label.none or (over is not None and over.word is None):
+        return False
+    return found.stated is None or not found.stated.sure or found.stated.word == NEEDED
 
 
 def _weakened(found: Told, over: Over | None) -> Told:

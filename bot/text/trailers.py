@@ -10,7 +10,7 @@ from bot.frozen import dataclass
 from bot.text.document import Line
 from bot.text.groups import Group
 from bot.text.misspelt import meant
-from bot.text.phrases import LABELS, NEEDS, PHRASES, VAGUE
+from bot.text.phrases import LABELS, NEEDED, NEEDS, PHRASES, VAGUE
 from bot.text.relations import Grammar, RelationWord, folded
 
 _WORDS = r"(?P<label>[^\W\d_][\w '’\u00a0\u202f\u2010-\u2015-]{2,47}(?:\(e?s\))?) ?"
@@ -42,6 +42,7 @@ class Trailer:
     """The label begins at ``label`` in the text of its line, and the value is ``text[begin:end]``.
 
     ``none``: the value says that there is nothing to wait for. ``vague``: see :data:`bot.text.phrases.VAGUE`.
+    ``inverse``: the label says what waits for this item, as ``Blocks:`` does.
     """
 
     label: int
@@ -49,6 +50,7 @@ class Trailer:
     end: int
     none: bool
     vague: bool
+    inverse: bool
 
 
 def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar) -> list[Trailer]:
@@ -56,20 +58,20 @@ def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar)
     if ":" not in line.text and "：" not in line.text:
         return []
     labels = [
-        (match, said)
+        (match, said, word == NEEDED)
         for match in _LABEL.finditer(line.text)
-        if _means(said := _bare(match["label"]), grammar) == NEEDS
+        if (word := _means(said := _bare(match["label"]), grammar)) in (NEEDS, NEEDED)
     ]
     if not labels:
         return []
     text, breaks = _masked(line.text, groups), sorted(line.breaks(source))
-    limits = [*(match.start() for match, _ in labels[1:]), len(text)]
+    limits = [*(match.start() for match, *_ in labels[1:]), len(text)]
     found, nth = [], 0
-    for (match, said), limit in zip(labels, limits, strict=True):
+    for (match, said, inverse), limit in zip(labels, limits, strict=True):
         while nth < len(breaks) and breaks[nth] < match.end():
             nth += 1
         stop = min(limit, breaks[nth]) if nth < len(breaks) else limit
-        found.append(_trailer(text, match.start("label"), match.end(), stop, said))
+        found.append(_trailer(text, match.start("label"), match.end(), stop, said, inverse=inverse))
     return found
 
 
@@ -100,7 +102,9 @@ def _masked(text: str, groups: Sequence[Group]) -> str:
     return "".join(letters)
 
 
-def _trailer(text: str, label: int, begin: int, limit: int, said: str) -> Trailer:
+def _trailer(
+    text: str, label: int, begin: int, limit: int, said: str, *, inverse: bool = False
+) -> Trailer:
     """The value ends with its sentence."""
     blank = _BLANK.match(text, begin, max(begin, limit))
     begin, depth = blank.end() if blank else begin, 0
@@ -111,4 +115,4 @@ def _trailer(text: str, label: int, begin: int, limit: int, said: str) -> Traile
             break
     value = text[begin:limit].rstrip(" \x00\x02")
     none = not value.startswith("?") and bool(_NONE.match(value.replace("\x01", "x")))
-    return Trailer(label, begin, begin + len(value), none, said in VAGUE)
+    return Trailer(label, begin, begin + len(value), none, said in VAGUE, inverse)

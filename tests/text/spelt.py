@@ -31,4 +31,6 @@ def _claim(claim: Claim) -> str:
 
 def _unread(unread: Unread, text: str) -> str:
     words = text[unread.start : unread.end] + (f" = {unread.meant}" if unread.meant else "")
+    if unread.inverse:
+        return f"<{words}> waits"
     return f"<{words}>" if unread.shaped else f"[{words}]"

@@ -87,12 +87,29 @@ VALUES = {
     "Removed: Depends on: the parser": "",
     "Needed-By: 2 reviews": "",
 }
+WAITING = {
+    "Needed-By: Vault#7": "<Vault#7> waits",
+    "- **Blocks:** #2, gaer#1 and the rest of ABC-3": "#2 depends-on, <gaer#1> waits, <ABC-3> waits",
+    "Requis par : WAZAA 31": "<WAZAA 31 = WAZAA#31> waits",
+    f"Blocks: {ELSEWHERE}": f"<{ELSEWHERE}> waits",
+    "Depends-On: gaer#1. Blocks: gaer#2. See gaer#3.": "<gaer#1>, <gaer#2> waits",
+    "Blocks: #1, needs gaer#2": "#1 depends-on, <gaer#2>",
+    "Blocks: the release in #1": "#1 depends-on?",
+    "Blocks: https://example.org": "",
+    "Blocks: none (was gaer#1)": "",
+    "Removed:\n- Blocks: gaer#1": "",
+    "## Blocks\n- gaer#1": "",
+}
 NONE = ("none", "None.", "N/A", "-", "—", "nothing", "no", "aucune", "rien", "néant", "s/o", "")
 
 
 @pytest.mark.parametrize("texts", [CHOICES, SHAPED, VALUES], ids=["choices", "shaped", "values"])
 def test_what_a_text_waits_for(texts: dict[str, str]) -> None:
     assert {text: said(text) for text in texts} == texts
+
+
+def test_what_waits_for_the_item_and_names_none_is_unread_after_a_colon() -> None:
+    assert {text: said(text) for text in WAITING} == WAITING
 
 
 def test_a_label_may_say_that_there_is_nothing() -> None:
