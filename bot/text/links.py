@@ -25,6 +25,7 @@ from bot.text.statements import Told, told
 from bot.text.tables import Cell, noted, tables_of
 from bot.text.tasklists import unfenced
 from bot.text.trailers import Trailer, of_row, trailers
+from bot.text.wrapped import unwrapped
 from bot.vocabulary import Relation
 
 EVIDENCE_LIMIT = 120
@@ -203,6 +204,7 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Clai
         if tabled:
             yield from _of_tables(all_named, source, grammar, above.label())
             continue
+        all_named = unwrapped(all_named, source, grammar)
         stack = stacked(all_named, source)
         for one in all_named:
             over = above.over(one, source)

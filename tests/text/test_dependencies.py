@@ -100,6 +100,31 @@ WAITING = {
     "Removed:\n- Blocks: gaer#1": "",
     "## Blocks\n- gaer#1": "",
 }
+WRAPPED = {
+    "This change depends\non #1": "depends-on #1",
+    "It adds the export. This change is blocked by\ngear#1, sadly.": "depends-on gear#1",
+    "- Fixes #3 and depends\r\n  on [the parser](https://github.com/o/r/pull/1)": "closes #3, depends-on r#1",
+    "This is stacked on\ntop of gaer#1": "<gaer#1>",
+    "This depends\non #1 and is blocked\nby #2": BOTH,
+    "This depends\non #1 or #2": ONE_OF_TWO,
+    "Ce ticket dépend\nde #1": "depends-on #1",
+    "Fixes #3. This needs\nPR #1 first.": "closes #3, depends-on #1",
+    "This depends on\n#1\n#2": BOTH,
+    "This no longer depends\non #1": "#1",
+    "This does not\nreally depend\non #1": "depends-on? #1",
+    "If we split it,\nthis depends\non #1": "#1",
+    "It is not big.\nThis depends\non #1": "depends-on #1",
+    "Does this depend\non #1?": "#1",
+    "Should this wait\nfor #1, or do we\nship it?": "#1",
+    "#3 is the\none that depends\non #1": "#3, #1",
+    "It depends\nOn #1 we agreed": "#1",
+    "It depends,\non #1 we agreed": "#1",
+    "It depends\n\non #1 we agreed": "#1",
+    "- It depends\n- on #1 we agreed": "#1",
+    "Fixes #3. That is all this needs\n#1 has the details": "closes #3, #1",
+    "Fixes #3. We can wait\n#1 next": "closes #3, #1",
+    "/ecos note this depends\non #1": "#1",
+}
 NONE = ("none", "None.", "N/A", "-", "—", "nothing", "no", "aucune", "rien", "néant", "s/o", "")
 
 
@@ -110,6 +135,10 @@ def test_what_a_text_waits_for(texts: dict[str, str]) -> None:
 
 def test_what_waits_for_the_item_and_names_none_is_unread_after_a_colon() -> None:
     assert {text: said(text) for text in WAITING} == WAITING
+
+
+def test_a_dependency_may_be_wrapped_across_two_lines() -> None:
+    assert {text: said(text) for text in WRAPPED} == WRAPPED
 
 
 def test_a_label_may_say_that_there_is_nothing() -> None:
