@@ -9,7 +9,7 @@ https://github.github.com/gfm/
 
 import re
 from dataclasses import replace
-from functools import cache
+from functools import lru_cache
 from itertools import accumulate
 
 from markdown_it import MarkdownIt
@@ -45,6 +45,19 @@ _CREDITED = re.compile(
     r"Originally posted by|(?:wrote|a écrit) ?:|^[> ]{0,4}(?:—|--) ?@", re.MULTILINE
 )
 """The first is what GitHub adds when it makes an issue of a comment."""
+_LONG = 4_096
+"""Code points from which a parser with fewer rules saves more time than it takes to make."""
+_NEEDED_SIGNS = {
+    "table": re.compile(r"\|"),
+    "fence": re.compile(r"```|~~~"),
+    "blockquote": re.compile(r">"),
+    "hr": re.compile(r"[-*_][ \t]*[-*_][ \t]*[-*_]"),
+    "reference": re.compile(r"\]:"),
+    "html_block": re.compile(r"<"),
+    "heading": re.compile(r"#(?!\S)"),
+    "lheading": re.compile(r"[-=][ \t]*$", re.MULTILINE),
+}
+"""For rules of markdown-it, what every block of that kind has in it."""
 _BLOCK_OF = {"heading_open": Block.HEADING, "th_open": Block.CELL, "td_open": Block.CELL}
 
 
@@ -78,7 +91,7 @@ class _Reader:
         text = "\n".join(self.rows)
         begins: dict[int, int] = {}
         self.env |= {"blank": _next_blank(self.rows), "begins": begins}
-        parser = _parser()
+        parser = _parser(_unused(text))
         tokens = parser.block.parse(text, parser, self.env, []) or []
         previous = Token("", "", 0)
         for token in tokens:
@@ -236,12 +249,20 @@ def _effort(content: str) -> int:
     return sum(map(content.count, _SIGNS)) + content.count("#") + 4 * dear
 
 
-@cache
-def _parser() -> MarkdownIt:
+def _unused(text: str) -> tuple[str, ...]:
+    """The rules that match nowhere in a long text. markdown-it would try each of them several times a line."""
+    if len(text) < _LONG:
+        return ()
+    return tuple(rule for rule, sign in _NEEDED_SIGNS.items() if not sign.search(text))
+
+
+@lru_cache(maxsize=8)
+def _parser(unused: tuple[str, ...]) -> MarkdownIt:
     parser = MarkdownIt("commonmark", {"tasklists": True})
     parser.block.ruler.enable(["table"])
     parser.block.ruler.at("table", _table, {"alt": ["paragraph", "reference"]})
     parser.block.ruler.at("reference", _reference)
+    parser.block.ruler.disable(unused)
     return parser
 
 

@@ -72,6 +72,20 @@ def test_a_trailer_of_many_numbers_is_read_once() -> None:
     assert [one.meant for one in read_links(read(source), GRAMMAR).unread] == ["wazaa#7"]
 
 
+@pytest.mark.parametrize(
+    "block",
+    [
+        *("a|b\n-|-\nc|d", "```\na\n```", "~~~\na", "> a", "a\n* * *\nb", "_\t__", "[a]: b\n\n[a]"),
+        *("<pre>\n\na", "# a", "a\n#", "a\n= ", "- a\r\n  -\r\n"),
+    ],
+)  # fmt: skip
+def test_a_block_is_the_same_in_a_long_text(block: str) -> None:
+    """Long texts are parsed without the rules that they do not need."""
+    short, long = (read(f"{'x' * length}\n\n{block}").lines[1:] for length in (1, 5_000))
+
+    assert [(one.block, one.text) for one in long] == [(one.block, one.text) for one in short]
+
+
 def test_a_long_run_of_accents_is_not_sorted() -> None:
     """Unicode's normalization sorts such a run in quadratic time."""
     name = "É" + "\u0301" * 200_000 + "\u0316" * 200_000
