@@ -7,6 +7,7 @@ import re
 import unicodedata
 
 _SLASH = re.compile(r"/ecos(?=\s|$)", re.IGNORECASE)
+_ROW_END = re.compile(r"[\r\n]")
 _BLANK = "\t\n\r"
 
 
@@ -48,6 +49,6 @@ def is_addressed(row: str, slug: str) -> bool:
 
 def whole_row(source: str, at: int) -> tuple[int, int]:
     """The line of ``source`` that contains the offset ``at``, without its line end."""
-    start = max(source.rfind("\n", 0, at), source.rfind("\r", 0, at)) + 1
-    ends = [end for end in (source.find("\n", at), source.find("\r", at)) if end >= 0]
-    return start, min(ends, default=len(source))
+    start = source.rfind("\n", 0, at) + 1
+    end = _ROW_END.search(source, at)
+    return source.rfind("\r", start, at) + 1 or start, end.start() if end else len(source)

@@ -73,11 +73,12 @@ class _Sentence:
 def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
     """What is said of each :data:`ITEM` of a line, in order; ``None`` if it is only named."""
     spelt = [one.word for one in words]
-    same, quoted = _is_same_and_closed(words), _quoted(spelt)
+    same, quoted = _is_same_and_closed(words, spelt), _quoted(spelt)
     first, told = 0, False
-    for last in [*(nth for nth in range(len(words)) if _ends(words, nth)), len(words)]:
+    ends = [nth for nth, word in enumerate(spelt) if word in ENDS and _ends(words, nth)]
+    for last in [*ends, len(words)]:
         asked, continues = spelt[last : last + 1] == ["?"], spelt[first - 1 : first] == [";"]
-        for at in (nth for nth in range(first, last) if spelt[nth] == ITEM):
+        for at in [nth for nth in range(first, last) if spelt[nth] == ITEM]:
             begin = max(first, at - REACH)
             said, rest = spelt[begin:at], spelt[at + 1 : min(last, at + REACH)]
             found = None
@@ -100,7 +101,9 @@ def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> St
     if not CONDITIONS.isdisjoint(said) or _is_retracted(said):
         return None
     phrase = phrase_before(said, grammar)
-    ordered = sentence.naming not in _NO_ITEM or not ORDER.isdisjoint((*said, *rest))
+    ordered = sentence.naming not in _NO_ITEM or not (
+        ORDER.isdisjoint(said) and ORDER.isdisjoint(rest)
+    )
     if ordered and (phrase is None or not phrase.direct):
         meaning = constructions.stated(said, rest)
         if meaning is not None and (meaning.sure or phrase is None):
@@ -186,6 +189,8 @@ def _is_retracted(said: Sequence[str]) -> bool:
 def _quoted(spelt: Sequence[str]) -> set[int]:
     """Which words are between quotation marks."""
     found = set[int]()
+    if _CLOSING_QUOTE.keys().isdisjoint(spelt):
+        return found
     opened, closing = 0, ""
     for nth, word in enumerate(spelt):
         if word == closing:
@@ -196,9 +201,8 @@ def _quoted(spelt: Sequence[str]) -> set[int]:
     return found
 
 
-def _is_same_and_closed(words: Sequence[Token]) -> bool:
+def _is_same_and_closed(words: Sequence[Token], said: Sequence[str]) -> bool:
     """Whether a line closes its item for another: ``It is the same crash as #3, closing here``."""
-    said = [one.word for one in words]
     if not constructions.closes(said) or said.count(ITEM) != 1 or "?" in said:
         return False
     first = last = said.index(ITEM)

@@ -88,6 +88,8 @@ class Line:
 
     def breaks(self, source: str) -> frozenset[int]:
         """Where in ``text`` tags are that begin a new line."""
+        if SIGNS[Kind.TAG] not in self.text:
+            return frozenset()
         return frozenset(
             begin
             for piece, begin in zip(self.pieces, self.begins, strict=True)

@@ -53,12 +53,10 @@ class Group:
     members: Sequence[Member]
     begin: int
     end: int
-    choice: bool = False
-    option: bool = False
-
-    @property
-    def names(self) -> bool:
-        return any(isinstance(one, Sighting) or one.mention for one in self.members)
+    choice: bool
+    option: bool
+    names: bool
+    """Whether it has more than lookalikes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,9 +110,12 @@ def _parted(members: list[Member], text: str) -> list[list[Member]]:
 
 
 def _group(members: Sequence[Member], text: str) -> Group:
-    begin, end = members[0].begin, max(one.end for one in members)
+    begin, end, names = members[0].begin, 0, False
+    for one in members:
+        end = max(end, one.end)
+        names = names or isinstance(one, Sighting) or one.mention is not None
     choice = len(members) > 1 and _is_choice(members, text)
-    return Group(members, begin, end, choice, bool(_OR_ELSE.match(text, end)))
+    return Group(members, begin, end, choice, bool(_OR_ELSE.match(text, end)), names)
 
 
 def _is_choice(members: Sequence[Member], text: str) -> bool:
@@ -134,7 +135,7 @@ def _is_choice(members: Sequence[Member], text: str) -> bool:
 def _naming(group: Group, line: Line, source: str) -> Naming:
     first = group.members[0]
     if not group.names:
-        likes = (one.likeness for one in group.members if isinstance(one, Lookalike))
+        likes = [one.likeness for one in group.members if isinstance(one, Lookalike)]
         return Naming.LOOKALIKE if max(likes) is Likeness.ITEM else Naming.ADDRESS
     if isinstance(first, Lookalike):
         return Naming.PLAIN

@@ -37,9 +37,9 @@ def cut(
         inside = link < len(links) and links[link].start < first
         here = [each for each in _until(links, link, last) if each.start >= first]
         if pieces and first < last:
-            begins = tuple(accumulate((len(piece.text) for piece in pieces[:-1]), initial=0))
-            anchors = tuple(_anchor(each, shift, pieces, begins) for each in here)
-            text = "".join(piece.text for piece in pieces)
+            texts = [piece.text for piece in pieces]
+            begins, text = (0, *accumulate(map(len, texts[:-1]))), "".join(texts)
+            anchors = tuple(_anchor(each, shift, pieces, begins) for each in here) if here else ()
             span = (first + shift, last + shift)
             lines.append(Line(*place, *span, inside, tuple(pieces), anchors, begins, text))
         begin += len(row) + 1

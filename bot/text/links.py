@@ -7,9 +7,9 @@ A *statement* of a sentence, a label, a heading or a table is a typed link. Ever
 import re
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
 from itertools import groupby
 
+from bot.frozen import dataclass, replace
 from bot.text.above import Above, Over
 from bot.text.clauses import Stated
 from bot.text.document import Block, Document, Line
@@ -159,17 +159,18 @@ def _closing(claim: Claim) -> Iterator[Claim]:
 
 
 def _distinct(found: Iterator[Claim]) -> tuple[Claim, ...]:
-    claims: dict[object, Claim] = {}
+    claims: dict[object, tuple[Claim, object, int]] = {}
     surest: dict[object, int] = {}
     for claim in found:
-        target = claim.mention.folded()
+        target, sureness = claim.mention.folded(), _sureness(claim)
         key = (claim.relation, claim.inverse, claim.keyword, claim.guess, claim.either, target)
-        claims.setdefault(key, claim)
-        surest[target] = max(surest.get(target, 0), _sureness(claim))
+        claims.setdefault(key, (claim, target, sureness))
+        if sureness >= surest.get(target, 0):
+            surest[target] = sureness
     return tuple(
         claim
-        for claim in claims.values()
-        if claim.keyword or _sureness(claim) == surest[claim.mention.folded()]
+        for claim, target, sureness in claims.values()
+        if claim.keyword or sureness == surest[target]
     )
 
 
@@ -269,7 +270,7 @@ def _of_group(line: Line, group: Group, said: Told) -> Iterator[Claim | Unread]:
         either = said.either or line.span(group.begin, group.begin + 1)[0] + 1
     elif waits and len(group.members) == 1:
         either = said.either
-    closing = _KEYWORD.search(line.text, max(0, group.begin - 20), group.begin) is not None
+    closing = group.names and _KEYWORD.search(line.text, max(0, group.begin - 20), group.begin)
     for place, one in enumerate(group.members):
         if isinstance(one, Sighting):
             claim = _claim(line, one, found, either)

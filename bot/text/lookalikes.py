@@ -106,7 +106,7 @@ def lookalikes(
     text = _without(line.text, found)
     if not line.anchors and not _HINT.search(text) and not _DIGIT.search(text):
         return found
-    linked = [*_linked(line, text)]
+    linked = [*_linked(line, text)] if line.anchors else []
     text = _without(text, linked)
     shaped = [*_shaped(line, text, source, grammar)]
     found += (*linked, *shaped, *_numbered(line, _without(text, shaped), grammar))
@@ -115,6 +115,8 @@ def lookalikes(
 
 def _without(text: str, taken: Sequence[Sighting | Lookalike]) -> str:
     """``text`` with a sign in place of every letter of ``taken``, which are in order."""
+    if not taken:
+        return text
     parts: list[str] = []
     at = 0
     for one in taken:
@@ -168,7 +170,7 @@ def _shaped(line: Line, text: str, source: str, grammar: Grammar) -> Iterator[Lo
                 yield Lookalike(begin, end, line.span(begin, end))
         elif _is_shaped(match, grammar) and _is_unbroken(line, begin, end):
             name, number = match["name"] or match["key"] or "", match["apart"] or match["keyed"]
-            meant = _reference(f"{name}#{number}", grammar) if number else None
+            meant = _reference(name, number, grammar) if number else None
             yield Lookalike(begin, end, line.span(begin, end), meant)
 
 
@@ -189,7 +191,7 @@ def _numbered(line: Line, text: str, grammar: Grammar) -> Iterator[Lookalike]:
         if begin >= reached and _is_name(name, grammar):
             reached = end
             own = name.casefold() not in grammar.aliases
-            meant = _reference(f"{'' if own else name}#{match['number']}", grammar)
+            meant = _reference("" if own else name, match["number"], grammar)
             yield Lookalike(begin, end, line.span(begin, end), meant)
 
 
@@ -210,7 +212,12 @@ def _is_unbroken(line: Line, begin: int, end: int) -> bool:
     return stop - start == end - begin or "#" in line.text[begin:end]
 
 
-def _reference(written: str, grammar: Grammar) -> str | None:
+def _reference(name: str, number: str, grammar: Grammar) -> str | None:
+    written = f"{name}#{number}"
+    if not name:
+        return written if len(number) <= 10 and number[0] != "0" else None
+    if name.casefold() not in grammar.aliases:
+        return None
     return written if read_reference(written, 0, grammar) else None
 
 

@@ -5,7 +5,7 @@ That is what GitHub links, and also an alias before the number. The owner for an
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from bot import frozen
 from bot.text.document import Line
@@ -35,6 +35,17 @@ class Sighting:
     """A mention and the visible words ``line.text[begin:end]`` it takes up."""
 
     mention: Mention
+    begin: int
+    end: int
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class _Written:
+    """The parts of a :class:`Mention` before its place in the source is known. It is much quicker to make."""
+
+    owner: str | None
+    repo: str | None
+    number: int
     begin: int
     end: int
 
@@ -111,7 +122,7 @@ def read_reference(words: str, start: int, grammar: Grammar) -> Mention | None:
     seen = match and _mention(match, grammar, None)
     if not seen or (seen.begin, seen.end) != (0, len(words)):
         return None
-    return _at(seen.mention, start, start + len(words))
+    return _at(seen, start, start + len(words))
 
 
 def _alike(link: Sighting, written: Sighting) -> bool:
@@ -121,9 +132,9 @@ def _alike(link: Sighting, written: Sighting) -> bool:
 
 def _linked(line: Line, grammar: Grammar) -> Iterator[Sighting]:
     for anchor in line.anchors:
-        mention = _item(anchor.href, anchor.start, anchor.end, grammar)
-        if mention is not None and line.text[anchor.first : anchor.last].strip():
-            yield Sighting(mention, anchor.first, anchor.last)
+        item = _item(anchor.href, 0, grammar)
+        if item is not None and line.text[anchor.first : anchor.last].strip():
+            yield Sighting(_at(item, anchor.start, anchor.end), anchor.first, anchor.last)
 
 
 def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
@@ -135,15 +146,14 @@ def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
         seen = _mention(match, grammar, code)
         if seen is not None and _unbroken(line, match, seen):
             seen = _after_its_kind(line, source, grammar, seen)
-            start, end = line.span(seen.begin, seen.end)
             last = seen.end
-            yield Sighting(_at(seen.mention, start, end), seen.begin, seen.end)
+            yield Sighting(_at(seen, *line.span(seen.begin, seen.end)), seen.begin, seen.end)
 
 
-def _after_its_kind(line: Line, source: str, grammar: Grammar, seen: Sighting) -> Sighting:
+def _after_its_kind(line: Line, source: str, grammar: Grammar, seen: _Written) -> _Written:
     """``WAZAA Master Issue #29`` is of WAZAA."""
     text, at = line.text, seen.begin
-    if seen.mention.repo or not _KIND_ENDS.search(text, max(0, at - 4), at):
+    if seen.repo or not _KIND_ENDS.search(text, max(0, at - 4), at):
         return seen
     match = _CALLED.search(text, max(0, at - 140), at)
     if match is None:
@@ -151,30 +161,29 @@ def _after_its_kind(line: Line, source: str, grammar: Grammar, seen: Sighting) -
     name = line.code_at(match.start(), source) if match["name"] == "\x01" else match["name"]
     if name.casefold() not in grammar.aliases:
         return seen
-    return Sighting(replace(seen.mention, repo=name), match.start(), seen.end)
+    return frozen.replace(seen, repo=name, begin=match.start())
 
 
-def _unbroken(line: Line, match: re.Match[str], seen: Sighting) -> bool:
+def _unbroken(line: Line, match: re.Match[str], seen: _Written) -> bool:
     """Whether no markup is within name, number or address: ``octo/_x_#1`` does not name octo/x."""
     if len(line.pieces) == 1:
         return True
     if match["url"] or match["gh"]:
         parts = [(seen.begin, seen.end)]
     else:
-        parts = [(match.end() - len(str(seen.mention.number)) - 1, match.end())]
-        if match["repo"] and seen.mention.repo:
+        parts = [(match.end() - len(str(seen.number)) - 1, match.end())]
+        if match["repo"] and seen.repo:
             parts.append((seen.begin, match.end("repo")))
     spans = [(line.span(*part), part) for part in parts]
     return all(stop - start == end - begin for (start, stop), (begin, end) in spans)
 
 
-def _mention(match: re.Match[str], grammar: Grammar, code: str | None) -> Sighting | None:
+def _mention(match: re.Match[str], grammar: Grammar, code: str | None) -> _Written | None:
     """What one match of ``_WORDS`` names; offsets are those of the matched text."""
     begin, end = match.span()
     if match["url"]:
         url = match["url"].rstrip(TRAIL)
-        mention = _item(url, begin, begin + len(url), grammar)
-        return Sighting(mention, begin, begin + len(url)) if mention else None
+        return _item(url, begin, grammar)
     number = int(match["named"] or match["coded"] or match["gh"] or match["here"])
     owner, repo, gap = match["owner"], match["repo"], match["gap"]
     if code is not None:
@@ -184,15 +193,15 @@ def _mention(match: re.Match[str], grammar: Grammar, code: str | None) -> Sighti
             return None
         begin = match.end() - len(str(number)) - 1
         owner = repo = None
-    return Sighting(Mention(owner, repo, number, begin, end), begin, end)
+    return _Written(owner, repo, number, begin, end)
 
 
-def _item(url: str, start: int, end: int, grammar: Grammar) -> Mention | None:
+def _item(url: str, begin: int, grammar: Grammar) -> _Written | None:
     match = _ITEM.match(url)
     if match is None or match["host"].lower().removeprefix("redirect.") not in grammar.hosts:
         return None
-    return Mention(match["owner"], match["repo"], int(match["number"]), start, end)
+    return _Written(match["owner"], match["repo"], int(match["number"]), begin, begin + len(url))
 
 
-def _at(mention: Mention, start: int, end: int) -> Mention:
-    return Mention(mention.owner, mention.repo, mention.number, start, end)
+def _at(seen: _Written, start: int, end: int) -> Mention:
+    return Mention(seen.owner, seen.repo, seen.number, start, end)

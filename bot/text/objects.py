@@ -31,8 +31,11 @@ _LONGEST_NOUN = 9
 _ONE_OF = frozenset(("one of", "un de", "une de", "un des", "une des"))
 _STRUCK = frozenset(("on ,", "on and", "by ,", "by and"))
 """What is left of ``depends on ~~#3~~, #4``."""
+_FIRST = frozenset(one.partition(" ")[0] for one in (*PHRASES, *LABELS, *default_words()))
 _LAST = frozenset(one.rpartition(" ")[2] for one in (*PHRASES, *LABELS, *default_words()))
 """The last words of phrases."""
+_LEADS = _LAST | FILLERS | SOFT_ENDS | {")"}
+"""Without one of these near the items, no phrase is about them."""
 _NEEDS_NO_NOUN = (Relation.CLOSES, Relation.DUPLICATES, Relation.RELATES)
 _NO_NOUN_BEHIND = COMMON | VERBS | SOFT_ENDS | words("branch branche fix work until being landing")
 _PARTLY = words("partly partially partiellement part partie")
@@ -55,6 +58,9 @@ class Phrase:
 def phrase_before(said: Sequence[str], grammar: Grammar) -> Phrase | None:
     """The phrase that connects ``said`` with the items after it."""
     end = len(said)
+    far = end > _LONGEST_NOUN and _LEADS.isdisjoint(said[-_LONGEST_NOUN - 1 :])
+    if far and grammar.words is default_words():
+        return None
     if (
         said[-1:] == [")"] and "(" in said[-5:] and ITEM not in said[-5:]
     ):  # "on top of (the new) #3"
@@ -85,10 +91,13 @@ def is_whole(said: Sequence[str], rest: Sequence[str], phrase: Phrase) -> bool:
 
 def _ending(said: Sequence[str], end: int, grammar: Grammar) -> Phrase | None:
     """The longest phrase that ends at ``end``. A label must be followed by a sign, or begin the sentence."""
-    if not end or (said[end - 1] not in _LAST and grammar.words is default_words()):
+    usual = grammar.words is default_words()
+    if not end or (usual and said[end - 1] not in _LAST):
         return None
     pointed = not POINTERS.isdisjoint(said[end:])
     for begin in range(max(0, end - LONGEST), end):
+        if usual and said[begin] not in _FIRST:
+            continue
         phrase = " ".join(said[begin:end])
         word = known(phrase, grammar)
         if word is None and (pointed or begin == 0):
@@ -102,7 +111,9 @@ def _ending(said: Sequence[str], end: int, grammar: Grammar) -> Phrase | None:
 
 def _over_noun(said: Sequence[str]) -> Phrase | None:
     """The phrase before the thing that the items are about: ``needs the new buckets from #3``."""
-    if not said or said[-1] in NO_NOUN or not TALK.isdisjoint(said[-3:]):
+    if _LAST.isdisjoint(said[-_LONGEST_NOUN - 1 : -1]):
+        return None
+    if said[-1] in NO_NOUN or not TALK.isdisjoint(said[-3:]):
         return None
     for end in range(len(said) - 1, max(0, len(said) - _LONGEST_NOUN - 1), -1):
         if said[end] in NOT or said[end] in (ITEM, "to", "merged", "see", "voir", "cf"):

@@ -32,14 +32,18 @@ class Subject(Enum):
 
 def clause_of(said: Sequence[str], ends: frozenset[str] = SOFT_ENDS) -> Sequence[str]:
     """The words after the last comma, bracket or conjunction."""
+    if ends.isdisjoint(said):
+        return said
     begin = len(said)
-    while begin and said[begin - 1] not in ends:
+    while said[begin - 1] not in ends:
         begin -= 1
     return said[begin:]
 
 
 def subject_of(said: Sequence[str], *, told: bool = False) -> Subject:
     """``said``: the sentence up to its verb. ``told``: it has already stated a relation of this item."""
+    if not said:
+        return Subject.NAMED
     clause = clause_of(said)
     earlier = said[: len(said) - len(clause)]
     if not is_this(clause) or (clause and earlier and _follows_a_quote(earlier, clause)):

@@ -2,7 +2,7 @@
 
 import re
 import unicodedata
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Sequence
 from enum import Enum
 
 from bot.frozen import dataclass
@@ -46,20 +46,24 @@ def tokens(text: str, items: Sequence[Token] = (), breaks: Container[int] = ()) 
     found: list[Token] = []
     at = 0
     for item in items:
-        found += (*_spelled(text, at, item.begin, breaks), item)
+        _spell(found, text, (at, item.begin), breaks)
+        found.append(item)
         at = max(at, item.end)
-    return [*found, *_spelled(text, at, len(text), breaks)]
+    _spell(found, text, (at, len(text)), breaks)
+    return found
 
 
-def _spelled(text: str, begin: int, end: int, breaks: Container[int]) -> Iterator[Token]:
-    for match in _TOKEN.finditer(text, begin, end):
-        start, word = match.start(), match[0]
+def _spell(found: list[Token], text: str, span: tuple[int, int], breaks: Container[int]) -> None:
+    for match in _TOKEN.finditer(text, *span):
+        word, (start, end) = match[0], match.span()
         if start in breaks:
-            yield Token(NEW_LINE, start, match.end())
+            found.append(Token(NEW_LINE, start, end))
+        elif word.isascii() and word.isalnum():
+            found.append(Token(word.lower(), start, end))
         elif word in _SILENT or _is_emoji(word) or (word in _JOINING and _parts(text, start)):
             continue
         elif bare := word if word.isascii() else _plain(word):
-            yield Token(bare.casefold(), start, match.end())
+            found.append(Token(bare.casefold(), start, end))
 
 
 def _is_emoji(word: str) -> bool:

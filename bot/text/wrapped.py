@@ -55,7 +55,7 @@ def unwrapped(all_named: Sequence[Named], source: str, grammar: Grammar) -> list
 def _is_wrapped(above: Sequence[Named], below: Named, source: str, grammar: Grammar) -> bool:
     """Whether a phrase that begins in the last line of ``above`` has the first items of ``below`` as its object."""
     line = above[-1].line
-    if not _follows(line, below.line, source) or not line.text[-1].isalpha():
+    if not line.text[-1].isalpha() or not _follows(line, below.line, source):
         return False
     if folded(line.text[-_NEAR:]).rpartition(" ")[2] not in _WORDS:
         return False
