@@ -51,7 +51,7 @@ def _long(line: Callable[[int], str]) -> str:
 
 def _read(text: str) -> None:
     document = read(text)
-    find_links(document, _GRAMMAR)
+    read_links(document, _GRAMMAR, description=True)
     parse(document, _GRAMMAR)
 
 

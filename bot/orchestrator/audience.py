@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import cache, partial
 from typing import Generic, TypeVar
 
+from bot.orchestrator.name_lookup import is_ours
 from bot.orchestrator.upstream import is_upstream
 from bot.record.fact import PlanEntry
 from bot.record.inbound import RepositorySnapshot
@@ -142,7 +143,11 @@ class Audience:
         """Its name, with the owner if that is another one than here. Only where :meth:`may_name`."""
         self.named.add(repo)
         name = self.state.repositories[repo].snapshot.name
-        away = self.where is not None and self.where.name.owner.casefold() != name.owner.casefold()
+        if self.where is not None:
+            away = self.where.name.owner.casefold() != name.owner.casefold()
+        else:
+            unserved = self.state.repositories[repo].installation is None
+            away = unserved and not is_ours(name, None, self.state)
         return Markdown(str(name) if away else name.name)
 
     def title(self, item: IssueId) -> Markdown:

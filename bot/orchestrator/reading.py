@@ -36,12 +36,26 @@ def parsed(look: Look, contents: Mapping[TextId, str]) -> Looked:
         found = reading_of(
             contents[text], look.grammar, plan=text in look.plans, description=text in look.bodies
         )
-        readings[text] = _of_bot(found, pull=text in look.pulls) if text in look.mute else found
+        readings[text] = (
+            _of_bot(found, contents[text], pull=text in look.pulls) if text in look.mute else found
+        )
     return Looked(contents, readings, look)
 
 
-def _of_bot(reading: Reading, *, pull: bool) -> Reading:
-    claims = (one for one in reading.claims if pull and (one.waits or one.closes))
+def pasted(description: str) -> range:
+    """The folded part of a bot's description: release notes of other projects, or logs."""
+    first = description.find("<details")
+    last = description.rfind("</details>", first)
+    return range(0) if first < 0 else range(first, last if last > 0 else len(description))
+
+
+def _of_bot(reading: Reading, content: str, *, pull: bool) -> Reading:
+    notes = pasted(content)
+    claims = (
+        one
+        for one in reading.claims
+        if pull and (one.waits or one.closes) and one.start not in notes
+    )
     return Reading(tuple(claims), outline=reading.outline)
 
 

@@ -5,7 +5,7 @@ nothing that the readers of a thread may not read: no name, no number, no gap.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import fields, is_dataclass
+from dataclasses import fields, is_dataclass, replace
 from functools import cache, partial
 from typing import Any
 
@@ -15,6 +15,7 @@ from bot.orchestrator.audience import Audience, Wording, other_end
 from bot.orchestrator.guesses import guesses
 from bot.orchestrator.name_suggestion import nearest
 from bot.orchestrator.reply_limit import REPLY_BUDGET
+from bot.orchestrator.unresolved import Cause, unresolved
 from bot.orchestrator.wording import (
     TEXTS,
     cut,
@@ -160,7 +161,7 @@ def _status(said: StatusShown, audience: Audience) -> str:
         state=say.state(value=known.state.value) if known else "",
         work=_standing(item, audience) if known else "",
     )
-    mentions = _unconfirmed(item, audience)
+    mentions = "\n\n".join(filter(None, (_unfound(item, audience), _unconfirmed(item, audience))))
     if known is None and not links and not mentions:
         return say.unknown(name=audience.name(item))
     if not links:
@@ -189,6 +190,16 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
     known = audience.state.items.get(other)
     state = f" · {TEXTS[audience.language].state(value=known.state.value)}" if known else ""
     return f"- {phrase(item, link, audience)}{audience.title(other)}{state}"
+
+
+def _unfound(item: IssueId, audience: Audience) -> str:
+    """What its texts say that it depends on, and what its own readers cannot find."""
+    home = audience.state.repositories[item.repo].snapshot
+    found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
+    said = [
+        one.words for one in found if one.words and not one.inverse and one.cause is not Cause.LATE
+    ]
+    return TEXTS[audience.language].unfound(count=len(said)) if said else ""
 
 
 def _guesses(item: IssueId, links: list[Link], audience: Audience) -> str:

@@ -63,3 +63,8 @@ def repositories_of(agent: Agent, state: State) -> set[RepoId]:
     if not agent.repositories:
         return {*state.repositories}
     return {home.snapshot.id for home in map(state.meant, agent.repositories) if home}
+
+
+def is_mute(author: Actor, repo: RepoId, state: State) -> bool:
+    """Whether it is a bot, and no registered agent there."""
+    return author.bot and not bot_works_in(author, repo, state)

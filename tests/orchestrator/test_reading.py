@@ -13,9 +13,9 @@ from bot.text.relations import grammar
 from bot.vocabulary import TextId
 
 WORDS = [
-    *("Depends on", "Closes", "12", "GH12", "ecos", "help", "WAZAA", "http:", "www.x.y", "issues"),
-    *("`", "```", "*", "> ", "- ", "1. ", "|", "[", "](", ")", "<details>", "\n", "\n\n", "    "),
-    *("\u200b", "\uff03", "\uff0f", "\u00a0", "~~~", "!", "_", ":", "<!--", "-->", "\t", "\r\n"),
+    *("Depends on", "Closes", "12", "GH12", "ecos", "help", "WAZAA", "www.x.y", "issues"),
+    *("`", "```", "*", "> ", "- ", "1. ", "[", "](", ")", "<details>", "\n", "\n\n", "    "),
+    *("\u200b", "\uff03", "\uff0f", "\u00a0", "~~~", "!", "_", "<!--", "-->", "\t", "\r\n"),
 ]
 
 
@@ -31,7 +31,10 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
     assert (find_links(document, words), parse(document, words)) == ((), ())
 
 
-@pytest.mark.parametrize("text", ["see #12", "GH-12", "gh-12", "/ecos help", "@ecos help", "a/b#1"])
+@pytest.mark.parametrize(
+    "text",
+    ["see #12", "GH-12", "gh-12", "/ecos help", "@ecos help", "a/b#1", "Depends-On: the parser"],
+)
 def test_a_sign_of_one_has_the_text_parsed(text: str) -> None:
     name = TextId("a")
     looked = reading.read(Look((name,), ((name, None),), grammar()), {name: text}.get)

@@ -73,7 +73,7 @@ def test_every_noun_comes_back_as_it_was(noun: type, data: st.DataObject) -> Non
 
 
 def test_every_kind_has_a_golden_file() -> None:
-    there = {file.name.split(".")[0] for file in GOLDEN.glob("*.json")}
+    there = {file.stem for file in GOLDEN.glob("*.json") if "." not in file.stem}
     if os.environ.get("REWRITE"):
         for noun in NOUNS:
             if (kind := codec.kind_of(noun)) not in there:

@@ -30,7 +30,7 @@ acts:
 
 class Gate(Office):
     def __init__(self, **keys: Any) -> None:
-        settings = replace(policy(checks="gate", **keys), agents=AGENTS)
+        settings = replace(policy(checks="gate", **keys), agents=AGENTS[:1])
         super().__init__(settings, store=village_store(STORY))
 
     def pull(self, body: str = "", by: str = "anna", repo: str = "WAZAA", **more: Any) -> str:

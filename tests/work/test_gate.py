@@ -91,7 +91,7 @@ def test_whatever_a_description_says_a_gate_passes_only_if_all_is_resolved_and_d
         gate.does(acts.CloseIssue, "anna", item, False)
     gate.merge("far/lib#1")
     author = dice.choice(("anna", "stranger", "renobot"))
-    pull, seen = gate.pull(by=author, fork=author == "stranger"), set()
+    pull, seen = gate.pull(by=author, fork=author != "anna"), set()
     for nth in range(40):
         text, free = description(dice)
         gate.rewrite(author, pull, text)
@@ -127,7 +127,7 @@ def test_a_hidden_repository_and_a_missing_one_get_the_same_words() -> None:
     gate = Gate()
     for hidden, missing in (("gerivdb/Vault", "gerivdb/Vxyzw"), ("far/secret", "far/absent")):
         first, second = (gate.summary(gate.pull(f"Needs {one}#7")) for one in (hidden, missing))
-        assert "names no issue" in first
+        assert "name nothing" in first
         assert first.replace(hidden, missing) == second
 
 
@@ -196,3 +196,20 @@ def test_it_waits_for_an_issue_that_it_closes_only_if_somebody_else_says_so() ->
     assert not gate.passes(gate.pull("Closes #31\n\nDepends on #31", base="lower"))
     gate.says("anna", pull, "/ecos link #31 as depends-on")
     assert not gate.passes(pull)
+
+
+def test_release_notes_in_the_description_of_a_bot_state_nothing() -> None:
+    gate = Gate(close_issues=True)
+    notes = "<details><summary>left-pad</summary>\n\n- Fixes FLUENCE#20\n- Depends on #20 and #4711\n\n</details>\n\n"
+    assert not gate.passes(gate.pull(f"{notes}Depends-On: #20", "renobot", "FLUENCE", fork=True))
+    pull = gate.pull(notes, "renobot", "FLUENCE", fork=True)
+    assert gate.passes(pull), gate.summary(pull)
+    gate.merge(pull)
+    assert gate.is_open("FLUENCE#20")
+
+
+def test_status_says_that_a_blocker_is_not_found() -> None:
+    gate = Gate()
+    issue = gate.open("anna", "WAZAA", "Strap", "Blocked by FLUENSE#20")
+    gate.says("anna", issue, "/ecos status")
+    assert "1 dependency in its texts names nothing" in gate.said(issue)[-1]

@@ -58,7 +58,7 @@ def test_it_closes_for_the_description_at_the_merge_but_no_plan() -> None:
         by="stranger",
         fork=True,
     )
-    assert "FLUENCE" not in gate.summary(pull)
+    assert "**At the merge, ecos closes** [FLUENCE" in gate.summary(pull)
     assert gate.summary(pull).count("ecos closes no master issue") == 2
 
     gate.act(acts.MergePull("anna", place(pull).repo, place(pull).number))

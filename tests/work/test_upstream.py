@@ -51,7 +51,7 @@ def test_an_outsider_adds_few() -> None:
     text = "Depends-On: " + ", ".join(f"far/lib#{number}" for number in range(2, 31))
     pull = gate.pull(text, by="stranger", fork=True)
     assert len([*upstream.followed(gate.state)]) == upstream.OUTSIDERS_PER_TEXT
-    assert "one more than ecos follows" in gate.summary(pull)
+    assert "over the limit of upstream items" in gate.summary(pull)
     gate.pull(text)
     assert len([*upstream.followed(gate.state)]) == upstream.OUTSIDERS_PER_TEXT + upstream.PER_TEXT
 

@@ -17,7 +17,8 @@ from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.changes import Changes
 from bot.orchestrator.incoming_text import is_imported
 from bot.orchestrator.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.situation import Look, Situation
+from bot.orchestrator.reading import pasted
+from bot.orchestrator.situation import SILENT, Look, Situation
 from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Action, Reply
 from bot.record.detail import Detail
@@ -26,6 +27,7 @@ from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.message import Message
 from bot.state import window
+from bot.state.agents import is_mute
 from bot.state.branches import BRANCHES
 from bot.state.claims import closed_by, is_promised
 from bot.state.keys import item_key
@@ -156,10 +158,14 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     if not homes:
         return (), ()
     grammar = name_lookup.grammar_of(state, asked.app, where)
-    reading = (
-        await asking.look(Look((body,), ((body, None),), grammar, bodies=(body,)))
-    ).readings.get(body)
-    claims = [one for one in in_pull_request(reading.claims if reading else ()) if one.closes]
+    looked = await asking.look(Look((body,), ((body, None),), grammar, bodies=(body,)))
+    notes = (
+        pasted(looked.contents.get(body, ""))
+        if is_mute(merge.item.author, merge.item.id.repo, state)
+        else ()
+    )
+    said = in_pull_request(looked.readings.get(body, SILENT).claims)
+    claims = [one for one in said if one.closes and one.start not in notes]
     found = ((name_lookup.look_up(one.mention, where, state), one) for one in claims)
     named = [
         (one[1], claim.known_to_github) for one, claim in found if one and one[1].repo in homes

@@ -2,10 +2,10 @@
 
 from collections.abc import Collection, Iterator
 
-from bot.features.checks.unresolved import Unresolved, unresolved
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.guesses import guesses
+from bot.orchestrator.unresolved import Unresolved, unresolved
 from bot.record.link import Link
 from bot.state.branches import based_on
 from bot.state.circles import Path, circle_through
@@ -41,6 +41,7 @@ class Findings:
 
     The rest holds nothing up. ``guessed``: dependencies that words may mean. ``based_on``: the open pull requests from
     its base branch. ``left_open``: the issues that it says it closes, and that its merge will not close.
+    ``closed``: those that ecos will close.
     """
 
     item: IssueId
@@ -53,6 +54,7 @@ class Findings:
     guessed: tuple[tuple[Link, Proof], ...] = ()
     based_on: tuple[IssueId, ...] = ()
     left_open: tuple[tuple[IssueId, Closer], ...] = ()
+    closed: tuple[IssueId, ...] = ()
     circle: Path | None = None
     waiver: Waiver | None = None
 
@@ -81,6 +83,7 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
     left = [one for one in needed if not one.done]
     waived = tuple(one for one in left if one.waived)
     unread = tuple(unresolved(item, audience))
+    closers = closings(item, audience.work).items()
     stated = {one.item for one in needed}
     return Findings(
         item,
@@ -94,7 +97,8 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
         ),
         guessed=tuple(one for one in _guessed(item, audience) if one[0].target not in stated),
         based_on=tuple(one for one in based_on(item, state) if one not in stated),
-        left_open=tuple(one for one in closings(item, audience.work).items() if not one[1].closes),
+        left_open=tuple(one for one in closers if not one[1].closes),
+        closed=tuple(issue for issue, by in closers if by is Closer.ECOS),
         circle=_circle(item, left, audience),
         waiver=waiver,
     )

@@ -4,10 +4,10 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
 from bot.features.checks.findings import Dependency, Findings
-from bot.features.checks.unresolved import Cause, Unresolved
 from bot.github.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.name_suggestion import nearest
+from bot.orchestrator.unresolved import Cause, Unresolved
 from bot.orchestrator.upstream import is_upstream
 from bot.orchestrator.wording import minute
 from bot.record.link import Link
@@ -112,6 +112,9 @@ def _about(one: Findings, audience: Audience) -> str:
             lambda row: _left_open(*row, one.item, audience),
             say,
         ),
+        say.closed(names=Markdown(", ").join(map(audience.name, one.closed[:ROWS])))
+        if one.closed
+        else "",
         _needed_by(one, audience),
     )
     return "\n\n".join(part for part in parts if part) or str(say.free(any=False))

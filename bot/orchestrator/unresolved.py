@@ -1,4 +1,4 @@
-"""The dependencies that a pull request's texts state and that lead to no link. Pure.
+"""The dependencies that an item's texts state and that lead to no link. Pure.
 
 The texts are read here again, so that nothing between reading and linking can let a pull request merge too early.
 """
@@ -10,7 +10,9 @@ from enum import StrEnum
 from bot.frozen import dataclass
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
+from bot.orchestrator.reading import pasted
 from bot.record.link import Link, Origin
+from bot.state.agents import is_mute
 from bot.state.model import State
 from bot.text.links import read_links
 from bot.text.mentions import Mention
@@ -105,11 +107,18 @@ def _in_text(
             cause = _cause(mention, origin, audience)
             if cause is not None and (claim.waits or cause is Cause.UNKNOWN):
                 found.append((mention.start, mention.end, cause, None, claim.inverse))
-    for start, end, cause, meant, inverse in sorted({one[0]: one for one in found}.values()):
+    author = audience.state.items[origin.item].author
+    notes = (
+        pasted(source)
+        if not origin.comment and is_mute(author, origin.item.repo, audience.state)
+        else ()
+    )
+    own = {one[0]: one for one in found if one[0] not in notes}
+    for start, end, cause, meant, inverse in sorted(own.values()):
         yield Unresolved(
             origin, source.count("\n", 0, start) + 1, source[start:end], cause, meant, inverse
         )
-    if _states_more(source, document.read_to, grammar):
+    if document.read_to not in notes and _states_more(source, document.read_to, grammar):
         yield Unresolved(origin, source.count("\n", 0, document.read_to) + 1, "", Cause.CUT)
 
 
