@@ -4,7 +4,6 @@ A *statement* of a sentence, a label, a heading or a table is a typed link. Ever
 *guess* if its words may mean more. There must never be a typed link that nobody meant.
 """
 
-import re
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import groupby
@@ -12,6 +11,7 @@ from itertools import groupby
 from bot.frozen import dataclass, replace
 from bot.text.above import Above, Over
 from bot.text.clauses import Stated
+from bot.text.closing import as_pull_request, has_keyword, must_be_meant
 from bot.text.document import Block, Document, Line
 from bot.text.groups import Group, Named, named
 from bot.text.lookalikes import Likeness
@@ -31,21 +31,14 @@ from bot.vocabulary import Relation
 EVIDENCE_LIMIT = 120
 """Code points of the words that prove a claim, at most."""
 
-_KEYWORD = re.compile(
-    r"(?<![\w-])(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?)\s*:?\s*\Z", re.IGNORECASE
-)
-"""GitHub's own closing keywords.
-
-https://docs.github.com/issues/tracking-your-work-with-issues/using-issues/linking-a-pull-request-to-an-issue
-"""
-
 
 @dataclass(frozen=True, slots=True)
 class Claim:
     """``source[start:end]`` are the words that state it: label and item if they are near, else the item alone.
 
     ``keyword``: GitHub's closing keyword is right before the item, which counts in a pull request's description
-    whatever the sentence says. ``listed``: another item is between it and its keyword, so it is not closed there.
+    whatever the sentence says; before a short name only if the sentence states it.
+    ``listed``: another item is between it and its keyword, so it is not closed there.
     ``guess``: what the words may mean, if they only relate. ``either``: dependencies with the same number are
     alternatives, as in ``#3 or #4``; 0 for all others.
     """
@@ -248,8 +241,12 @@ def _of_line(
     one: Named, labels: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
 ) -> Iterator[Claim | Unread]:
     if one.groups:
-        for group, said in zip(one.groups, told(one, labels, over, source, grammar), strict=True):
-            yield from _of_group(one.line, group, said)
+        plain = in_pull = [*told(one, labels, over, source, grammar)]
+        short = over is None and any(must_be_meant(one.line.text, group) for group in one.groups)
+        if short and (respelt := as_pull_request(one)) != one:
+            in_pull = [*told(respelt, labels, over, source, grammar)]
+        for group, said, there in zip(one.groups, plain, in_pull, strict=True):
+            yield from _of_group(one.line, group, said, closes=there.closes)
     if not labels or (over is not None and over.word is None):
         return
     begins = [group.begin for group in one.groups]
@@ -262,7 +259,10 @@ def _of_line(
                 yield Unread(*one.line.span(label.begin, label.end), shaped=False, meant=meant)
 
 
-def _of_group(line: Line, group: Group, said: Told) -> Iterator[Claim | Unread]:
+def _of_group(
+    line: Line, group: Group, said: Told, *, closes: bool = False
+) -> Iterator[Claim | Unread]:
+    """``closes``: in a pull request, the words state that it closes them."""
     found = said.stated
     waits = found is not None and found.sure and found.word == NEEDS
     either = 0
@@ -270,7 +270,11 @@ def _of_group(line: Line, group: Group, said: Told) -> Iterator[Claim | Unread]:
         either = said.either or line.span(group.begin, group.begin + 1)[0] + 1
     elif waits and len(group.members) == 1:
         either = said.either
-    closing = group.names and _KEYWORD.search(line.text, max(0, group.begin - 20), group.begin)
+    closing = (
+        group.names
+        and has_keyword(line.text, group)
+        and (closes or not must_be_meant(line.text, group))
+    )
     for place, one in enumerate(group.members):
         if isinstance(one, Sighting):
             claim = _claim(line, one, found, either)

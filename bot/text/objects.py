@@ -39,6 +39,7 @@ _LEADS = _LAST | FILLERS | SOFT_ENDS | {")"}
 _NEEDS_NO_NOUN = (Relation.CLOSES, Relation.DUPLICATES, Relation.RELATES)
 _NO_NOUN_BEHIND = COMMON | VERBS | SOFT_ENDS | words("branch branche fix work until being landing")
 _PARTLY = words("partly partially partiellement part partie")
+_ALMOST = words("partly partially mostly almost nearly half presque")
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +84,10 @@ def is_whole(said: Sequence[str], rest: Sequence[str], phrase: Phrase) -> bool:
     """Whether the items are meant, and no part or property: ``#3 task 2``, ``the #3 checkout``, ``#3 only partly``."""
     if len(rest) > 1 and rest[0] in PIECES and rest[1].isdigit():
         return False
-    if phrase.word.relation is Relation.CLOSES and not _PARTLY.isdisjoint(clause_of(rest[3::-1])):
+    if phrase.word.relation is Relation.CLOSES and not (
+        _PARTLY.isdisjoint(clause_of(rest[3::-1]))
+        and _ALMOST.isdisjoint(clause_of(said[: phrase.begin]))
+    ):
         return False
     qualifies = bool(rest) and rest[0].isalpha() and rest[0] not in _NO_NOUN_BEHIND
     return not (qualifies and said[-1] in ARTICLES)
@@ -133,7 +137,9 @@ def _over_noun(said: Sequence[str]) -> Phrase | None:
 
 
 def _is_its_end(noun: Sequence[str]) -> bool:
-    """``the merge of #3``, ``la livraison de #3``."""
+    """``the merge of #3``, ``la livraison de #3``, ``the fix #3``."""
+    if len(noun) == 2:
+        return noun[0] in ARTICLES and noun[1] == "fix"
     return len(noun) == 3 and noun[0] in ARTICLES and noun[1] in ENDINGS and noun[2] in ("of", "de")
 
 

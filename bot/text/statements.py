@@ -10,11 +10,13 @@ from bot.text.clauses import Stated, stated
 from bot.text.groups import Group, Named
 from bot.text.lookalikes import Likeness
 from bot.text.phrases import NEEDED, NEEDS
-from bot.text.relations import Grammar
+from bot.text.relations import Grammar, RelationWord
 from bot.text.roles import Role, role_at
 from bot.text.trailers import Trailer
 from bot.text.word_lists import ITEM_KINDS, NOT, OTHERWISE
+from bot.vocabulary import Relation
 
+_CLOSES = RelationWord(Relation.CLOSES)
 _LONGEST_NAME = 14
 """Words of an entry before its item, at most."""
 _EACH = re.compile(
@@ -48,6 +50,10 @@ class Told:
     either: int = 0
     waiting: bool = False
 
+    @property
+    def closes(self) -> bool:
+        return self.stated is not None and self.stated.sure and self.stated.word == _CLOSES
+
 
 def told(
     named: Named, trailers: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
@@ -61,7 +67,9 @@ def told(
             nth += 1
         trailer = trailers[nth] if nth < len(trailers) else None
         remark = bool(reached) and _OPENED.match(text, reached, group.begin) is not None
-        found = Told(None if form and said is not None and said.begin else said)
+        found = Told(
+            None if form and said is not None and (said.begin or said.word == _CLOSES) else said
+        )
         if over is not None and not reached:
             found = _in_entry(found, named, over, grammar)
         label = trailer if trailer and trailer.begin <= group.begin and not remark else None

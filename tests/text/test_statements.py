@@ -2,7 +2,8 @@
 
 import pytest
 
-from tests.text.spelt import said
+from bot.text.links import find_links, in_pull_request
+from tests.text.spelt import GRAMMAR, said
 
 NEEDS, MAYBE = "depends-on #1", "depends-on? #1"
 STACK = "#3 depends-on, #2, depends-on #1"
@@ -30,8 +31,10 @@ STATEMENTS = {
     "This is a design sub-task for Epic #1.": "part-of #1",
     "This is sub-issue 2 of 5 for #1.": "part-of #1",
     "Parent roadmap: #1": "part-of #1",
+    "Depends on the fix gear#2": "depends-on gear#2",
 }
 GUESSES = {
+    "This almost solves #1": "closes? #1",
     "Based on the idea in #1": MAYBE,
     "Based on #1 by Ada": MAYBE,
     "Based on [a remark](https://github.com/o/gear/pull/1)": "depends-on? gear#1",
@@ -93,3 +96,38 @@ STACKS = {
 )
 def test_what_a_text_says(texts: dict[str, str]) -> None:
     assert {text: said(text) for text in texts} == texts
+
+
+CLOSED: dict[str, list[int]] = {
+    "Closes gear#1": [1],
+    "Fix gear#1": [1],
+    "Fixed: gear#1": [1],
+    "This PR fixes gear#1": [1],
+    "Adds x and fixes gear#1": [1],
+    "Closes gear#1, closes gear#2": [1, 2],
+    "Closes gear#1, gear#2": [1],
+    "This does not fix #1, nor fix o/gear#2": [1, 2],
+    "This does not fix gear#1": [],
+    "Partially fixes gear#9": [],
+    "Will fix gear#5 in a follow-up": [],
+    "Fix gear#5 later": [],
+    "To fix gear#5, more is needed": [],
+    "TODO: fix gear#5": [],
+    "- [ ] Fixes gear#5": [],
+    'Revert "Fixes gear#5"': [],
+    "This almost solves #5": [],
+    "Depends on the fix gear#2": [],
+}
+
+
+def test_a_keyword_overrides_its_sentence_only_where_github_closes() -> None:
+    claims = {text: find_links(text, GRAMMAR) for text in CLOSED}
+    closed = {
+        text: [one.mention.number for one in in_pull_request(found) if one.closes]
+        for text, found in claims.items()
+    }
+
+    assert closed == CLOSED
+    assert [
+        text for text in CLOSED if not CLOSED[text] and any(one.closes for one in claims[text])
+    ] == []
