@@ -60,7 +60,8 @@ class Above:
         if not nested:
             self._child = line.depth if line.depth and named.opens and named.names else None
         said = self._over(line, source, named=bool(named.groups))
-        return Over(None) if nested and said is None else said
+        said = Over(None) if nested and said is None else said
+        return said if said is None or said.word or _is_in_list(line, source) else None
 
     def _below(self, heading: Line, source: str, *, named: bool) -> None:
         level = source.count("#", whole_row(source, heading.start)[0], heading.start)
@@ -110,6 +111,11 @@ class Above:
             return None
         either = line.start + 1 if _ONE_OF.search(line.text) else 0
         return Over(word, not VAGUE.isdisjoint(said), either)
+
+
+def _is_in_list(line: Line, source: str) -> bool:
+    """Whether it has a list mark or is indented. To Markdown, a line right below an entry is in it even without."""
+    return whole_row(source, line.start)[0] < line.start or bool(_COUNTED.match(line.text))
 
 
 def _continued(heading: Over | None, line: Line) -> Over | None:

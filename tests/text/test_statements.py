@@ -68,6 +68,9 @@ MENTIONS = dict.fromkeys(
     "#1",
 )
 LISTS = {
+    "## CLI options\nAdds --foo.\n\nDepends-On: gear#7": "depends-on gear#7",
+    "## Alternatives\nNone considered.\n\nDepends-On: gaer#7": "<gaer#7>",
+    "Removed:\n- old flag\nDepends-On: #1": NEEDS,
     "## Dependencies\n\nWe wait until these are in:\n\n- [ ] #1": NEEDS,
     "## Dependencies\n\nFor context:\n\n- #1": "#1",
     "## Dependencies\n### Required\n- #1\n## Plan\n### Required\n- #2": f"{NEEDS}, #2",
