@@ -21,6 +21,7 @@ from bot.text.word_lists import (
     CONDITIONS,
     DENIED,
     ENDS,
+    FILLERS,
     NOT,
     ORDER,
     PAST,
@@ -43,6 +44,30 @@ _DUPLICATES = RelationWord(Relation.DUPLICATES)
 _COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
 _REBASED = frozenset(("rebased", "rebasing"))
 _PROPOSED = frozenset(("can", "should", "to"))
+_BEFORE_OBJECT = frozenset(
+    (
+        "to",
+        "from",
+        "of",
+        "as",
+        "for",
+        "like",
+        "after",
+        "up",
+        "followup",
+        "follows",
+        "continues",
+        "extends",
+        "replaces",
+        "supersedes",
+        "reverts",
+        "de",
+        "a",
+        "comme",
+    )
+)
+_OF_A_SUBJECT = (VERBS - {"of", "by", "a"}) | {":", "which", "that", "qui"}
+"""After an item, they show that the sentence goes on about it."""
 _NOT_NOW = UNSURE | PAST | DENIED
 _CLOSING_QUOTE = {'"': '"', "“": "”", "«": "»"}
 
@@ -122,13 +147,14 @@ def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
     said, rest = sentence.said, sentence.rest
     clause = clause_of(said[: phrase.begin])
     other = constructions.is_of_another(said[: phrase.begin - len(clause)], clause)
-    if other or _is_denied(clause) or constructions.is_over(rest):
+    passed = phrase.word == NEEDS and not clause and _follows_an_object(said[: phrase.begin])
+    if (other and not passed) or _is_denied(clause) or constructions.is_over(rest):
         return False
     if said[phrase.begin : phrase.end] == ["use"] and {"please"}.issuperset(clause):
         return False  # "Use #3 for questions"
     if _lists_parts(said, phrase):
         return True
-    if ITEM in said and not sentence.told and (not clause or clause[0] == "it"):
+    if ITEM in said and not (sentence.told or passed) and (not clause or clause[0] == "it"):
         return False  # "#3 is late, blocked by #4", "For whoever takes #3: it needs #4"
     if clause:
         return ITEM not in clause and "you" not in clause and "that one" not in " ".join(clause)
@@ -145,6 +171,8 @@ def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
         return False
     if _lists_parts(said, phrase):
         return True
+    if list(said[: phrase.begin][-2:]) == [ITEM, "("]:
+        return False  # "Follow-up of #3 (depends on #5)" may be said of either
     if not _REBASED.isdisjoint(clause_of(said)):
         return False  # it tells what was done, as often after the other was merged as before
     if said[: phrase.end] == ["as", "part", "of"] and SELF.isdisjoint(rest):
@@ -157,6 +185,15 @@ def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
     if sentence.continues and not phrase.begin and not sentence.told:
         return False  # "Tighter warnings; solved by #3"
     return subject is Subject.NAMED and sentence.naming is Naming.PLAIN and not phrase.described
+
+
+def _follows_an_object(said: Sequence[str]) -> bool:
+    """Whether the last item named is no subject: ``Split from #3,`` but not ``The fix for #3 is late,``."""
+    if ITEM not in said:
+        return False
+    at = len(said) - 1 - said[::-1].index(ITEM)
+    before = [word for word in clause_of(said[:at]) if word not in FILLERS]
+    return not _BEFORE_OBJECT.isdisjoint(before[-1:]) and _OF_A_SUBJECT.isdisjoint(said[at:])
 
 
 def _is_a_thing(said: Sequence[str]) -> bool:

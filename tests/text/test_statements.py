@@ -31,9 +31,15 @@ STATEMENTS = {
     "This is a design sub-task for Epic #1.": "part-of #1",
     "This is sub-issue 2 of 5 for #1.": "part-of #1",
     "Parent roadmap: #1": "part-of #1",
+    "Follow-up to gear#8, depends on gear#7": "gear#8, depends-on gear#7",
+    "Split from #3, blocked by #1": f"#3, {NEEDS}",
+    "Same as #3 but depends on #1": f"#3, {NEEDS}",
+    "#3 is late, blocked by #4": "#3, #4",
+    "The fix for #3 is late, blocked by #4": "#3, #4",
     "Depends on the fix gear#2": "depends-on gear#2",
 }
 GUESSES = {
+    "Follow up of #3 (depends on #1)": f"#3, {MAYBE}",
     "This almost solves #1": "closes? #1",
     "Based on the idea in #1": MAYBE,
     "Based on #1 by Ada": MAYBE,
