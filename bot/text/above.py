@@ -45,6 +45,7 @@ class Above:
     _line: tuple[int, Over | None] | None = None
     """The depth of the line before a list, and what it says."""
     _end: int = -9
+    _depth: int = 0
     _outer: tuple[int, Over | None] = (0, None)
     """The level of the last heading that is about dependencies, and what it says."""
     _child: int | None = None
@@ -59,7 +60,7 @@ class Above:
         nested = self._child is not None and line.depth > self._child
         if not nested:
             self._child = line.depth if line.depth and named.opens and named.names else None
-        said = self._over(line, source, named=bool(named.groups))
+        said = self._over(named, source)
         said = Over(None) if nested and said is None else said
         return said if said is None or said.word or _is_in_list(line, source) else None
 
@@ -74,16 +75,18 @@ class Above:
             said = _continued(self._outer[1], heading)
         self._heading, self._line, self._child = said, None, None
 
-    def _over(self, line: Line, source: str, *, named: bool) -> Over | None:
+    def _over(self, named: Named, source: str) -> Over | None:
+        line = named.line
         if not line.text.strip(" \x02"):
             return None
         follows = source[max(0, self._end) : line.start] in ("\n", "\r\n") or _COUNTED.match(
             line.text
         )
-        self._end = line.end
+        follows = follows or (self._depth == line.depth and self._goes_on(named))
+        self._end, self._depth = line.end, line.depth
         if self._line is not None and line.depth <= self._line[0] and not follows:
             self._line = None
-        if named:
+        if named.groups:
             return self.label()
         said = self._label(line)
         if said is not None:
@@ -92,6 +95,14 @@ class Above:
             introduces = line.text.rstrip().endswith(":")
             self._line = (line.depth, _continued(self._heading, line)) if introduces else None
         return None
+
+    def _goes_on(self, named: Named) -> bool:
+        """Whether a paragraph is one more value of ``Depends on:``. It begins with items, and is no sentence."""
+        over = self.label()
+        if over is None or over.word != NEEDS or not named.opens:
+            return False
+        end = named.groups[0].end
+        return not named.line.text[end : end + 9].lstrip(" ,'’")[:1].isalpha()
 
     def label(self) -> Over | None:
         """What is said of the items of a table at this place."""

@@ -24,7 +24,7 @@ from bot.text.stacks import stacked
 from bot.text.statements import Told, told
 from bot.text.tables import Cell, noted, tables_of
 from bot.text.tasklists import unfenced
-from bot.text.trailers import Trailer, of_row, trailers
+from bot.text.trailers import Trailer, of_entries, of_row, trailers
 from bot.text.wrapped import unwrapped
 from bot.vocabulary import Relation
 
@@ -199,7 +199,7 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Clai
             yield from _of_tables(all_named, source, grammar, above.label())
             continue
         all_named = unwrapped(all_named, source, grammar)
-        stack = stacked(all_named, source)
+        stack, entries = stacked(all_named, source), dict(of_entries(all_named, source, grammar))
         for one in all_named:
             over = above.over(one, source)
             if one.line.start in stack:
@@ -209,6 +209,8 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Clai
                     )
             else:
                 labels = trailers(one.line, one.groups, source, grammar)
+                if not labels and one.line.start in entries:
+                    labels = [entries[one.line.start]]
                 yield from _of_line(one, labels, over, source, grammar)
 
 

@@ -31,6 +31,11 @@ _NOT_NEEDED = re.compile(
     re.IGNORECASE,
 )
 """After an entry's item: ``#3 (optional)``."""
+_AFTER_ALL = re.compile(
+    r"[\w/. ]{1,14}, ?|[^()]{1,40} (?:than|but|except|que|sauf) (?:for |on |pr )?", re.IGNORECASE
+)
+"""A value that begins like none, up to an item: ``N/A, #5``, ``no other PR than #5``."""
+_GOES_ON = re.compile(r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE)
 _OPENED = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
 _NOT = re.compile(
     r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
@@ -143,7 +148,11 @@ def _in_value(found: Told, group: Group, trailer: Trailer, text: str) -> Told:
     said = found.stated
     if said is not None and said.sure and said.word != NEEDS:
         return found
-    if trailer.none or _NOT.search(text, max(trailer.begin, group.begin - 20), group.begin):
+    none = trailer.none and not (
+        _AFTER_ALL.fullmatch(text, trailer.begin, group.begin)
+        and not _GOES_ON.match(text, group.end)
+    )
+    if none or _NOT.search(text, max(trailer.begin, group.begin - 20), group.begin):
         return Told(None)
     if trailer.vague and group.begin > trailer.begin:
         return found

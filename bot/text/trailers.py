@@ -5,10 +5,12 @@ Such a value is never passed over: a dependency that is silently none would let 
 
 import re
 from collections.abc import Iterator, Sequence
+from itertools import zip_longest
 
 from bot.frozen import dataclass
-from bot.text.document import Line
-from bot.text.groups import Group
+from bot.text.address import whole_row
+from bot.text.document import Block, Line
+from bot.text.groups import Group, Named
 from bot.text.misspelt import meant
 from bot.text.phrases import LABELS, NEEDED, NEEDS, PHRASES, VAGUE
 from bot.text.relations import Grammar, RelationWord, folded
@@ -24,6 +26,8 @@ _AROUND = re.compile(
     r"|(?:(?<!blocked)(?<!waiting) (?:prs?|pull requests?|issues?|tickets?))?(?:\(e?s\))?$"
 )
 _END = re.compile(r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]")
+_MARK = re.compile(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
+"""That of a list entry without a checkbox."""
 _BLANK = re.compile(r"[\s\x00\x02]*")
 _NONE = re.compile(
     r"""[\W_]*\Z | [\W_]{0,9} (?:
@@ -82,6 +86,23 @@ def of_row(
     match = _CELL.fullmatch(label.text)
     if match and _means(said := _bare(match["label"]), grammar) == NEEDS:
         yield _trailer(_masked(value.text, groups), 0, 0, len(value.text), said)
+
+
+def of_entries(
+    all_named: Sequence[Named], source: str, grammar: Grammar
+) -> Iterator[tuple[int, Trailer]]:
+    """The same as entries without an item below a label, each with the start of its line."""
+    label: Line | None = None
+    for one, following in zip_longest(all_named, all_named[1:]):
+        line = one.line
+        if label is None or line.depth <= label.depth:
+            opens = line.block is Block.HEADING or line.text.rstrip().endswith(":")
+            label = line if opens and any(of_row(line, line, (), grammar)) else None
+        elif line.depth == label.depth + 1 and not one.groups:
+            marked = _MARK.fullmatch(source, whole_row(source, line.start)[0], line.start)
+            if marked and (following is None or following.line.depth <= line.depth):
+                values = of_row(label, line, (), grammar)
+                yield from ((line.start, value) for value in values if not value.vague)
 
 
 def _bare(label: str) -> str:

@@ -86,6 +86,14 @@ VALUES = {
     "Depends-On: nothing but #1": "depends-on #1",
     "Removed: Depends on: the parser": "",
     "Needed-By: 2 reviews": "",
+    "Depends on:\n\ngear#7\n\ngear#8\n\n#9 is alike": "depends-on gear#7, depends-on gear#8, #9",
+    "Depends on:\n- the new auth service": "[the new auth service]",
+    "## Blocked by\n- the review\n- #1\n  - a reason": "depends-on #1, [the review]",
+    "Depends on:\n- Server\n  - #1\n- none\n- [x] the review": "depends-on #1",
+    "Dependencies:\n- numpy\n\nBased on:\n- an idea": "",
+    "Depends on: no other PR than #1": "depends-on #1",
+    "Depends on: N/A, #1": "depends-on #1",
+    "Depends on: none, #1 is merged": "#1",
 }
 WAITING = {
     "Needed-By: Vault#7": "<Vault#7> waits",
