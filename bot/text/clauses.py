@@ -123,7 +123,7 @@ def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
 def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> Stated | None:
     """``words``: those before the items, and the items."""
     said, rest = sentence.said, sentence.rest
-    if not CONDITIONS.isdisjoint(said) or _is_retracted(said):
+    if _is_conditional(said) or _is_retracted(said):
         return None
     phrase = phrase_before(said, grammar)
     ordered = sentence.naming not in _NO_ITEM or not (
@@ -211,6 +211,13 @@ def _is_denied(clause: Sequence[str]) -> bool:
     if not _NOT_NOW.isdisjoint(clause) or "peut etre" in " ".join(clause):
         return True
     return not NOT.isdisjoint(clause) and "que" not in clause  # "ne … que" is "only"
+
+
+def _is_conditional(said: Sequence[str]) -> bool:
+    """Not so what follows ``If you review this, note that``."""
+    if CONDITIONS.isdisjoint(said):
+        return False
+    return not CONDITIONS.isdisjoint(" ".join(said).rpartition(" note that ")[2].split())
 
 
 def _is_retracted(said: Sequence[str]) -> bool:

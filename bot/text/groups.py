@@ -17,7 +17,7 @@ Member = Sighting | Lookalike
 _REMARK = r"(?: ?[\u2300-\u2bff\U0001f300-\U0001faff]\ufe0f?)?(?:\s{0,9}\([^()]{0,200}\))?"
 """An emoji or words in brackets, after an item."""
 _AND = re.compile(
-    rf"{_REMARK}(?P<joint>–|[\s,;&+/\x00-]*(?:(?:and/or|et/ou|and|et|or|ou bien|ou|soit)\s+)?)"
+    rf"{_REMARK}(?P<joint>–|[\s,;&+/\x00-]*(?:(?:and/or|et/ou|as well as|ainsi que|and|et|or|ou bien|ou|soit)\s+)?)"
     r"(?:(?:also|on|by|for|de|par|pr|issue|the)\s+){0,2}",
     re.IGNORECASE,
 )
@@ -41,6 +41,8 @@ _SUBJECT = re.compile(
     re.IGNORECASE,
 )
 """A verb after an item, in the singular."""
+_WILL_FAIL = re.compile(r"\s(?:will|would|won['’]t|breaks|fails)\b", re.IGNORECASE)
+"""After the second item of ``needs #3, or #4 will break``."""
 _INSIDE = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]{0,200})?#[a-z])")
 """The address of a comment or a file in an item."""
 _BY_NAME = re.compile(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
@@ -104,7 +106,11 @@ def _is_spoken(line: Line, source: str, grammar: Grammar) -> bool:
 
 def _parted(members: list[Member], text: str) -> list[list[Member]]:
     """Two lists if the last item is the subject of what follows: ``blocked by #3, and #4 has the details``."""
-    if len(members) > 1 and _SUBJECT.match(text, members[-1].end):
+    last = members[-1]
+    otherwise = len(members) > 1 and _OR.search(text, members[-2].end, last.begin)
+    if (len(members) > 1 and _SUBJECT.match(text, last.end)) or (
+        otherwise and _WILL_FAIL.match(text, last.end)
+    ):
         return [members[:-1], members[-1:]]
     return [members]
 

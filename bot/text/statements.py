@@ -20,7 +20,7 @@ _CLOSES = RelationWord(Relation.CLOSES)
 _LONGEST_NAME = 14
 """Words of an entry before its item, at most."""
 _EACH = re.compile(
-    r"\s*(?:(?:for|pour|[:—–])\s[^.;#()]{1,60}|\([^()]{1,60}\))[,;&\s]\s*(?:(?:and|et)\s+)?"
+    r"\s*(?:(?:for|pour|[:—–-])\s[^.;#()]{1,60}|\([^()]{1,60}\))[,;&\s]\s*(?:(?:and|et)\s+)?"
     r"|,? (?:and|et) (?:on |by |de )?(?:either|one of|soit) ",
     re.IGNORECASE,
 )
@@ -72,9 +72,7 @@ def told(
             nth += 1
         trailer = trailers[nth] if nth < len(trailers) else None
         remark = bool(reached) and _OPENED.match(text, reached, group.begin) is not None
-        found = Told(
-            None if form and said is not None and (said.begin or said.word == _CLOSES) else said
-        )
+        found = Told(None if form and said is not None and not _holds_unticked(said) else said)
         if over is not None and not reached:
             found = _in_entry(found, named, over, grammar)
         label = trailer if trailer and trailer.begin <= group.begin and not remark else None
@@ -97,6 +95,11 @@ def _is_waiting(found: Told, label: Trailer, over: Over | None) -> bool:
     if label.none or (over is not None and over.word is None):
         return False
     return found.stated is None or not found.stated.sure or found.stated.word == NEEDED
+
+
+def _holds_unticked(said: Stated) -> bool:
+    """An empty checkbox may be a row of a form that does not apply, or something that is still to do."""
+    return said.word == NEEDS or not (said.begin or said.word == _CLOSES)
 
 
 def _weakened(found: Told, over: Over | None) -> Told:
@@ -164,6 +167,6 @@ def _least(*, vague: bool) -> Likeness:
 
 
 def _is_unticked(named: Named, source: str) -> bool:
-    """Whether the line follows an empty checkbox, as in a form: then it does not apply."""
+    """Whether the line follows an empty checkbox."""
     start, _ = whole_row(source, named.line.start)
     return source[start : named.line.start].rstrip().endswith("[ ]")

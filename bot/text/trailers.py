@@ -112,6 +112,8 @@ def _bare(label: str) -> str:
 def _means(said: str, grammar: Grammar) -> RelationWord | None:
     if said.startswith(("blocked pr", "blocked issue")):
         return None  # it names what waits
+    if said == "depends":
+        return NEEDS  # only as a whole label, unlike "it depends:"
     return grammar.words.get(said) or PHRASES.get(said) or LABELS.get(said) or meant(said)
 
 
