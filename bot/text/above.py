@@ -121,7 +121,7 @@ class Above:
         if word is None or word.relation is Relation.CLOSES:
             return None
         either = line.start + 1 if _ONE_OF.search(line.text) else 0
-        return Over(word, not VAGUE.isdisjoint(said), either)
+        return Over(word, line.folded or not VAGUE.isdisjoint(said), either)
 
 
 def _is_in_list(line: Line, source: str) -> bool:

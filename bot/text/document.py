@@ -68,6 +68,8 @@ class Line:
     """Where each piece begins in ``text``; strictly increasing."""
     text: str
     """The pieces' texts, joined."""
+    folded: bool = False
+    """Whether it is inside ``<details>``."""
 
     def span(self, begin: int, end: int) -> tuple[int, int]:
         """Offsets into the source of ``text[begin:end]``, which must not be empty."""

@@ -21,10 +21,10 @@ from bot.text.phrases import NEEDS
 from bot.text.reader import read
 from bot.text.relations import Grammar, RelationWord
 from bot.text.stacks import stacked
-from bot.text.statements import Told, told
+from bot.text.statements import Told, is_unticked, told
 from bot.text.tables import Cell, noted, tables_of
 from bot.text.tasklists import unfenced
-from bot.text.trailers import Trailer, of_entries, of_row, trailers
+from bot.text.trailers import Trailer, of_entries, of_row, says_none, trailers
 from bot.text.wrapped import unwrapped
 from bot.vocabulary import Relation
 
@@ -257,8 +257,11 @@ def _of_line(
         if empty and not label.none and not label.inverse:
             number = f"#{one.line.text[label.begin : label.end]}"
             meant = number if read_reference(number, 0, grammar) else None
-            if meant or not label.vague:
-                yield Unread(*one.line.span(label.begin, label.end), shaped=False, meant=meant)
+            start, end = one.line.span(label.begin, label.end)
+            if meant or not (
+                label.vague or is_unticked(one, source) or says_none(source[start:end])
+            ):
+                yield Unread(start, end, shaped=False, meant=meant)
 
 
 def _of_group(

@@ -82,7 +82,7 @@ _STANDARDS = words(
     "LGPL LLVM MD MPEG MPL NIP NIST NODE OAUTH OWASP PEP PHP PKCS PYTHON RFC RIPEMD RS RSA SHA SHA2 SHA3 SHAKE "
     "SLIP SOC SP SSE SSL TLS UCS USB UTC UTF WCAG WIN WINDOWS X86"
 )
-"""Before a hyphen and a number they name a standard or a version, not a ticket."""
+"""Before a hyphen or ``#`` and a number they name a standard or a version, not a ticket."""
 _WORDS = COMMON | {word for one in (*PHRASES, *LABELS, *default_words()) for word in one.split()}
 
 
@@ -179,8 +179,8 @@ def _is_shaped(match: re.Match[str] | None, grammar: Grammar) -> bool:
         return False
     if match["url"]:
         return _likeness(match["url"]) is Likeness.ITEM
-    if match["key"]:
-        return match["key"] not in _STANDARDS
+    if (match["key"] or match["name"]) in _STANDARDS:
+        return False
     return not (match["empty"] and match["name"]) or _is_name(match["name"], grammar)  # "C#"
 
 

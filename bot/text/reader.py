@@ -153,7 +153,10 @@ class _Reader:
         if not self.folds["blockquote"]:
             depth = self.items + self.folds["details"] + bool(_FOOTNOTE.match(content))
             lines = self.notes if self.quotes else self.lines
-            lines += cut(content, starts, (block, depth), marks, anchors)
+            found = cut(content, starts, (block, depth), marks, anchors)
+            lines += (
+                [replace(one, folded=True) for one in found] if self.folds["details"] else found
+            )
         for tag in () if self.quotes else tags:
             self._fold(tag)
         return True
@@ -177,12 +180,16 @@ class _Reader:
         ]
         marks, anchors = scan(content, self.env)
         depth = self.items + self.folds["details"]
+        opened = self.folds["details"]
         for line in cut(content, starts, (Block.HTML, depth), marks, anchors):
+            written = self.source[line.start : line.end].lower()
+            opened += written.count("<details")
+            folded, opened = opened > 0, opened - written.count("</details")
             if not line.text.strip(SIGNS[Kind.TAG] + " "):
                 continue
             above = self.source[starts[0] : line.start]
             lists = len(_LIST.findall(above)) - len(_LIST_END.findall(above))
-            self.lines.append(replace(line, depth=depth + max(0, lists)))
+            self.lines.append(replace(line, depth=depth + max(0, lists), folded=folded))
 
     def _cell(self, content: str, row: int, begins: dict[int, int]) -> int:
         """The offset of a cell: only blanks and bars are between it and the cell before."""

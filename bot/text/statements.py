@@ -13,7 +13,7 @@ from bot.text.phrases import NEEDED, NEEDS
 from bot.text.relations import Grammar, RelationWord
 from bot.text.roles import Role, role_at
 from bot.text.trailers import Trailer
-from bot.text.word_lists import ITEM_KINDS, NOT, OTHERWISE
+from bot.text.word_lists import ITEM_KINDS, NOT, OTHERWISE, words
 from bot.vocabulary import Relation
 
 _CLOSES = RelationWord(Relation.CLOSES)
@@ -36,6 +36,9 @@ _AFTER_ALL = re.compile(
 )
 """A value that begins like none, up to an item: ``N/A, #5``, ``no other PR than #5``."""
 _GOES_ON = re.compile(r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE)
+_PLACEHOLDER = re.compile(r"#[A-Za-z_?]*")
+_CHANGED = words("bump bumps bumped updated upgraded downgraded pinned added")
+"""They begin an entry of a change log."""
 _OPENED = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
 _NOT = re.compile(
     r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
@@ -64,7 +67,7 @@ def told(
     named: Named, trailers: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
 ) -> Iterator[Told]:
     """For each group of the line. ``over``: what a heading or the like says of it."""
-    text, form = named.line.text, _is_unticked(named, source)
+    text, form = named.line.text, is_unticked(named, source)
     last: Told | None = None
     reached = nth = 0
     for group, said in zip(named.groups, stated(named.words, grammar), strict=True):
@@ -82,7 +85,9 @@ def told(
             found = Told(replace(found.stated, sure=False))
         if found.stated is None and last and _EACH.fullmatch(text, reached, group.begin):
             found = replace(last, either=0)
-        if label is not None and label.inverse and _is_waiting(found, label, over):
+        if form and _PLACEHOLDER.fullmatch(text, group.begin, group.end):
+            yield Told(None)
+        elif label is not None and label.inverse and _is_waiting(found, label, over):
             yield replace(found, waiting=True)
         else:
             yield _weakened(found, over)
@@ -136,6 +141,8 @@ def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
         return None
     if not OTHERWISE.isdisjoint(before[:3]) or not NOT.isdisjoint(before):
         return None
+    if over.vague and over.word == NEEDS and before[0] in _CHANGED:
+        return False
     role = role_at(line.text, group.begin, group.end, grammar)
     if role is Role.FIRST or (role is Role.REQUIRED and over.word == NEEDS):
         return True
@@ -166,7 +173,7 @@ def _least(*, vague: bool) -> Likeness:
     return Likeness.BRANCH if vague else Likeness.ADDRESS
 
 
-def _is_unticked(named: Named, source: str) -> bool:
+def is_unticked(named: Named, source: str) -> bool:
     """Whether the line follows an empty checkbox."""
     start, _ = whole_row(source, named.line.start)
     return source[start : named.line.start].rstrip().endswith("[ ]")

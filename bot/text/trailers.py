@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.text.address import whole_row
 from bot.text.document import Block, Line
 from bot.text.groups import Group, Named
@@ -31,10 +31,12 @@ _MARK = re.compile(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
 _BLANK = re.compile(r"[\s\x00\x02]*")
 _NONE = re.compile(
     r"""[\W_]*\Z | [\W_]{0,9} (?:
-        (?:none|nothing|n/a|n\.a|not\ applicable|aucune?|rien|n[ée]ant|sans\ objet|s/o|s\.o)(?![\w-])
+        (?:nobody|no\ one|personne
+          |none|nothing|n/a|n\.a|not\ applicable|aucune?|rien|n[ée]ant|sans\ objet|s/o|s\.o)(?![\w-])
         (?![\s,]{1,3}(?:but|except|other\ than|besides|apart|sauf|[àa]\ part|hormis|d['’]autre\ que)\b)
       | (?:no|non|na|nil|nope)(?:\s{0,3}(?:\Z|[.,;(—–!]|-\s)
         |\ (?:known|other|open|block\w+|dependenc\w+|response|prs?)\b)
+      | (?:0|(?:already\ |now\ )?(?:merged|landed|done|resolved))\W{0,9}\Z
       | [-—–]\s{1,3}\( | pas\ de\b
     )""",
     re.IGNORECASE | re.VERBOSE,
@@ -46,6 +48,7 @@ class Trailer:
     """The label begins at ``label`` in the text of its line, and the value is ``text[begin:end]``.
 
     ``none``: the value says that there is nothing to wait for. ``vague``: see :data:`bot.text.phrases.VAGUE`.
+    In a folded section, which often has somebody's release notes, every label is vague.
     ``inverse``: the label says what waits for this item, as ``Blocks:`` does.
     """
 
@@ -76,7 +79,7 @@ def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar)
             nth += 1
         stop = min(limit, breaks[nth]) if nth < len(breaks) else limit
         found.append(_trailer(text, match.start("label"), match.end(), stop, said, inverse=inverse))
-    return found
+    return [replace(one, vague=True) for one in found] if line.folded else found
 
 
 def of_row(
@@ -85,7 +88,8 @@ def of_row(
     """The same as two cells of a table: ``| Blocked by | #3 |``."""
     match = _CELL.fullmatch(label.text)
     if match and _means(said := _bare(match["label"]), grammar) == NEEDS:
-        yield _trailer(_masked(value.text, groups), 0, 0, len(value.text), said)
+        found = _trailer(_masked(value.text, groups), 0, 0, len(value.text), said)
+        yield replace(found, vague=found.vague or value.folded)
 
 
 def of_entries(
@@ -103,6 +107,11 @@ def of_entries(
             if marked and (following is None or following.line.depth <= line.depth):
                 values = of_row(label, line, (), grammar)
                 yield from ((line.start, value) for value in values if not value.vague)
+
+
+def says_none(written: str) -> bool:
+    """Whether a value says in code that there is nothing to wait for."""
+    return written.startswith("`") and bool(_NONE.match(written))
 
 
 def _bare(label: str) -> str:

@@ -46,6 +46,7 @@ STATEMENTS = {
     "Depends on the fix gear#2": "depends-on gear#2",
 }
 GUESSES = {
+    "## Dependencies\n- Bumped foo (#1)": MAYBE,
     "Follow up of #3 (depends on #1)": f"#3, {MAYBE}",
     "This almost solves #1": "closes? #1",
     "Based on the idea in #1": MAYBE,
