@@ -82,9 +82,9 @@ class Above:
         follows = source[max(0, self._end) : line.start] in ("\n", "\r\n") or _COUNTED.match(
             line.text
         )
-        follows = follows or (self._depth == line.depth and self._goes_on(named))
+        goes_on = follows or (self._depth == line.depth and self._goes_on(named))
         self._end, self._depth = line.end, line.depth
-        if self._line is not None and line.depth <= self._line[0] and not follows:
+        if self._line is not None and line.depth <= self._line[0] and not goes_on:
             self._line = None
         if named.groups:
             return self.label()

@@ -28,6 +28,7 @@ _AROUND = re.compile(
 _END = re.compile(r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]")
 _MARK = re.compile(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
 """That of a list entry without a checkbox."""
+_NEXT_ROW = re.compile(r" *\r?\n *")
 _BLANK = re.compile(r"[\s\x00\x02]*")
 _NONE = re.compile(
     r"""[\W_]*\Z | [\W_]{0,9} (?:
@@ -99,14 +100,21 @@ def of_entries(
     label: Line | None = None
     for one, following in zip_longest(all_named, all_named[1:]):
         line = one.line
+        last = following is None or following.line.depth <= line.depth
+        if label is not None and last and not one.groups and _is_value(line, label, source):
+            values = of_row(label, line, (), grammar)
+            yield from ((line.start, value) for value in values if not value.vague)
         if label is None or line.depth <= label.depth:
             opens = line.block is Block.HEADING or line.text.rstrip().endswith(":")
             label = line if opens and any(of_row(line, line, (), grammar)) else None
-        elif line.depth == label.depth + 1 and not one.groups:
-            marked = _MARK.fullmatch(source, whole_row(source, line.start)[0], line.start)
-            if marked and (following is None or following.line.depth <= line.depth):
-                values = of_row(label, line, (), grammar)
-                yield from ((line.start, value) for value in values if not value.vague)
+
+
+def _is_value(line: Line, label: Line, source: str) -> bool:
+    """Whether it is an entry of the list below ``label``, or words on the very next line."""
+    if line.depth == label.depth + 1:
+        return bool(_MARK.fullmatch(source, whole_row(source, line.start)[0], line.start))
+    below = label.block is Block.PARAGRAPH and _NEXT_ROW.fullmatch(source, label.end, line.start)
+    return bool(below) and ":" not in line.text
 
 
 def says_none(written: str) -> bool:

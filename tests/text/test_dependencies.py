@@ -86,6 +86,7 @@ VALUES = {
     "Depends-On: nothing but #1": "depends-on #1",
     "Removed: Depends on: the parser": "",
     "Needed-By: 2 reviews": "",
+    "Depends on:\nthe auth service\n\nNeeds:\nReviewer: Ada": "[the auth service]",
     "Depends on: `none`": "",
     "Depends on: ~~#5~~ (merged)": "",
     "Blocked by: nobody": "",
