@@ -11,7 +11,7 @@ from itertools import pairwise
 from bot.frozen import dataclass
 from bot.text import constructions
 from bot.text.objects import Phrase, is_whole, phrase_before
-from bot.text.phrases import EVERYDAY, NEEDS, PARTS
+from bot.text.phrases import CLOSES, EVERYDAY, NEEDS, PARTS
 from bot.text.relations import Grammar, RelationWord
 from bot.text.subjects import Subject, clause_of, subject_of
 from bot.text.tokens import ITEM, Naming, Token
@@ -147,7 +147,9 @@ def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
     said, rest = sentence.said, sentence.rest
     clause = clause_of(said[: phrase.begin])
     other = constructions.is_of_another(said[: phrase.begin - len(clause)], clause)
-    passed = phrase.word == NEEDS and not clause and _follows_an_object(said[: phrase.begin])
+    passed = (
+        phrase.word in (NEEDS, CLOSES) and not clause and _follows_an_object(said[: phrase.begin])
+    )
     if (other and not passed) or _is_denied(clause) or constructions.is_over(rest):
         return False
     if said[phrase.begin : phrase.end] == ["use"] and {"please"}.issuperset(clause):
@@ -162,6 +164,8 @@ def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
         return True
     if not rest or (phrase.word == NEEDS and rest[0] in _COMPLEMENTS):
         return True  # "Needs #7 merged"
+    if phrase.word == CLOSES and rest[0] == "by":
+        return True  # "Fixes #7 by retrying"
     return rest[0] not in VERBS  # "Part of #7 was merged": the label is the subject
 
 

@@ -22,9 +22,8 @@ https://docs.github.com/issues/tracking-your-work-with-issues/using-issues/linki
 """
 _OTHER_FORMS = words("close closed fix fixed resolve resolved")
 _TO_DO = {("to", verb) for verb in ("do", "close", "fix", "resolve")}
-_NOT_YET = words("will ll should can must todo later next future")
+_NOT_YET = words("will ll should can must need later next future")
 """Earlier in the sentence, they make ``fix`` something to do."""
-_LATER = re.compile(r",? (?:later|in (?:an? |the )?(?:follow|later|next|another|separate|future))")
 
 
 def has_keyword(text: str, group: Group) -> bool:
@@ -52,8 +51,5 @@ def _respelt(named: Named) -> Iterator[str]:
     put_off, spelt = False, [one.word for one in named.words]
     for nth, (before, word) in enumerate(pairwise(["", *spelt])):
         put_off = word not in ENDS and (put_off or word in _NOT_YET or (before, word) in _TO_DO)
-        if word not in _OTHER_FORMS or ITEM not in spelt[nth + 1 : nth + 3]:
-            yield word
-            continue
-        later = _LATER.match(named.line.text, named.words[spelt.index(ITEM, nth)].end)
-        yield word if put_off or later or before in ARTICLES else "fixes"
+        keyword = word in _OTHER_FORMS and ITEM in spelt[nth + 1 : nth + 3]
+        yield "fixes" if keyword and not put_off and before not in ARTICLES else word

@@ -244,7 +244,8 @@ def _of_line(
 ) -> Iterator[Claim | Unread]:
     if one.groups:
         plain = in_pull = [*told(one, labels, over, source, grammar)]
-        short = over is None and any(must_be_meant(one.line.text, group) for group in one.groups)
+        task = over is not None and one.line.depth > 0  # "TODO:" above "- fix gear#5"
+        short = not task and any(must_be_meant(one.line.text, group) for group in one.groups)
         if short and (respelt := as_pull_request(one)) != one:
             in_pull = [*told(respelt, labels, over, source, grammar)]
         for group, said, there in zip(one.groups, plain, in_pull, strict=True):

@@ -1,5 +1,6 @@
 """The phrase before the items of a sentence, and whether they are its direct object."""
 
+import re
 from collections.abc import Sequence
 
 from bot.frozen import dataclass
@@ -39,6 +40,7 @@ _LEADS = _LAST | FILLERS | SOFT_ENDS | {")"}
 _NEEDS_NO_NOUN = (Relation.CLOSES, Relation.DUPLICATES, Relation.RELATES)
 _NO_NOUN_BEHIND = COMMON | VERBS | SOFT_ENDS | words("branch branche fix work until being landing")
 _PARTLY = words("partly partially partiellement part partie")
+_LATER = re.compile(r"later|in (?:an? |the )?(?:follow|later|next|another|separate|future)")
 _ALMOST = words("partly partially mostly almost nearly half presque")
 
 
@@ -84,13 +86,18 @@ def is_whole(said: Sequence[str], rest: Sequence[str], phrase: Phrase) -> bool:
     """Whether the items are meant, and no part or property: ``#3 task 2``, ``the #3 checkout``, ``#3 only partly``."""
     if len(rest) > 1 and rest[0] in PIECES and rest[1].isdigit():
         return False
-    if phrase.word.relation is Relation.CLOSES and not (
-        _PARTLY.isdisjoint(clause_of(rest[3::-1]))
-        and _ALMOST.isdisjoint(clause_of(said[: phrase.begin]))
-    ):
+    if phrase.word.relation is Relation.CLOSES and _is_unfinished(said[: phrase.begin], rest):
         return False
     qualifies = bool(rest) and rest[0].isalpha() and rest[0] not in _NO_NOUN_BEHIND
     return not (qualifies and said[-1] in ARTICLES)
+
+
+def _is_unfinished(before: Sequence[str], rest: Sequence[str]) -> bool:
+    """``almost fixes #3``, ``fixes #3 in part``, ``fixes #3 in a follow-up``, ``TODO: fixes #3``."""
+    partly = not (
+        _PARTLY.isdisjoint(clause_of(rest[3::-1])) and _ALMOST.isdisjoint(clause_of(before))
+    )
+    return partly or "todo" in before or _LATER.match(" ".join(rest[:4])) is not None
 
 
 def _ending(said: Sequence[str], end: int, grammar: Grammar) -> Phrase | None:

@@ -16,6 +16,7 @@ LONGEST = 5
 
 NEEDS = RelationWord(Relation.DEPENDS_ON)
 NEEDED = RelationWord(Relation.DEPENDS_ON, inverse=True)
+CLOSES = RelationWord(Relation.CLOSES)
 PARTS = RelationWord(Relation.PART_OF, inverse=True)
 
 Rows = tuple[tuple[Relation, bool, str], ...]

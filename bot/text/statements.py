@@ -9,14 +9,12 @@ from bot.text.address import whole_row
 from bot.text.clauses import Stated, stated
 from bot.text.groups import Group, Named
 from bot.text.lookalikes import Likeness
-from bot.text.phrases import NEEDED, NEEDS
-from bot.text.relations import Grammar, RelationWord
+from bot.text.phrases import CLOSES, NEEDED, NEEDS
+from bot.text.relations import Grammar
 from bot.text.roles import Role, role_at
 from bot.text.trailers import Trailer
 from bot.text.word_lists import ITEM_KINDS, NOT, OTHERWISE, words
-from bot.vocabulary import Relation
 
-_CLOSES = RelationWord(Relation.CLOSES)
 _LONGEST_NAME = 14
 """Words of an entry before its item, at most."""
 _EACH = re.compile(
@@ -60,7 +58,7 @@ class Told:
 
     @property
     def closes(self) -> bool:
-        return self.stated is not None and self.stated.sure and self.stated.word == _CLOSES
+        return self.stated is not None and self.stated.sure and self.stated.word == CLOSES
 
 
 def told(
@@ -104,7 +102,7 @@ def _is_waiting(found: Told, label: Trailer, over: Over | None) -> bool:
 
 def _holds_unticked(said: Stated) -> bool:
     """An empty checkbox may be a row of a form that does not apply, or something that is still to do."""
-    return said.word == NEEDS or not (said.begin or said.word == _CLOSES)
+    return said.word == NEEDS or not (said.begin or said.word == CLOSES)
 
 
 def _weakened(found: Told, over: Over | None) -> Told:
