@@ -42,6 +42,7 @@ _NO_ITEM = (Naming.LOOKALIKE, Naming.ADDRESS)
 """Such a word is like any other noun, unless something is said of it."""
 _DUPLICATES = RelationWord(Relation.DUPLICATES)
 _COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
+_CLOSING = frozenset(("closes", "fixes", "resolves", "corrige", "ferme"))
 _REBASED = frozenset(("rebased", "rebasing"))
 _PROPOSED = frozenset(("can", "should", "to"))
 _BEFORE_OBJECT = frozenset(
@@ -147,6 +148,8 @@ def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
     said, rest = sentence.said, sentence.rest
     clause = clause_of(said[: phrase.begin])
     other = constructions.is_of_another(said[: phrase.begin - len(clause)], clause)
+    if other and phrase.word == NEEDS and said[0] in _CLOSING and said.count(ITEM) == 1:
+        other = False  # "Fixes #3 (blocked by #4)": this waits for what the issue waits for
     passed = (
         phrase.word in (NEEDS, CLOSES) and not clause and _follows_an_object(said[: phrase.begin])
     )
@@ -175,7 +178,7 @@ def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
         return False
     if _lists_parts(said, phrase):
         return True
-    if list(said[: phrase.begin][-2:]) == [ITEM, "("]:
+    if list(said[: phrase.begin][-2:]) == [ITEM, "("] and said[0] not in _CLOSING:
         return False  # "Follow-up of #3 (depends on #5)" may be said of either
     if not _REBASED.isdisjoint(clause_of(said)):
         return False  # it tells what was done, as often after the other was merged as before
@@ -271,7 +274,8 @@ def _ends(words: Sequence[Token], at: int) -> bool:
 
 def _asks(said: Sequence[str], rest: Sequence[str]) -> bool:
     """Whether the relation is in question. Not so in ``Part of #3, can somebody set the parent?``."""
-    if (said and said[0] in QUESTIONS) or "," not in rest:
+    pause = next((nth for nth, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None)
+    if (said and said[0] in QUESTIONS) or pause is None:
         return True
-    asked = rest[rest.index(",") + 1 :]
+    asked = rest[pause + 1 :]
     return len(asked) < 5 or asked[0] in TAGS

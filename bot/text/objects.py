@@ -97,6 +97,8 @@ def _is_unfinished(before: Sequence[str], rest: Sequence[str]) -> bool:
     partly = not (
         _PARTLY.isdisjoint(clause_of(rest[3::-1])) and _ALMOST.isdisjoint(clause_of(before))
     )
+    remark = rest[1:5] if rest and rest[0] == "(" else ()
+    partly |= not (_PARTLY | {"half"}).isdisjoint(remark)
     return partly or "todo" in before or _LATER.match(" ".join(rest[:4])) is not None
 
 

@@ -58,7 +58,7 @@ class Trailer:
     end: int
     none: bool
     vague: bool
-    inverse: bool
+    inverse: bool = False
 
 
 def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar) -> list[Trailer]:
@@ -79,7 +79,8 @@ def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar)
         while nth < len(breaks) and breaks[nth] < match.end():
             nth += 1
         stop = min(limit, breaks[nth]) if nth < len(breaks) else limit
-        found.append(_trailer(text, match.start("label"), match.end(), stop, said, inverse=inverse))
+        one = _trailer(text, match.start("label"), match.end(), stop, said)
+        found.append(replace(one, inverse=inverse))
     return [replace(one, vague=True) for one in found] if line.folded else found
 
 
@@ -142,9 +143,7 @@ def _masked(text: str, groups: Sequence[Group]) -> str:
     return "".join(letters)
 
 
-def _trailer(
-    text: str, label: int, begin: int, limit: int, said: str, *, inverse: bool = False
-) -> Trailer:
+def _trailer(text: str, label: int, begin: int, limit: int, said: str) -> Trailer:
     """The value ends with its sentence."""
     blank = _BLANK.match(text, begin, max(begin, limit))
     begin, depth = blank.end() if blank else begin, 0
@@ -155,4 +154,4 @@ def _trailer(
             break
     value = text[begin:limit].rstrip(" \x00\x02")
     none = not value.startswith("?") and bool(_NONE.match(value.replace("\x01", "x")))
-    return Trailer(label, begin, begin + len(value), none, said in VAGUE, inverse)
+    return Trailer(label, begin, begin + len(value), none, said in VAGUE)

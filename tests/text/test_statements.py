@@ -11,6 +11,8 @@ STACK = "#3 depends-on, #2, depends-on #1"
 STATEMENTS = {
     "Based on #1 (two commits).": NEEDS,
     "On top of #1": NEEDS,
+    "Depends on #1 - can you review that first?": NEEDS,
+    "Fixes #2 (blocked by #1)": f"closes #2, {NEEDS}",
     "This sits on top of (the old) #1.": NEEDS,
     "Rebased on #1, and the tests pass.": MAYBE,
     "Built off of #1.": NEEDS,
@@ -118,6 +120,8 @@ def test_what_a_text_says(texts: dict[str, str]) -> None:
 CLOSED: dict[str, list[int]] = {
     "Closes gear#1": [1],
     "Fix gear#1": [1],
+    "Fixes gear#1 (partially)": [],
+    "Fixes gear#1 (first half only)": [],
     "Fixed: gear#1": [1],
     "This PR fixes gear#1": [1],
     "Adds x and fixes gear#1": [1],
