@@ -19,7 +19,7 @@ _REQUIRES = re.compile(
     r"\b(?:blocked (?:by|on)|blockers?|depend\w*|deps|requires|needs|after|waits for|prerequi\w+|bloquee? par|apres)\b"
 )
 _REMARKS = re.compile(
-    r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|remarques?)\b"
+    r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|part of|remarques?)\b"
 )
 _NUMBER = re.compile(r"#?([0-9]{1,4})\.?")
 _NAME = re.compile(r"[a-z]{1,3}[0-9]{1,4}")
