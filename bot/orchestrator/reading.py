@@ -4,6 +4,7 @@ Its time is limited for any text (see ``bot.text.reader``). It must not read the
 depends on besides the words is in the :class:`Look`.
 """
 
+import re
 from collections.abc import Callable, Mapping
 
 from bot.commands.parser import parse
@@ -15,6 +16,7 @@ from bot.text.reader import read as read_text
 from bot.text.relations import Grammar
 from bot.vocabulary import TextId
 
+_FOLDED = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)
 PLAIN = 1_000
 """Texts of at most so many characters are not parsed if they contain no sign of a link or command."""
 _SIGNS = ("@", "/", "&", "\\", ":", "：", "|")
@@ -33,29 +35,22 @@ def fetched(look: Look, words: Callable[[TextId], str | None]) -> dict[TextId, s
 def parsed(look: Look, contents: Mapping[TextId, str]) -> Looked:
     readings = {}
     for text in unread(look, contents):
+        mute, pull = text in look.mute, text in look.pulls
+        content = without_notes(contents[text]) if mute and pull else contents[text]
         found = reading_of(
-            contents[text], look.grammar, plan=text in look.plans, description=text in look.bodies
+            content, look.grammar, plan=text in look.plans, description=text in look.bodies
         )
-        readings[text] = (
-            _of_bot(found, contents[text], pull=text in look.pulls) if text in look.mute else found
-        )
+        readings[text] = _of_bot(found, pull=pull) if mute else found
     return Looked(contents, readings, look)
 
 
-def pasted(description: str) -> range:
-    """The folded part of a bot's description: release notes of other projects, or logs."""
-    first = description.find("<details")
-    last = description.rfind("</details>", first)
-    return range(0) if first < 0 else range(first, last if last > 0 else len(description))
+def without_notes(description: str) -> str:
+    """A bot's ``description`` with blanks for its folded part: release notes of other projects, or logs."""
+    return _FOLDED.sub(lambda notes: re.sub(r"[^\r\n]", " ", notes[0]), description, count=1)
 
 
-def _of_bot(reading: Reading, content: str, *, pull: bool) -> Reading:
-    notes = pasted(content)
-    claims = (
-        one
-        for one in reading.claims
-        if pull and (one.waits or one.closes) and one.start not in notes
-    )
+def _of_bot(reading: Reading, *, pull: bool) -> Reading:
+    claims = (one for one in reading.claims if pull and (one.waits or one.closes))
     return Reading(tuple(claims), outline=reading.outline)
 
 

@@ -10,7 +10,7 @@ from enum import StrEnum
 from bot.frozen import dataclass
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
-from bot.orchestrator.reading import pasted
+from bot.orchestrator.reading import without_notes
 from bot.record.link import Link, Origin
 from bot.state.agents import is_mute
 from bot.state.model import State
@@ -81,7 +81,10 @@ def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
     grammar = name_lookup.grammar_of(state, state.app, audience.where)
     for origin, text in texts_of(item, state).items():
         if source := audience.words(text):
-            yield from _in_text(source, origin, grammar, audience)
+            by_bot = not origin.comment and is_mute(state.items[item].author, item.repo, state)
+            yield from _in_text(
+                without_notes(source) if by_bot else source, origin, grammar, audience
+            )
     if _has_lost(item, audience):
         yield Unresolved(Origin(item), 1, "", Cause.LOST)
 
@@ -107,18 +110,11 @@ def _in_text(
             cause = _cause(mention, origin, audience)
             if cause is not None and (claim.waits or cause is Cause.UNKNOWN):
                 found.append((mention.start, mention.end, cause, None, claim.inverse))
-    author = audience.state.items[origin.item].author
-    notes = (
-        pasted(source)
-        if not origin.comment and is_mute(author, origin.item.repo, audience.state)
-        else ()
-    )
-    own = {one[0]: one for one in found if one[0] not in notes}
-    for start, end, cause, meant, inverse in sorted(own.values()):
+    for start, end, cause, meant, inverse in sorted({one[0]: one for one in found}.values()):
         yield Unresolved(
             origin, source.count("\n", 0, start) + 1, source[start:end], cause, meant, inverse
         )
-    if document.read_to not in notes and _states_more(source, document.read_to, grammar):
+    if _states_more(source, document.read_to, grammar):
         yield Unresolved(origin, source.count("\n", 0, document.read_to) + 1, "", Cause.CUT)
 
 

@@ -66,7 +66,7 @@ _BEFORE = (
         NEEDS,
     ),
     (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", NEEDED),
-    (r"\b(?:required|needed|necessary) (?:to (?:simplify|unblock)|as part of|before)$", NEEDED),
+    (r"\b(?:required|needed|necessary) (?:to simplify|as part of|before)$", NEEDED),
     (
         (
             r"(?:^|(?<=: ))[^,:;()]*\b(?:blocks|blocking|holds|holding|stops|bloque|retient) (?:us|this|me|it|nous)"

@@ -19,7 +19,7 @@ KIVA = RepoName("gerivdb", "KIVA")
 FLOW = IssueRef(RepoName("gerivdb", "FLUENCE"), 21)
 PERMISSIONS = {"contents": "read", "issues": "read", "pull_requests": "read"}
 SETTINGS = "checks: gate\nrepositories: {WAZAA: [lib]}\n"
-WILD = "Depends-On: 100%##[error]x#7\n::error::x"
+WILD = "Depends-On: 100%##[error]x\n::error::x"
 ERRORS = (
     "gerivdb/FLUENCE#20 is an issue, and only pull requests have checks",
     "'KIVA#12' names no pull request: write 'OWNER/REPO#12' or its URL",
@@ -149,7 +149,7 @@ async def test_what_people_wrote_is_no_command_to_the_runner(
         code, out, err = await ecos(job(life), "check", "gerivdb/KIVA#12", "--github")
 
     assert (code, err) == (0, "")
-    assert "100%25##[error]x#7" in out
+    assert "100%25##[error]x" in out
     assert all(
         line.startswith(("::warning title=", "::notice title=")) for line in out.splitlines()
     )

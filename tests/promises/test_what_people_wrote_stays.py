@@ -26,6 +26,7 @@ from tests.conftest import LONG
 from tests.github.virtual import NAME, Stage
 from tests.promises.test_every_action_under_every_fault import CASES, LABEL, TROUBLES
 
+CLOSING = ("a finished issue", "an issue that a merge closes")
 FORGED = signed("Mine, whatever it looks like.", roll_up_marker("Mine, whatever it looks like."))
 QUOTED = signed("> quoted", reply_marker(ActionId("abc123")))
 
@@ -172,7 +173,7 @@ MEDDLING = (
 
 
 def played(case: str, trouble: str, meddles: Callable[[Watched], None], at: int) -> Watched:
-    stage = Watched(at=at, meddles=meddles, may_close=case == "a finished issue")
+    stage = Watched(at=at, meddles=meddles, may_close=case in CLOSING)
     stage.person(acts.EditIssue("anna", NAME, 29, body="What I want:\r\n\r\n- all of it  \n"))
     for written in ("First!", FORGED, QUOTED):
         stage.person(acts.Comment("anna", NAME, 29, written))

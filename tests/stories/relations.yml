@@ -36,7 +36,7 @@ acts:
       | #8 | #9 |
 
       <details><summary>More</summary>
-      <p>Uses <a href="{web}/octo/docs/issues/10">the tenth</a></p>
+      <p>Uses <a href="{web}/octo/docs/issues/10">#10</a></p>
       </details>
   - {at: 2026-03-02T09:35:00Z, by: anna, open-pull: docs, number: 30, title: Print, body: "This fixes #11, #12 as well.", as: pull}
   - {at: 2026-03-02T09:40:00Z, by: anna, comment: "docs#13", body: "Blocked by [#14](https://tracker.example/14), see `#15`"}

@@ -18,7 +18,7 @@ STATEMENTS = {
     "Built off of #1.": NEEDS,
     "Build on top of #1, with a test.": NEEDS,
     "Drafted until #1 is merged.": NEEDS,
-    "Needed to unblock #1.": "#1 depends-on",
+    "Required to simplify #1.": "#1 depends-on",
     "Adds the lexer (depends on #1).": NEEDS,
     "Blocked on the upstream parser issue #1": NEEDS,
     "Needs #1 merged.": NEEDS,

@@ -17,7 +17,6 @@ from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.changes import Changes
 from bot.orchestrator.incoming_text import is_imported
 from bot.orchestrator.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.reading import pasted
 from bot.orchestrator.situation import SILENT, Look, Situation
 from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Action, Reply
@@ -158,14 +157,10 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     if not homes:
         return (), ()
     grammar = name_lookup.grammar_of(state, asked.app, where)
-    looked = await asking.look(Look((body,), ((body, None),), grammar, bodies=(body,)))
-    notes = (
-        pasted(looked.contents.get(body, ""))
-        if is_mute(merge.item.author, merge.item.id.repo, state)
-        else ()
-    )
-    said = in_pull_request(looked.readings.get(body, SILENT).claims)
-    claims = [one for one in said if one.closes and one.start not in notes]
+    mute = (body,) if is_mute(merge.item.author, merge.item.id.repo, state) else ()
+    look = Look((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
+    reading = (await asking.look(look)).readings.get(body, SILENT)
+    claims = [one for one in in_pull_request(reading.claims) if one.closes]
     found = ((name_lookup.look_up(one.mention, where, state), one) for one in claims)
     named = [
         (one[1], claim.known_to_github) for one, claim in found if one and one[1].repo in homes
