@@ -65,7 +65,9 @@ def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
         if work.parts(one).get(other) == link and (needs_any(one) or work.needs(other)):
             yield other
         if work.near(one).named.get(other) == link:
-            yield from (item for item in work.needed_by(other) if work.needs(item)[other] == link)
+            yield from (
+                item for item in work.needed_by(other) if work.needs(item).get(other) == link
+            )
 
 
 def keys_for(links: Iterable[Link], where: RepoId, state: State) -> Iterator[str]:

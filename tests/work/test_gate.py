@@ -213,3 +213,11 @@ def test_status_says_that_a_blocker_is_not_found() -> None:
     issue = gate.open("anna", "WAZAA", "Strap", "Blocked by FLUENSE#20")
     gate.says("anna", issue, "/ecos status")
     assert "1 dependency in its texts names nothing" in gate.said(issue)[-1]
+
+
+def test_what_an_entry_requires_can_be_unlinked_where_no_gate_waits_for_it() -> None:
+    gate = Gate()
+    gate.rewrite("anna", "WAZAA#29", "- [ ] #31 (requires FLUENCE#20)")
+    gate.settle()
+    gate.says("tom", "WAZAA#29", "/ecos unlink FLUENCE#20")
+    assert "WAZAA#31" in gate.ready()
