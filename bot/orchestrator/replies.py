@@ -193,13 +193,12 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
 
 
 def _unfound(item: IssueId, audience: Audience) -> str:
-    """What its texts say that it depends on, and what its own readers cannot find."""
+    """What its texts say that it depends on, as far as its own readers cannot find it."""
     home = audience.state.repositories[item.repo].snapshot
     found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
-    said = [
-        one.words for one in found if one.words and not one.inverse and one.cause is not Cause.LATE
-    ]
-    return TEXTS[audience.language].unfound(count=len(said)) if said else ""
+    named = (one for one in found if one.words and one.cause is not Cause.LATE)
+    count = sum(not one.inverse for one in named)
+    return TEXTS[audience.language].unfound(count=count) if count else ""
 
 
 def _guesses(item: IssueId, links: list[Link], audience: Audience) -> str:

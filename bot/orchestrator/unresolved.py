@@ -94,28 +94,24 @@ def _in_text(
 ) -> Iterator[Unresolved]:
     document = read(source)
     said = read_links(document, grammar, description=not origin.comment)
-    found = [
-        (
-            one.start,
-            one.end,
-            _cause_of(source[one.start : one.end], shaped=one.shaped),
-            one.meant,
-            one.inverse,
-        )
-        for one in said.unread
-    ]
+
+    def at(start: int, end: int, cause: Cause, meant: str | None, *, inverse: bool) -> Unresolved:
+        line = source.count("\n", 0, start) + 1
+        return Unresolved(origin, line, source[start:end], cause, meant, inverse)
+
+    found: dict[int, Unresolved] = {}
+    for one in said.unread:
+        why = _cause_of(source[one.start : one.end], shaped=one.shaped)
+        found[one.start] = at(one.start, one.end, why, one.meant, inverse=one.inverse)
     for claim in said.claims:
-        mention = claim.mention
+        named = claim.mention
         if claim.relation is Relation.DEPENDS_ON and not (claim.inverse and origin.comment):
-            cause = _cause(mention, origin, audience)
+            cause = _cause(named, origin, audience)
             if cause is not None and (claim.waits or cause is Cause.UNKNOWN):
-                found.append((mention.start, mention.end, cause, None, claim.inverse))
-    for start, end, cause, meant, inverse in sorted({one[0]: one for one in found}.values()):
-        yield Unresolved(
-            origin, source.count("\n", 0, start) + 1, source[start:end], cause, meant, inverse
-        )
+                found[named.start] = at(named.start, named.end, cause, None, inverse=claim.inverse)
+    yield from (found[start] for start in sorted(found))
     if _states_more(source, document.read_to, grammar):
-        yield Unresolved(origin, source.count("\n", 0, document.read_to) + 1, "", Cause.CUT)
+        yield at(document.read_to, document.read_to, Cause.CUT, None, inverse=False)
 
 
 def _states_more(source: str, read_to: int, grammar: Grammar) -> bool:

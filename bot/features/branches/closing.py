@@ -74,19 +74,14 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
     if is_imported(inbound):
         return
     state = changes.after
-    for issue, pull in (
-        dict(_promised(inbound, changes)) | dict(_said(inbound, situation, state))
-    ).items():
+    pulls = dict(_promised(changes)) | dict(_said(inbound, situation, state))
+    for issue, pull in pulls.items():
         at = state.since.get(pull, situation.now)
         if not _is_unchanged(issue, at, state) or not adoption.adopted(issue.repo, state):
             continue
         yield CloseMerged(issue, at)
-        may_write = silent_until(issue, state) <= situation.now
-        if (
-            may_write
-            and reply_limit.has_room(issue, situation)
-            and not _by_github(pull, issue, state)
-        ):
+        speaks = silent_until(issue, state) <= situation.now and not _by_github(pull, issue, state)
+        if speaks and reply_limit.has_room(issue, situation):
             named = pull if may_know(state, pull.repo, issue.repo) else None
             yield Reply(issue, (ClosedByMerge(named),))
 
@@ -104,7 +99,7 @@ def _said(
                 yield issue, inbound.item.id
 
 
-def _promised(inbound: Inbound, changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
+def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
     """When the pull request reaches the default branch, or is named after that."""
     before, after = changes.before, changes.after
     links = {*window.changed(before.links, after.links)}
@@ -124,11 +119,8 @@ def _promised(inbound: Inbound, changes: Changes) -> Iterator[tuple[IssueId, Iss
 def _by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
     """Whether GitHub closes it too, and says so itself."""
     statement = state.statements.get(Origin(pull))
-    return (
-        any(one.keyword and one.link.target == issue for one in statement.evidence)
-        if statement
-        else False
-    )
+    evidence = statement.evidence if statement else ()
+    return any(one.keyword and one.link.target == issue for one in evidence)
 
 
 def _is_unchanged(issue: IssueId, at: Instant, state: State) -> bool:
@@ -142,41 +134,46 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:
-    """The description is that of the merge's own webhook: the state may know a later one already."""
     merge, state = asked.inbound, asked.state
     if not isinstance(merge, ItemWritten) or merge.change is not ItemChange.CLOSED:
         return (), ()
-    branches, body, where = merge.branches, merge.item.body, merge.source.repository
-    if branches is None or branches.base or not branches.merged_at or body is None:
+    if merge.branches is None or merge.branches.base or not merge.branches.merged_at:
         return (), ()
     homes = {
         repo: (one.installation, one.snapshot.name)
         for repo, one in state.repositories.items()
         if one.installation is not None and closes_issues(state, one.snapshot)
     }
-    if not homes:
-        return (), ()
+    named = await _left_by_github(merge, asked, asking) if homes else []
+    issues = [one for one in named if one.repo in homes][:MOST]
+    by, repos = merge.merged_by or merge.source.sender, sorted({one.repo for one in issues})
+    calls = tuple(reader.permission_call(*homes[repo], by.login) for repo in repos)
+    outcomes = await needs.ask(asking, calls, asked.own)
+    rights = {
+        repo: reader.read_permission(one, by.id) for repo, one in zip(repos, outcomes, strict=True)
+    }
+    issues = [one for one in issues if rights[one.repo].covers(Permission.TRIAGE)]
+    asked.wanted.update(item_key(one) for issue in issues for one in grounds(issue, state))
+    return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
+
+
+async def _left_by_github(merge: ItemWritten, asked: Asked, asking: Asking) -> list[IssueId]:
+    """The items that the description closes only in words which GitHub does not know.
+
+    It is the description of the merge's own webhook: the state may know a later one already.
+    """
+    state, body, where = asked.state, merge.item.body, merge.source.repository
+    if body is None:
+        return []
     grammar = name_lookup.grammar_of(state, asked.app, where)
     mute = (body,) if is_mute(merge.item.author, merge.item.id.repo, state) else ()
     look = Look((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
     reading = (await asking.look(look)).readings.get(body, SILENT)
-    claims = [one for one in in_pull_request(reading.claims) if one.closes]
-    found = ((name_lookup.look_up(one.mention, where, state), one) for one in claims)
-    named = [
-        (one[1], claim.known_to_github) for one, claim in found if one and one[1].repo in homes
-    ]
-    issues = sorted({one for one, _ in named} - {one for one, native in named if native})[:MOST]
-    by, repos = merge.merged_by or merge.source.sender, sorted({one.repo for one in issues})
-    calls = tuple(reader.permission_call(*homes[repo], by.login) for repo in repos)
-    rights = (
-        reader.read_permission(one, by.id) for one in await needs.ask(asking, calls, asked.own)
-    )
-    allowed = {
-        repo for repo, right in zip(repos, rights, strict=True) if right.covers(Permission.TRIAGE)
-    }
-    issues = [one for one in issues if one.repo in allowed]
-    asked.wanted.update(item_key(one) for issue in issues for one in grounds(issue, state))
-    return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
+    named, known = set[IssueId](), set[IssueId]()
+    for claim in in_pull_request(reading.claims):
+        if claim.closes and (found := name_lookup.look_up(claim.mention, where, state)):
+            (known if claim.known_to_github else named).add(found[1])
+    return sorted(named - known)
 
 
 def _worded(task: Task, action: CloseMerged, audience: Audience) -> Task:
