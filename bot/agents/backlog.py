@@ -40,10 +40,16 @@ class Backlog:
     def work(self, caller: Caller) -> Work:
         return self._board(caller).work
 
-    def best(self, caller: Caller, plan: IssueId | None, wanted: Selection) -> Ranked | None:
+    def best(
+        self,
+        caller: Caller,
+        plan: IssueId | None,
+        wanted: Selection,
+        tried: Collection[IssueId] = (),
+    ) -> Ranked | None:
         """The first that is ready and that nobody is asking for: offers to the caller first, those to others last."""
         state, name = caller.state, str(caller.holder)
-        skipped, offers = {*self.released(caller.holder.agent)}, OFFERS.of(state)
+        skipped, offers = {*self.released(caller.holder.agent), *tried}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
         for one in self._board(caller).sorted(plan).ready:

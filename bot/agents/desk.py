@@ -95,7 +95,9 @@ class Desk:
 
     async def _next(self, caller: Caller, asked: tools.Next) -> Result:
         (plan, wanted), lasting = await scope(caller, asked), lasting_of(asked.lasting)
-        while (best := self._backlog.best(caller, plan, wanted)) is not None:
+        tried = set[IssueId]()
+        while (best := self._backlog.best(caller, plan, wanted, tried)) is not None:
+            tried.add(best.item)
             with self._backlog.asking(best.item):
                 described = await caller.ranked(best)  # first, so that GitHub delays no token
                 result = await self._take(caller, best.item, lasting)
