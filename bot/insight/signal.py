@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.state.tables import FeatureTable
+from bot.state.tables import FeatureTable, unless_newer
 from bot.vocabulary import Instant, IssueId
 
 
@@ -69,5 +69,5 @@ class Quiet:
     by: str
 
 
-QUIET = FeatureTable("quiet", IssueId, tuple[Quiet, ...])
+QUIET = FeatureTable("quiet", IssueId, tuple[Quiet, ...], carried=unless_newer)
 """The rules that are silenced at an item. Entries whose time is over stay."""

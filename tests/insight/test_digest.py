@@ -7,6 +7,7 @@ import pytest
 
 from bot.features.awareness.facts import DigestDue
 from bot.insight.signal import Concern, Line, Signal
+from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
@@ -15,7 +16,7 @@ from bot.state.snapshot import load, save
 from bot.vocabulary import HOUR
 from tests.insight.team import PLAN, Team
 from tests.orchestrator.test_texts import HOSTILE
-from tests.replica.village import policy
+from tests.replica.village import place, policy
 
 THREAD, RULE = "WAZAA#30", "critical-path"
 
@@ -87,6 +88,20 @@ def test_a_digest_comes_once_after_missed_weeks_and_crashes(nth: int) -> None:
         team.wait(HOUR // 5).flow().die()
     assert team.crashes == 3
     assert len(digests(team)) == 1
+
+
+def test_a_silence_and_a_digest_follow_a_transferred_issue() -> None:
+    team = Team()
+    item = team.add("Moves")
+    team.ask("digest\n/ecos silence stale", item)
+    here, to = place(item), place("FLUENCE#20").repo
+    number = team.act(acts.TransferIssue("anna", here.repo, here.number, to)).number
+    team.flow()
+    stalled(team)
+    team.skip(8)
+
+    assert len(digests(team, f"FLUENCE#{number}")) == 1
+    assert "stale" in team.ask("silenced", f"FLUENCE#{number}")
 
 
 def test_a_digest_knows_only_what_its_readers_may() -> None:
