@@ -70,12 +70,12 @@ class Life:
     def attempting(self, at: Instant) -> None:
         if not self.dangling:
             first = at if self.tries.first is None else self.tries.first
-            self.tries = Tries(self.tries.count + 1, first, at, self.tries.uncertain)
+            self.tries = replace(self.tries, count=self.tries.count + 1, first=first, last=at)
             self.dangling = True
 
-    def failed(self, uncertain: bool) -> None:
+    def failed(self, uncertain: bool, at: Instant) -> None:
         self.dangling = False
-        self.tries = replace(self.tries, uncertain=uncertain)
+        self.tries = replace(self.tries, uncertain=uncertain, since=self.tries.since or at)
 
     def restarted(self, at: Instant) -> None:
         if self.dangling:
@@ -223,7 +223,7 @@ class Stage:
             return None
         if isinstance(result, Postponed):
             if not settling:
-                life.failed(result.uncertain)
+                life.failed(result.uncertain, self.now)
             self.now = Instant(max(self.now, result.retry_at))
         return result
 
