@@ -146,6 +146,22 @@ def test_a_pull_request_holds_it_until_it_ends(office: Office, merged: bool) -> 
     ]
 
 
+def test_the_token_of_an_earlier_claim_is_refused_for_the_same_holder(office: Office) -> None:
+    old = office.call("ada", Claim(CHORE))["token"]
+    office.call("ada", Release(CHORE, old))
+    new = office.call("ada", Claim(CHORE))["token"]
+
+    for late in (
+        Done(CHORE, old),
+        Release(CHORE, old),
+        Claim(CHORE, token=old),
+        Note(CHORE, "a", old),
+    ):
+        assert office.call("ada", late).get("reason") == "not-holder", late
+    assert office.status(CHORE) == "claimed ada"
+    assert office.call("ada", Release(CHORE, new))["ok"]
+
+
 def test_done_closes_the_issue_and_frees_what_waits(office: Office) -> None:
     office.call("bob", Claim("FLUENCE#20"))
     office.says("anna", "FLUENCE#20", "Depends on WAZAA#31")

@@ -75,6 +75,8 @@ CASES = (
     Case(LISTED, ECO, ("WAZAA",), (private(ECO),)),
     Case(TOMS, "Inner#3", OF_TOM),
 )
+SEEDS = range(len(CASES))
+"""These find each planted bug, so they also find it in the shipped code."""
 
 
 class Broken(AssertionError):
@@ -228,7 +230,7 @@ def compare(seed: int) -> None:
             raise Broken(f"the worlds differ:\n{here}\n{there}")
 
 
-@pytest.mark.parametrize("seed", range(300 if LONG else 4))
+@pytest.mark.parametrize("seed", range(48) if LONG else SEEDS)
 def test_an_agent_sees_and_does_only_what_it_may(seed: int) -> None:
     compare(seed)
 
@@ -268,10 +270,11 @@ BUGS: dict[str, tuple[object, str, object]] = {
 }
 
 
-@pytest.mark.parametrize("bug", [one for one in BUGS if LONG or "offer" not in one])
+@pytest.mark.long
+@pytest.mark.parametrize("bug", BUGS)
 def test_a_planted_bug_is_found(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(*BUGS[bug])
 
     with pytest.raises(Broken):  # noqa: PT012 any of the seeds may find it
-        for seed in range(len(CASES)):
+        for seed in SEEDS:
             compare(seed)

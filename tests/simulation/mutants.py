@@ -3,12 +3,13 @@
 Each names seeds of which one finds it, and the checks that then report. Bugs above the log: ``mutants_of_ecos.py``.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, replace
 
 import pytest
 
 from bot.lab.simulation.options import Options
+from bot.lab.simulation.verdict import RunResult
 
 Patch = pytest.MonkeyPatch
 Plant = Callable[[Patch], None]
@@ -90,3 +91,17 @@ def planting(table: Table) -> Callable[..., Callable[[Plant], None]]:
         return add
 
     return mutant
+
+
+def must_be_found(
+    plant: Plant, seeds: Iterable[int], run: Callable[[int], RunResult], by: Collection[str]
+) -> None:
+    """One of the checks ``by`` fails for one of ``seeds``, and without the planted bug that seed holds."""
+    with pytest.MonkeyPatch.context() as patch:
+        plant(patch)
+        failing = (one for one in seeds if any(each.check in by for each in run(one).violations))
+        seed = next(failing, None)
+
+    assert seed is not None, f"none of {seeds} fails in {by}"
+    verdict = run(seed)
+    assert verdict.holds, f"without the planted bug, seed {seed} has {verdict.violations}"

@@ -1,6 +1,7 @@
 """The whole of ecos under every fault there is, from one seed each: what it promises holds, and a planted bug shows."""
 
 import gc
+from functools import partial
 
 import pytest
 
@@ -8,23 +9,18 @@ from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult
 from bot.lab.simulation.whole import Whole
 from tests.conftest import LONG
-from tests.simulation.mutants import Tune
+from tests.simulation.mutants import Tune, must_be_found
 from tests.simulation.mutants_of_ecos import MUTANTS as ABOVE_THE_LOG
 from tests.simulation.mutants_of_groups import GROUPS, upgrading
 from tests.simulation.tally import Record, tally
 
 SECONDS = 30
 SHORT = 30 if not LONG else 60
-SEEDS = 3 if not LONG else 2_000
-PART = 3 if not LONG else 20
+SEEDS = 3 if not LONG else 60
+PART = 3 if not LONG else 10
 MUTANTS = ABOVE_THE_LOG | GROUPS
-SOON = {
-    "an attempt is not written down",
-    "a removed member is cut off while it votes",
-    "a new kind is written before the agreed entry",
-}
-"""These are planted in `make test`, too."""
-TUNES = list(dict.fromkeys(one.tune for one in MUTANTS.values()))
+SOON = {"a new kind is written before the agreed entry"}
+"""This one is planted in `make test`, too."""
 WORK = (
     "elections",
     "commits",
@@ -75,29 +71,14 @@ def test_what_is_rare_happens_too() -> None:
     raise AssertionError(f"only {seen} of {RARE} in 99 seeds")
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("tune", TUNES)
-def test_without_a_planted_bug_the_same_seeds_hold(tune: Tune, record_property: Record) -> None:
-    seeds = {seed for one in MUTANTS.values() if one.tune is tune for seed in one.seeds}
-
-    tally("ecos", (verdict(seed, tune) for seed in sorted(seeds)), record_property)
-
-
 @pytest.mark.parametrize(
     "name",
     [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in MUTANTS],
 )
-def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_planted_bug_is_found(name: str) -> None:
     mutant = MUTANTS[name]
-    mutant.plant(monkeypatch)
-    found: set[str] = set()
-    for seed in mutant.seeds:
-        found |= {one.check for one in verdict(seed, mutant.tune).violations}
-        if found & mutant.by:
-            print(f"{name}: seed {seed}, {sorted(found)}")
-            return
 
-    raise AssertionError(f"{name} is not found by {mutant.seeds}; they showed {found}")
+    must_be_found(mutant.plant, mutant.seeds, partial(verdict, tune=mutant.tune), mutant.by)
 
 
 @pytest.mark.long

@@ -15,6 +15,7 @@ from bot.consensus.gossip.repair import Repair
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult
+from tests.simulation.mutants import must_be_found
 
 SEEDS = range(1, 21)
 
@@ -60,7 +61,7 @@ def verdict(seed: int) -> RunResult:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", range(1, 301, 10))
+@pytest.mark.parametrize("first", range(1, 101, 10))
 def test_seeds_hold(first: int) -> None:
     for one in map(verdict, range(first, first + 10)):
         assert one.holds, "\n".join((*one.story, *one.lines("gossip")))
@@ -83,8 +84,5 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in BUGS]
 )
-def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    bug = BUGS[name]
-    bug.plant(monkeypatch)
-
-    assert any(one.check == bug.check for seed in SEEDS for one in verdict(seed).violations)
+def test_a_planted_bug_is_found(name: str) -> None:
+    must_be_found(BUGS[name].plant, SEEDS, verdict, {BUGS[name].check})

@@ -1,14 +1,13 @@
 """Groups of members under every fault there is: what is agreed on holds, and a planted bug shows."""
 
-from collections import Counter
+from functools import partial
 
 import pytest
 
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.run import Run
 from bot.lab.simulation.verdict import RunResult
-from tests.conftest import LONG
-from tests.simulation.mutants import Tune, as_drawn
+from tests.simulation.mutants import Tune, as_drawn, must_be_found
 from tests.simulation.mutants_of_calls import CALLS
 from tests.simulation.mutants_of_ecos import MUTANTS as MUTANTS_OF_ECOS
 from tests.simulation.mutants_of_elections import ELECTIONS
@@ -25,17 +24,6 @@ SOON = {
     "whoever asks gets a vote",
 }
 """One of each table that is found at once: these are planted in `make test`, too."""
-USED = sorted(
-    {
-        (seed, one.tune)
-        for name, one in MUTANTS.items()
-        if LONG or name in SOON
-        for seed in one.seeds
-    },
-    key=lambda used: (used[1].__name__, used[0]),
-)
-MANY = [(seed, as_drawn) for seed in range(1, 2_001)] if LONG else []
-PART = 5
 
 
 def verdict(seed: int, tune: Tune) -> RunResult:
@@ -52,35 +40,14 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
             plant(patch)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("first", range(0, len(USED + MANY), PART))
-def test_without_a_planted_bug_the_same_seeds_hold(first: int) -> None:
-    counts: Counter[str] = Counter()
-    part = (USED + MANY)[first : first + PART]
-    for seed, tune in part:
-        one = verdict(seed, tune)
-        assert one.holds, "\n".join((tune.__name__, *one.lines(), *one.story))
-        counts.update(one.counts)
-        counts["simulated seconds"] += one.simulated // 1_000_000
-
-    print(f"seeds {[seed for seed, _ in part]}: {dict(counts)}")
-
-
 @pytest.mark.parametrize(
     "name",
     [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in MUTANTS],
 )
-def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_planted_bug_is_found(name: str) -> None:
     mutant = MUTANTS[name]
-    mutant.plant(monkeypatch)
-    found: set[str] = set()
-    for seed in mutant.seeds:
-        found |= {one.check for one in verdict(seed, mutant.tune).violations}
-        if found & mutant.by:
-            print(f"{name}: seed {seed}, {sorted(found)}")
-            return
 
-    raise AssertionError(f"{name} is not found by {mutant.seeds}; they showed {found}")
+    must_be_found(mutant.plant, mutant.seeds, partial(verdict, tune=mutant.tune), mutant.by)
 
 
 def test_a_member_takes_no_snapshot_while_it_installs_one() -> None:

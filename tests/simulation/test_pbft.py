@@ -11,6 +11,7 @@ from bot.lab.simulation.host import Point
 from bot.lab.simulation.pbft.run import PbftRun
 from bot.lab.simulation.pbft.setup import Lie, Setup, drawn
 from tests.simulation import mutants_of_pbft
+from tests.simulation.mutants import must_be_found
 from tests.simulation.mutants_of_pbft import BUGS, lying
 
 SECONDS = 12
@@ -61,20 +62,15 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in BUGS]
 )
-def test_a_planted_bug_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_planted_bug_is_found(name: str) -> None:
     bug = BUGS[name]
-    bug.plant(monkeypatch)
 
-    verdicts = (PbftRun(lying(bug.lie, seed)).verdict() for seed in mutants_of_pbft.SEEDS)
-
-    assert any(one.check == bug.check for verdict in verdicts for one in verdict.violations)
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("lie", sorted({bug.lie for bug in BUGS.values()}))
-def test_the_same_seeds_hold_without_a_bug(lie: Lie) -> None:
-    for seed in mutants_of_pbft.SEEDS:
-        counts_of(lying(lie, seed))
+    must_be_found(
+        bug.plant,
+        mutants_of_pbft.SEEDS,
+        lambda seed: PbftRun(lying(bug.lie, seed)).verdict(),
+        {bug.check},
+    )
 
 
 def test_the_terminal_repeats_a_run(capsys: pytest.CaptureFixture[str]) -> None:
