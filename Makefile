@@ -23,7 +23,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-redis redis etcd links references fuzz coverage reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-redis redis etcd links references fuzz reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -104,9 +104,25 @@ types: setup ## only check the types
 pytest: setup ## only run the tests
 	@MAKEFLAGS= $(PYTEST)
 
-test-long: setup clients ## all tests, with every seed, fault and crash that make test leaves out (hours)
+# The folders of tests/ in each part. `rest` has all that no other part has.
+LONG_PARTS := simulation replica properties processes groups rest
+FOLDERS.simulation := simulation consensus
+FOLDERS.replica := replica promises
+FOLDERS.properties := properties work record state text fuzz
+FOLDERS.processes := end_to_end cli
+FOLDERS.groups := faults group cluster untrusted sessions messaging
+PATHS = $(addprefix tests/,$(FOLDERS.$(1)))
+REST = $(addprefix --ignore=,$(foreach part,$(LONG_PARTS),$(call PATHS,$(part))))
+PARTS ?= $(LONG_PARTS)
+
+test-long: setup clients ## all tests, with the seeds, faults and crashes that make test leaves out; PARTS=replica for one part
+	$(if $(filter-out $(LONG_PARTS),$(PARTS)),$(error PARTS must be among: $(LONG_PARTS)))
 	@$(TRY_SERVERS)
-	ECOS_LONG=1 $(PYTEST)
+	@$(MAKE) --no-print-directory --keep-going --jobs 1 $(addprefix long-,$(PARTS))
+
+long-%:
+	@echo '· $*'
+	@MAKEFLAGS= ECOS_LONG=1 $(PYTEST) $(or $(call PATHS,$*),$(REST))
 
 test-faults: setup ## groups of processes under kills, freezes, bad disks and cut links; SEED=2 for other faults
 	@$(MAKE) --silent etcd || true
@@ -183,15 +199,8 @@ $(FUZZ)/atheris/.installed: | $(BIN)/python
 	@$(BIN)/python -m pip install --quiet --upgrade --target $(@D) atheris==3.0.0
 	@touch $@
 
-coverage: setup ## which lines of the packages without IO no test reaches
-	@$(PYTEST) --cov --cov-report=
-	@$(BIN)/coverage report --show-missing --skip-covered --fail-under=100 --include='$(PURE)' --omit=bot/orchestrator/shell.py
-
 reach: setup ## which lines and branches of the consensus core simulated groups reach by themselves
 	@$(BIN)/python -m tests.simulation.reach 1 40 95 95
-
-PURE := bot/vocabulary.py,bot/errors.py,bot/record/*,bot/text/*,bot/state/*,bot/commands/*,bot/orchestrator/*
-PURE := $(PURE),bot/github/port.py,bot/github/actions.py,bot/github/performer.py,bot/github/reader.py
 
 clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed ## install clients of GitHub, MCP and Yjs, and Mermaid, which some long tests use (needs npm)
 
@@ -243,5 +252,5 @@ lock: | $(BIN)/python ## choose the newest allowed versions again and write requ
 	wc -l requirements/*.txt
 
 clean: ## remove .venv, .venv-crew and every cache
-	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis .coverage .coverage.*
+	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +

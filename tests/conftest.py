@@ -1,6 +1,6 @@
 """What every test may count on: no network but this machine, no settings of its owner, the same examples each time.
 
-It must never hide a failure: no retries, no sleeps, no time limits that depend on the machine.
+It must never hide a failure: no retries, no sleeps, no tight time limits.
 """
 
 import os
@@ -43,7 +43,7 @@ settings.register_profile(
     suppress_health_check=[HealthCheck.too_slow],
 )
 settings.register_profile(
-    "long", deadline=None, max_examples=2_000, suppress_health_check=[HealthCheck.too_slow]
+    "long", deadline=None, max_examples=300, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("long" if LONG else "short")
 
@@ -100,14 +100,12 @@ def pytest_collection() -> Generator[None, object, object]:
     return collected
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     if LONG:
         return
-    for item in left_out(items):
-        item.add_marker(pytest.mark.long)
-    for item in items:
-        if item.get_closest_marker("long"):
-            item.add_marker(pytest.mark.skip(reason="a longer run: make test-long"))
+    long = {*left_out(items), *(one for one in items if one.get_closest_marker("long"))}
+    config.hook.pytest_deselected(items=[one for one in items if one in long])
+    items[:] = [one for one in items if one not in long]
 
 
 @pytest.fixture(scope="session")

@@ -258,7 +258,9 @@ def test_what_make_test_leaves_out_runs_each_night() -> None:
     steps = workflow["jobs"]["test-long"]["steps"]
 
     assert {"schedule", "workflow_dispatch"} <= workflow[True].keys(), "YAML reads `on` as true"
-    assert "make test-long JOBS=4" in [step.get("run") for step in steps]
+    assert "make test-long PARTS=${{ matrix.part }} JOBS=4" in [step.get("run") for step in steps]
+    parts = workflow["jobs"]["test-long"]["strategy"]["matrix"]["part"]
+    assert f"\nLONG_PARTS := {' '.join(parts)}\n" in (ROOT / "Makefile").read_text("utf-8")
     assert workflow["permissions"] == {"contents": "read"}
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
 

@@ -15,20 +15,25 @@ concurrency:
 jobs:
   test-long:
     runs-on: ubuntu-latest
-    timeout-minutes: 350
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [simulation, replica, properties, processes, groups, rest]
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.13"
       - run: make setup PYTHON=python
       - run: make conformance-data
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
-      - run: make test-long JOBS=4
+      - run: make test-long PARTS=${{ matrix.part }} JOBS=4
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance
           REDIS_SERVER: redis-server
           ETCD: etcd
       - run: make test-redis CONDA="$CONDA/bin/conda"
+        if: matrix.part == 'groups'

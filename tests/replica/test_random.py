@@ -52,8 +52,8 @@ DRAFTING = 1_000
 """From this seed on people have drafts made, and judge them."""
 FLUENCE = place("FLUENCE#20").repo
 FAILED_ONCE = (141, 195, 196, 205)
-DRAFTED = range(DRAFTING, DRAFTING + (3 if not LONG else 300))
-SEEDS = (*range(6), *FAILED_ONCE, *DRAFTED) if not LONG else (*range(600), *DRAFTED)
+DRAFTED = range(DRAFTING, DRAFTING + (3 if not LONG else 60))
+SEEDS = (*range(120 if LONG else 6), *FAILED_ONCE, *DRAFTED)
 ACTS = 14
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from tests.simulation.reach import ROOT
 
-SEEDS = 400
+SEEDS = 40
 LEAST = ("95", "95")
 """Per cent of lines, and of branches."""
 

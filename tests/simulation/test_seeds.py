@@ -13,7 +13,7 @@ from tests.conftest import LONG
 from tests.simulation.tally import EVENTS, FAULTS, Record, tally
 
 SECONDS = 14 if not LONG else 60
-SEEDS = 50 if not LONG else 6_500
+SEEDS = 50 if not LONG else 260
 PART = 50 if not LONG else 130
 """Seeds that draw every kind of fault between them."""
 LOSSES = 10

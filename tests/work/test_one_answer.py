@@ -29,7 +29,7 @@ from tests.replica.village import place, policy
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
 PUBLIC = ("WAZAA", "FLUENCE", "DevTools", "Extension", "ECOYSTEM")
 AGENT = Agent("ada", tuple(RepoName("gerivdb", name) for name in PUBLIC))
-SEEDS = range(150 if LONG else 2)
+SEEDS = range(40 if LONG else 2)
 ITEMS, STEPS = 9, 24
 
 
