@@ -13,6 +13,8 @@ from bot.config.yaml_fault import A_COMMENT, fault, lost_number
 from bot.errors import Misconfigured
 
 T = TypeVar("T", bound=str)
+MOST_REPEATED = 1_000_000
+"""Characters that the aliases of a document may stand for. A few lines of nested ones can fill any memory."""
 _NO_CHARACTER = r"an escape such as \ud800 stands for no character: write the character itself"
 _FLAGS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 
@@ -27,17 +29,57 @@ class Mistake(Misconfigured):
 
 
 class Mistakes(Misconfigured):
-    """All that is wrong in a document."""
+    """All that is wrong in a document; once, even if aliases repeat it."""
 
     def __init__(self, found: Iterable[Mistake]) -> None:
-        self.found = tuple(sorted(found, key=lambda one: one.line))
+        self.found = tuple(
+            sorted({str(one): one for one in found}.values(), key=lambda one: one.line)
+        )
         super().__init__("\n".join(map(str, self.found)))
 
 
 class _Loader(yaml.SafeLoader):
-    """Refuses duplicate keys, of which YAML silently takes the last. Only null is no text."""
+    """The loader of all YAML that people write. Only null is no text. ``whole``: aliases are refused."""
+
+    def __init__(self, text: str, *, whole: bool) -> None:
+        super().__init__(text)
+        self._whole = whole
+        self._repeated = 0
+        self._lengths: dict[str, int] = {}
+        """Of each part that has an anchor, with the aliases in it written out."""
+
+    def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
+        event, before = self.peek_event(), self._repeated  # type: ignore[no-untyped-call]
+        anchor, line = event.anchor, event.start_mark.line + 1
+        node = super().compose_node(parent, index)
+        if isinstance(event, yaml.AliasEvent):
+            self._repeat(anchor, line)
+        elif node is not None and anchor is not None:
+            written = node.end_mark.index - node.start_mark.index
+            self._lengths[anchor] = written + self._repeated - before
+        return node
+
+    def _repeat(self, anchor: str, line: int) -> None:
+        if self._whole:
+            raise _at(line, f"*{anchor} refers to another part of the file: write that part out")
+        if anchor not in self._lengths:
+            raise _at(line, f"*{anchor} is inside the part that it refers to: remove it")
+        self._repeated += self._lengths[anchor]
+        if self._repeated > MOST_REPEATED:
+            words = f"with *{anchor}, aliases repeat more than {MOST_REPEATED:,} characters"
+            raise _at(line, f"{words}: use fewer, and do not nest them")
+
+    def compose_scalar_node(self, anchor: dict[Any, Any]) -> yaml.ScalarNode:
+        r"""Joins the halves of a character that is escaped as in JSON, such as ``"\ud83d\ude00"``."""
+        node = super().compose_scalar_node(anchor)
+        try:
+            node.value = node.value.encode("utf-16", "surrogatepass").decode("utf-16")
+        except UnicodeDecodeError:
+            raise _at(node.start_mark.line + 1, _NO_CHARACTER) from None
+        return node
 
     def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
+        """Refuses duplicate keys, of which YAML silently takes the last."""
         seen = set()
         for key, _ in node.value if isinstance(node, yaml.MappingNode) else ():  # or `!!map [x]`
             line = key.start_mark.line + 1
@@ -48,29 +90,6 @@ class _Loader(yaml.SafeLoader):
                 raise _at(line, f"{name} is given twice: keep one")
             seen.add(name)
         return super().construct_mapping(node, deep=deep)
-
-
-class _Composer(yaml.SafeLoader):
-    r"""Joins the halves of a character that is escaped as in JSON, such as ``"\ud83d\ude00"``."""
-
-    def compose_scalar_node(self, anchor: dict[Any, Any]) -> yaml.ScalarNode:
-        node = super().compose_scalar_node(anchor)
-        try:
-            node.value = node.value.encode("utf-16", "surrogatepass").decode("utf-16")
-        except UnicodeDecodeError:
-            raise _at(node.start_mark.line + 1, _NO_CHARACTER) from None
-        return node
-
-
-class _Whole(_Composer):
-    """Refuses references such as ``*name``: a few lines of them can stand for millions of values."""
-
-    def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
-        if self.check_event(yaml.AliasEvent):
-            event = self.peek_event()  # type: ignore[no-untyped-call]
-            words = f"*{event.anchor} refers to another part of the file: write that part out"
-            raise _at(event.start_mark.line + 1, words)
-        return super().compose_node(parent, index)
 
 
 def _at(line: int, words: str) -> Mistake:
@@ -196,8 +215,9 @@ def parse_document(text: str, source: str, *, whole: bool = False) -> Entry:
     ``whole``: references within the file are refused, since it comes from people who may not be trusted.
     """
     try:
-        node = _composed(text, _Whole if whole else _Composer)
-        return Entry(_Loader("").construct_document(node) if node else None, source, node=node)
+        loader = _Loader(text, whole=whole)
+        node = _composed(loader)
+        return Entry(loader.construct_document(node) if node else None, source, node=node)
     except Mistake as error:
         raise Mistake(f"{source}, {error}", error.line, error.words) from None
     except yaml.YAMLError as error:
@@ -208,8 +228,7 @@ def parse_document(text: str, source: str, *, whole: bool = False) -> Entry:
         raise Mistake(f"{source} {words}", 1, f"the file {words}") from None
 
 
-def _composed(text: str, kind: type[_Composer]) -> yaml.Node | None:
-    loader = kind(text)
+def _composed(loader: _Loader) -> yaml.Node | None:
     try:
         return loader.get_single_node()
     except (ValueError, OverflowError):  # from chr(), for a number above those of characters

@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime
 
 import yaml
+from yaml.constructor import SafeConstructor
 
 from bot.config.document import Entry
 from bot.vocabulary import Instant
@@ -54,7 +55,7 @@ class Table:
         """A date with or without zone; without one it is UTC."""
         try:
             found = _date(self.text(name))
-        except (ValueError, yaml.YAMLError):
+        except ValueError:
             raise self[name].mistake("must be a date such as 2026-03-02T09:00:00Z") from None
         aware = found if found.tzinfo else found.replace(tzinfo=UTC)
         return Instant(int(aware.timestamp() * 1000))
@@ -80,11 +81,12 @@ def table_of(entry: Entry) -> Table:
 
 
 def _date(text: str) -> datetime:
-    """In a format of ISO 8601 or of YAML, where 9:00:00 is a time too. Raises ValueError and YAMLError."""
+    """In a format of ISO 8601 or of YAML, where 9:00:00 is a time too. Raises ValueError."""
     try:
         return datetime.fromisoformat(text)
     except ValueError:
-        found = yaml.safe_load(text)
-        if not isinstance(found, date):
+        reader, node = SafeConstructor(), yaml.ScalarNode("", text.strip())
+        if not reader.timestamp_regexp.match(node.value):
             raise
+        found: date = reader.construct_yaml_timestamp(node)
         return datetime.fromisoformat(found.isoformat())

@@ -1,0 +1,73 @@
+"""YAML's aliases work, but a few lines of them cannot stand for millions of values."""
+
+import json
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from bot.config.group import read_group_file
+from bot.config.pbft import read_member_file
+from bot.config.policy import read_policy
+from bot.errors import Misconfigured
+from bot.lab.sandbox.story import load_story, parse_story
+from tests.cli.living import STORY
+
+LEVELS = 6
+"""Well above the limit, and few enough that a reader without one fails here and keeps its memory."""
+
+
+def nested(first: str, wrap: str) -> str:
+    """Each line repeats the one before it ten times."""
+    rows = [wrap.format(", ".join([f"*a{nth}"] * 10)) for nth in range(LEVELS)]
+    return "".join(f"a{nth}: &a{nth} {row}\n" for nth, row in enumerate([first, *rows]))
+
+
+LISTS, MERGES = nested("[x]", "[{}]"), nested("{x: y}", "{{<<: [{}]}}")
+LONG_TEXT = f"a: &a {'x' * 2_000}\nb: [{'*a, ' * 600}]\n"
+
+
+@pytest.mark.parametrize("read", [read_policy, read_group_file, read_member_file, load_story])
+@pytest.mark.parametrize(
+    ("text", "told"),
+    [
+        (LISTS, r"line [67]: with \*a[45], aliases repeat more than 1,000,000 characters"),
+        (MERGES, r"line [67]: with \*a[45], aliases repeat more than"),
+        (LONG_TEXT, r"line 2: with \*a, aliases repeat more than"),
+        ("owners: &a [*a]", r"line 1: \*a is inside the part that it refers to"),
+    ],
+    ids=["lists", "merges", "long text", "circle"],
+)
+def test_every_reader_refuses_aliases_that_repeat_too_much(
+    read: Callable[[Path], object], text: str, told: str, tmp_path: Path
+) -> None:
+    (file := tmp_path / "file.yml").write_text(text)
+
+    with pytest.raises(Misconfigured, match=told):
+        read(file)
+
+
+def test_a_date_of_a_story_is_not_read_as_a_document() -> None:
+    hidden = json.dumps("&a 2025-03-02 9:00:00")
+
+    with pytest.raises(Misconfigured, match="at: must be a date"):
+        parse_story(STORY.replace("2025-03-02T09:00:00Z", hidden), "story.yml")
+
+
+def test_fifty_agents_may_share_a_list_of_two_hundred_repositories(tmp_path: Path) -> None:
+    names = ", ".join(f"gerivdb/repository-number-{nth}" for nth in range(200))
+    others = "".join(f"  agent{nth}: {{repositories: *all}}\n" for nth in range(1, 50))
+    (file := tmp_path / "ecosystem.yml").write_text(
+        f"owners: [gerivdb]\nagents:\n  agent0: {{repositories: &all [{names}]}}\n{others}"
+    )
+
+    assert [len(agent.repositories) for agent in read_policy(file).agents] == [200] * 50
+
+
+def test_a_mistake_that_aliases_repeat_is_told_once(tmp_path: Path) -> None:
+    (file := tmp_path / "ecosystem.yml").write_text(f"owners: [&a [x]{', *a' * 100}]")
+
+    with pytest.raises(Misconfigured, match="is not a name") as wrong:
+        read_policy(file)
+
+    assert "\n" not in str(wrong.value)
