@@ -17,7 +17,12 @@ _HEAD = """\
 # Settings of ecos, which reads them from this file in its data folder. What the environment sets comes first.
 # Relative paths start at this folder.
 """
-_LINE = re.compile(r"(?:export\s+)?([A-Za-z_][A-Za-z0-9_]*)=(.*)")
+_NAME = r"(?:export[^\S\n]+)?([A-Za-z_][A-Za-z0-9_]*)="
+_LINE = re.compile(rf"{_NAME}(.*)", re.DOTALL)
+_ROW = re.compile(rf"""^[^\S\n]*{_NAME}(?:'[^']*'|"(?:[^"\\]|\\.)*").*|^.*""", re.MULTILINE)
+"""A line, with the next ones up to the end of a value that is in quotes."""
+_SWALLOWED = re.compile(r"\n\s*(?:export\s+)?[A-Za-z]+_\w+=")
+"""A setting within such a value. No line of a key in PEM has an underscore."""
 _WORD = r"""(?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*"""
 _VALUE = re.compile(rf"({_WORD})(?:\s+#.*)?")
 """One word of a shell, and perhaps a comment behind it."""
@@ -45,7 +50,7 @@ def read_saved(folder: Path) -> dict[str, str]:
     """
     path = settings_in(folder)
     found: dict[str, str] = {}
-    for number, (name, value) in _settings(saved_lines(folder), path):
+    for number, (name, value) in _settings(_rows(folder), path):
         if name in found:
             raise Misconfigured(
                 f"{path}, line {number}: {name} is set a second time: keep one line"
@@ -55,12 +60,12 @@ def read_saved(folder: Path) -> dict[str, str]:
     return found
 
 
-def saved_lines(folder: Path) -> list[str]:
-    """Empty if there is no file. Raises Misconfigured if it cannot be read, or others can."""
+def _rows(folder: Path) -> list[str]:
+    """Each setting or other line of the file, if any. Raises Misconfigured if it cannot be read, or others can."""
     path = settings_in(folder)
     try:
         status = path.stat()
-        lines = read_text(path).split("\n")
+        text = read_text(path)
     except (FileNotFoundError, NotADirectoryError):
         return []
     except NotText as error:
@@ -78,7 +83,7 @@ def saved_lines(folder: Path) -> list[str]:
         raise Misconfigured(
             f"{path} can be read by other users: if these are your settings, run `chmod 600 {shlex.quote(str(path))}`"
         )
-    return lines
+    return [row[0] for row in _ROW.finditer(text)]
 
 
 def saved_text(settings: Mapping[str, str]) -> str:
@@ -88,7 +93,7 @@ def saved_text(settings: Mapping[str, str]) -> str:
 def renewed_text(folder: Path, settings: Mapping[str, str]) -> str:
     """The text of the settings file of ``folder`` with ``settings`` for another App. All other lines stay."""
     replaced = {KEY, "ECOS_DATA_DIR", *settings}
-    kept = "\n".join(line for line in saved_lines(folder) if _name(line) not in replaced)
+    kept = "\n".join(row for row in _rows(folder) if _name(row) not in replaced)
     return (f"{kept.rstrip()}\n" if kept.strip() else _HEAD) + _written(settings)
 
 
@@ -101,10 +106,12 @@ def _name(line: str) -> str | None:
     return found and found[1]
 
 
-def _settings(lines: list[str], path: Path) -> Iterator[tuple[int, tuple[str, str]]]:
-    for number, line in enumerate(map(str.strip, lines), start=1):
-        if line and not line.startswith("#"):
+def _settings(rows: list[str], path: Path) -> Iterator[tuple[int, tuple[str, str]]]:
+    number = 1
+    for row in rows:
+        if (line := row.strip()) and not line.startswith("#"):
             yield number, _setting(line, f"{path}, line {number}")
+        number += row.count("\n") + 1
 
 
 def _setting(line: str, where: str) -> tuple[str, str]:
@@ -112,6 +119,8 @@ def _setting(line: str, where: str) -> tuple[str, str]:
     found = _LINE.fullmatch(line)
     if found is None:
         raise Misconfigured(f"{where} is no setting: write NAME=value, or # before a comment")
+    if _SWALLOWED.search(found[2]):
+        raise Misconfigured(f"{where}: a quotation mark is not closed before the next setting")
     value = _VALUE.fullmatch(found[2])
     if value is None:
         try:

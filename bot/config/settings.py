@@ -220,10 +220,13 @@ def read_settings(
 
 def misspelt(environment: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Variables that ecos does not read, with the advice to set the one that is probably meant."""
-    unset = [row.name for row in VARIABLES if not environment.get(row.name, "").strip()]
-    for name in sorted(environment):
-        ours = name.startswith("ECOS_") and all(name != row.name for row in VARIABLES)
-        near = " or ".join(get_close_matches(name, unset, 2, _ALIKE)) if ours else ""
+    known = [row.name for row in VARIABLES]
+    unset = [name for name in known if not environment.get(name, "").strip()]
+    for name in sorted(environment.keys() - known):
+        upper = name.upper()
+        if not upper.startswith("ECOS_"):
+            continue
+        near = upper if upper in known else " or ".join(get_close_matches(upper, unset, 2, _ALIKE))
         if near:
             yield name, f"is no setting, so it is not read: do you mean {near}?"
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from bot.config.folder import settings_in
-from bot.config.saved import read_saved, saved_text, with_saved
-from bot.config.settings import KEY, KEY_PATH
+from bot.config.saved import read_saved, renewed_text, saved_text, with_saved
+from bot.config.settings import KEY, KEY_PATH, misspelt
 from bot.errors import Misconfigured
 from tests.config.variants import REFUSED, SAME, Save
 
@@ -126,3 +126,46 @@ def test_a_line_that_is_no_setting_is_named_and_not_shown(tmp_path: Path, line: 
         read_saved(tmp_path)
 
     assert "hidden" not in str(wrong.value)
+
+
+PEM = "-----BEGIN KEY-----\n  hidden+/\n\n# hidden\nhidden==\n-----END KEY-----\n"
+
+
+@pytest.mark.parametrize("quote", ["'", '"'])
+@pytest.mark.parametrize("end", ["\n", "\r\n"])
+def test_a_quoted_value_may_have_several_lines(tmp_path: Path, quote: str, end: str) -> None:
+    text = f"A=1\nexport {KEY}={quote}{PEM}{quote} # it's the key\nB=2\n"
+    write(tmp_path, text.replace("\n", end))
+
+    assert read_saved(tmp_path) == {"A": "1", KEY: PEM, "B": "2"}
+    assert renewed_text(tmp_path, {"B": "3"}) == "A=1\nB=3\n"
+
+
+@pytest.mark.parametrize(
+    ("text", "told"),
+    [
+        (f"A='{PEM}'\nA=2", "line 8: A is set a second time"),
+        (f"B=1\nA='{PEM}", "line 2: a quotation mark is not closed"),
+        (f"B=1\nA={PEM}", "line 2: put the value of A in quotes"),
+        (f"A='{PEM}' hidden", "line 1: put the value of A in quotes"),
+        ("A='hidden\nECOS_PORT=1\n# it's hidden", "line 1: a quotation mark is not closed"),
+        ("A=it's\nECOS_PORT=hidden's", "line 1: a quotation mark is not closed"),
+    ],
+)
+def test_mistakes_around_several_lines_are_named(tmp_path: Path, text: str, told: str) -> None:
+    """A forgotten quotation mark must not turn the next settings into a value."""
+    write(tmp_path, text)
+    with pytest.raises(Misconfigured, match=told) as wrong:
+        read_saved(tmp_path)
+
+    assert "hidden" not in str(wrong.value)
+
+
+@pytest.mark.parametrize("name", ["ecos_port", "Ecos_Port", "ECOS_port"])
+@pytest.mark.parametrize("more", ["", "ECOS_PORT=1"])
+def test_a_name_in_lower_case_gives_a_warning(tmp_path: Path, name: str, more: str) -> None:
+    write(tmp_path, f"{name}=9000\n{more}")
+
+    assert list(misspelt(with_saved({"ECOS_DATA_DIR": str(tmp_path)}))) == [
+        (name, "is no setting, so it is not read: do you mean ECOS_PORT?")
+    ]
