@@ -11,7 +11,7 @@ from typing import BinaryIO
 import apsw
 import click
 
-from bot.cli.formatting import show
+from bot.cli.formatting import counted, show
 from bot.cli.opened import opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.cluster.exchange import verify_export
@@ -29,10 +29,8 @@ from bot.state.evolve import FOLD_VERSION, evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash
 
-NOTHING_COMPARED = (
-    "nothing was compared: the ledger has no snapshot of this version of ecos, and no decision by its rules; "
-    "start `ecos serve` and stop it, which saves a snapshot, and check again"
-)
+_SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
+NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_ONE}"
 
 
 @click.group("log")
@@ -154,18 +152,25 @@ def _write_whole(write: Callable[[Path], None], target: Path) -> None:
 @click.option("--check", is_flag=True, required=True, help="Only compare; nothing is written.")
 @pass_environment
 def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
-    """Rebuild the state and all decisions from the log, and compare them with what is stored.
+    """Verify the log, rebuild the state and all decisions from it, and compare them with what is stored.
 
-    Also fails if there is nothing to compare with.
+    What an earlier version stored cannot be compared; that is said, and is no failure. A ledger without any snapshot
+    or decision fails.
     """
     assert check
     with opened_ledger(environment) as history:
+        damaged = _tell(history.verify())
         same_state = _compare_states(history)
         counts = Counter(one.outcome for one in _told(history))
+        stored = history.newest_fold() or counts.total()
     show(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in Outcome))
-    if same_state is None and not counts[Outcome.SAME] and not counts[Outcome.DIFFERS]:
+    if not stored:
         raise UserMistake(NOTHING_COMPARED)
-    return 1 if same_state is False or counts[Outcome.DIFFERS] else 0
+    if same_state is None:
+        show(f"not compared: the state, which has no snapshot of this version; {_SAVE_ONE}")
+    if earlier := counts[Outcome.OTHER_RULES]:
+        show(f"not compared: {counted(earlier, 'decision')} by the rules of an earlier version")
+    return 1 if damaged or same_state is False or counts[Outcome.DIFFERS] else 0
 
 
 def _compare_states(history: LedgerReader) -> bool | None:

@@ -1,9 +1,10 @@
-"""``ecos rebuild --check`` fails where there was nothing to compare, and what it then advises helps."""
+"""``ecos rebuild --check`` says what it could not compare, and what it then advises helps."""
 
 import tarfile
-from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 
+import apsw
 import pytest
 
 from bot.cluster.ledger import Ledger
@@ -29,11 +30,10 @@ def of_an_earlier_version(folder: Path) -> None:
     (folder.parent / "ledger").rename(folder)
 
 
-@pytest.mark.parametrize("left", [empty, of_an_earlier_version])
-async def test_a_check_that_compared_nothing_fails_until_there_is_a_snapshot(
-    left: Callable[[Path], None], tmp_path: Path, observer: Observer | None
+async def test_a_check_of_an_empty_ledger_fails_until_there_is_a_snapshot(
+    tmp_path: Path, observer: Observer | None
 ) -> None:
-    left(tmp_path / "data")
+    empty(tmp_path / "data")
     async with sandbox(tmp_path, observer) as life:
         code, _, advice = await ecos(life.environment, "rebuild", "--check")
 
@@ -43,6 +43,35 @@ async def test_a_check_that_compared_nothing_fails_until_there_is_a_snapshot(
         async with serving(life.environment):
             pass
         assert (await ecos(life.environment, "rebuild", "--check"))[0] == 0
+
+
+async def test_a_ledger_of_an_earlier_version_passes_with_what_was_not_compared(
+    tmp_path: Path, observer: Observer | None
+) -> None:
+    of_an_earlier_version(tmp_path / "data")
+    async with sandbox(tmp_path, observer) as life:
+        code, before, err = await ecos(life.environment, "rebuild", "--check")
+        async with serving(life.environment):
+            pass
+        again, after, _ = await ecos(life.environment, "rebuild", "--check")
+
+    assert (code, err, again) == (0, "", 0)
+    assert " entries, all intact\n" in before
+    assert "\nnot compared: the state, " in before
+    assert "start `ecos serve` and stop it" in before
+    assert "not compared: the state" not in after
+    assert all("decisions by the rules of an earlier version" in one for one in (before, after))
+
+
+async def test_a_damaged_ledger_of_an_earlier_version_fails(tmp_path: Path) -> None:
+    of_an_earlier_version(tmp_path / "data")
+    with closing(apsw.Connection(str(tmp_path / "data/ledger.sqlite"))) as db:
+        db.execute("UPDATE texts SET content = CAST('other' AS BLOB) WHERE rowid = 1")
+
+    code, out, _ = await ecos({"ECOS_DATA_DIR": str(tmp_path / "data")}, "rebuild", "--check")
+
+    assert code == 1
+    assert " is damaged: " in out
 
 
 async def test_a_check_without_a_ledger_names_the_folder(tmp_path: Path) -> None:
