@@ -8,6 +8,8 @@ from tests.end_to_end.test_demo import SMALL, demo, report
 
 pytestmark = pytest.mark.long
 
+FIELDS = {"replicas", "lied", "views", "agree", "equal"}
+
 
 @pytest.mark.parametrize("story", [SMALL, "first", "agents", "ecosystem"])
 def test_the_story_ends_the_same_and_the_liar_is_named(story: str | Path) -> None:
@@ -16,6 +18,7 @@ def test_the_story_ends_the_same_and_the_liar_is_named(story: str | Path) -> Non
     zeros = dict.fromkeys(("duplicates", "lost", "twins_healed", "parked"), 0)
     wanted = {**zeros, "replicas": 4, "lied": "b", "agree": True, "failures": []}
     assert {name: report(ended)[name] for name in wanted} == wanted
+    assert FIELDS - {"equal"} <= report(ended).keys()
     assert report(ended).get("equal") is (None if story == "agents" else True)
     assert (ended.returncode, "Traceback" in ended.stderr) == (0, False)
 

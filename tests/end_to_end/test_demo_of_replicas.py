@@ -13,6 +13,7 @@ from bot.vocabulary import Index
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_demo import SMALL, demo, report
 
+FIELDS = {"replicas", "kills", "agree"}
 LONG = ((5, "first"), (3, "agents"), (3, "ecosystem"))
 
 
@@ -25,6 +26,7 @@ def test_nothing_is_lost_or_done_twice(replicas: int, story: str | Path) -> None
     zeros = dict.fromkeys(("duplicates", "lost", "twins_healed", "parked"), 0)
     wanted = {**zeros, "replicas": replicas, "kills": 1, "agree": True, "failures": []}
     assert {name: report(ended)[name] for name in wanted} == wanted
+    assert report(ended).keys() >= FIELDS
     assert ended.returncode == 0
     assert "Traceback" not in ended.stderr
 

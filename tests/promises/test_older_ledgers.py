@@ -3,6 +3,7 @@
 import json
 import os
 import tarfile
+from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
@@ -20,12 +21,26 @@ from tests.sandbox.conftest import observer as observer
 pytestmark = pytest.mark.anyio
 
 
-LEFT = ("8268549-first", "8268549-ecosystem")
+LEFT = {
+    "8268549-first": "ledger",
+    "8268549-ecosystem": "ledger",
+    "72cb5ce3-ecosystem": "ledger",
+    "72cb5ce3-raft": "a",
+    "72cb5ce3-pbft": "executor",
+}
+"""Each archive, with the data folder in it that is opened."""
+ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
+"""The others lack the keys of their groups, so no bot can go on in their folders."""
 LEDGERS = Path(__file__).parent / "ledgers"
-"""What ``8268549`` itself told of them: its ``ecos status --json``, and ``told.py`` run in a checkout of it."""
+"""What each release itself told of them: its ``ecos status --json``, and ``told.py`` run in a checkout of it."""
 
 
-@pytest.fixture(params=LEFT)
+def marked(names: Iterable[str]) -> list[object]:
+    """Each takes a second or more, so only those of the first release are quick tests."""
+    return [pytest.param(one, marks=[pytest.mark.long] * ("8268549" not in one)) for one in names]
+
+
+@pytest.fixture(params=marked(LEFT))
 def left(request: pytest.FixtureRequest) -> str:
     name: str = request.param
     return name
@@ -42,7 +57,7 @@ def data(left: str, tmp_path: Path) -> Path:
     with tarfile.open(packed) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         archive.extractall(tmp_path)
-    return tmp_path / "ledger"
+    return tmp_path / LEFT[left]
 
 
 async def test_the_terminal_reads_it_whole(left: str, data: Path) -> None:
@@ -65,6 +80,16 @@ def test_links_and_sections_are_those_that_it_was_left_with(left: str, data: Pat
     assert told(data / "ledger.sqlite").splitlines() == then.splitlines()
 
 
+@pytest.mark.long
+async def test_it_passes_the_check_of_a_rebuild(data: Path) -> None:
+    code, out, err = await ecos({"ECOS_DATA_DIR": str(data)}, "rebuild", "--check")
+
+    assert (code, err) == (0, "")
+    assert " entries, all intact\n" in out
+    assert "\nnot compared: the state, " in out
+
+
+@pytest.mark.parametrize("left", marked(ALONE))
 async def test_a_bot_goes_on_with_it(data: Path, observer: Observer | None) -> None:
     before = await ecos({"ECOS_DATA_DIR": str(data)}, "log", "export")
     async with sandbox(data.parent, observer) as life:
@@ -77,6 +102,20 @@ async def test_a_bot_goes_on_with_it(data: Path, observer: Observer | None) -> N
     assert verified[0] == 0
     assert len(after[1]) > len(before[1])
     assert after[1].startswith(before[1]), "what stood in the log stands there unchanged"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("left", [name for name in LEFT if name not in ALONE])
+async def test_a_new_group_is_made_from_the_ledger_of_a_member(data: Path, tmp_path: Path) -> None:
+    backup, group = str(tmp_path / "backup.sqlite"), str(tmp_path / "group")
+    saved = await ecos({"ECOS_DATA_DIR": str(data)}, "backup", backup)
+    new = {"ECOS_DATA_DIR": str(tmp_path / "new")}
+    members = [f"{name}=127.0.0.1:{port}" for port, name in enumerate("xyz", start=1)]
+    made = await ecos(new, "group", "init", *members, "--folder", group, "--from", backup)
+    kept = await ecos(new, "log", "export")
+
+    assert (saved[0], made[0]) == (0, 0), made[2]
+    assert kept[1].startswith((await ecos({"ECOS_DATA_DIR": str(data)}, "log", "export"))[1])
 
 
 PLAN = """The plan of all.

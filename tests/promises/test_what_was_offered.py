@@ -1,36 +1,72 @@
-"""What a released version offered is offered still: commands, variables, comments, routes, keys and JSON fields.
+"""What a released version offered is offered still: commands, variables, comments, routes, tools, keys and JSON fields.
 
 More may be offered than its list says. What is offered today is asked of ecos itself.
 """
 
+import inspect
 import json
 import os
 import re
-from collections.abc import Callable
+import sys
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
+from typing import Any
 
 import click
 import httpx
 import pytest
+from prometheus_client import CollectorRegistry, generate_latest
+from websockets.asyncio.client import connect
+from websockets.exceptions import InvalidStatus
 
-from bot.cli.main import ecos, main
-from bot.cluster.ledger import Ledger
+from bot.agents.tools import TOOLS
+from bot.cli.main import ecos
+from bot.cluster import schema
+from bot.cluster.mesh.mesh import PROTOCOL
 from bot.commands.catalogue import catalogue
+from bot.config import agents, profiles
 from bot.config.file_keys import KEYS
 from bot.config.settings import VARIABLES
+from bot.dashboard.registry import all_pages
+from bot.group.status import GroupMeters, GroupStatus
 from bot.lab.demo.demo_report import NO_BOOKS, Aftermath, DemoReport
 from bot.lab.sandbox.story import load_story
+from bot.messaging.events import store
+from bot.messaging.events.event import PREFIX, all_types
+from bot.messaging.rpc.wire import NO_METHOD, Method
+from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
+from bot.running import Running
+from bot.state.evolve import FOLD_VERSION
+from bot.untrusted.status import DropMeters
 from bot.vocabulary import StateHash
+from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.conftest import CONFORMANCE
+from tests.end_to_end.process import ecos as run
+from tests.end_to_end.test_demo_of_pbft import FIELDS as FIELDS_WITH_PBFT
+from tests.end_to_end.test_demo_of_replicas import FIELDS as FIELDS_WITH_REPLICAS
+from tests.programs import free_ports
 from tests.sandbox.conftest import anyio_backend as anyio_backend
-from tests.webhooks.doors import House
 
 pytestmark = pytest.mark.anyio
 
 STORY = Path(__file__).parents[1] / "stories/every-key.yml"
 """It uses all that the page about stories offered, and is played and audited by ``tests/cli/test_stories.py``."""
 ABSENT = {404, 405}
+VALUES = {
+    "after": "0",
+    "type": "linked",
+    "repository": "gerivdb/WAZAA",
+    "format": "cloudevents",
+    "inbox": "false",
+    "follow": "false",
+}
+"""For the parameters of routes."""
+OF_DEMOS = {"--replicas N": FIELDS_WITH_REPLICAS, "--pbft": FIELDS_WITH_PBFT}
+"""These demos take minutes. Their own tests find these fields in what they print."""
 
 
 def command(line: str) -> bool:
@@ -44,14 +80,16 @@ def command(line: str) -> bool:
     if found is None:
         return False
     known = {name for one in found.params for name in _spelled(one)}
-    needed = {_spelled(one)[0] for one in found.params if one.required}
-    return needed <= {*said.split()} <= known
+    given = {*said.split()}
+    needed = (one for one in found.params if one.required)
+    return given <= known and all(given.intersection(_spelled(one)) for one in needed)
 
 
 def _spelled(one: click.Parameter) -> list[str]:
     if isinstance(one, click.Option):
         return [*one.opts, *one.secondary_opts]
-    return [one.human_readable_name + ("…" if one.nargs == -1 else "")]
+    names = (one.human_readable_name, str(one.name).upper())
+    return [name + ("…" if one.nargs == -1 else "") for name in names]
 
 
 def variable(line: str) -> bool:
@@ -64,13 +102,15 @@ def variable(line: str) -> bool:
 
 def comment(line: str) -> bool:
     """``/ecos status [<item>]``"""
-    said, needed = _syntax(line)
+    said, choices = _syntax(line)
+    needed = {one for part in choices for one in part.split("|")}
     today = (_syntax(row.usage) for row in catalogue())
     return any(
         said <= known and all(needed & {*one.split("|")} for one in needs) for known, needs in today
     )
 
 
+@cache
 def _syntax(usage: str) -> tuple[set[str], set[str]]:
     """All parts of a command, each alternative by itself; and those that it needs."""
     optional = {one for part in re.findall(r"\[(.*?)\]", usage) for one in part.split("|")}
@@ -78,39 +118,165 @@ def _syntax(usage: str) -> tuple[set[str], set[str]]:
     return {one for part in needed for one in part.split("|")} | optional, needed
 
 
-async def route(line: str) -> bool:
-    """``GET /livez``"""
-    wire = httpx.ASGITransport(House().front())
-    async with httpx.AsyncClient(transport=wire, base_url="http://ecos") as client:
-        return (await client.request(*line.split())).status_code not in ABSENT
-
-
 def policy(line: str) -> bool:
-    return line in KEYS[FileKind.SERVER]
+    """``agents  repositories as``: a key, and those of its rows."""
+    key, *fields = line.split()
+    known = {"agents": agents.FIELDS, "people": profiles.FIELDS}.get(key, ())
+    return key in KEYS[FileKind.SERVER] and {*fields} <= {*known}
 
 
-def report(line: str, folder: Path, capfd: pytest.CaptureFixture[str]) -> bool:
-    """``ecos status --json: applied links``"""
-    asked, _, names = line.partition(": ")
-    return {*names.removeprefix("also ").split()} <= _reported(asked, folder, capfd)
+def repofile(line: str) -> bool:
+    return line in KEYS[FileKind.OWNER] and line in KEYS[FileKind.REPOSITORY]
 
 
-def _reported(asked: str, folder: Path, capfd: pytest.CaptureFixture[str]) -> set[str]:
-    """The fields of the JSON object that a command prints; none for a command that is not known here."""
-    calm = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0)
-    match asked:
-        case "ecos status --json":
-            Ledger(folder / "ledger.sqlite").close()
-            capfd.readouterr()  # what was logged before
-            assert main(asked.split()[1:], {"ECOS_DATA_DIR": str(folder)}) == 0
-            return {*json.loads(capfd.readouterr().out)}
-        case "ecos demo --once --json":
-            return {*json.loads(calm.as_json(0))}
-        case "ecos demo --once --json --chaos SEED":
-            wild = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0, Aftermath(1, 0, 0, ()))
-            return {*json.loads(wild.as_json(0))}
-        case _:
-            return set()
+def event(line: str) -> bool:
+    return line in {PREFIX + name for name in all_types()}
+
+
+def format_(line: str) -> bool:
+    """``ledger schema 2, fold 7``. Stored formats may be newer; members of two releases need the same protocol."""
+    today = {
+        "ledger schema": schema.VERSION,
+        "fold": FOLD_VERSION,
+        "rules": RULES_VERSION,
+        "events store": store.VERSION,
+    }
+    return all(
+        number == PROTOCOL if name == "mesh protocol" else int(number) <= today.get(name, 0)
+        for name, _, number in (part.rpartition(" ") for part in line.split(", "))
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Live:
+    """A running bot with a dashboard. Its methods say whether it offers what a line of their kind names."""
+
+    life: Life
+    replica: Running
+    client: httpx.AsyncClient
+    agent: str
+
+    async def route(self, line: str) -> bool:
+        """``GET /events  ?after type; header Last-Event-ID``. Headers are left to the tests of their routes."""
+        method, path = line.split()[:2]
+        if method == "WEBSOCKET":
+            return await self._upgrades(path)
+        names = line.partition("?")[2].partition(";")[0].split()
+        query = {name: VALUES.get(name, "1") for name in names}
+        answer = await self.client.request(method, path, params=query)
+        return answer.is_success if names else answer.status_code not in ABSENT
+
+    async def _upgrades(self, path: str) -> bool:
+        try:
+            async with connect(f"ws{self.replica.url[4:]}{path}?token={self.agent}", proxy=None):
+                return True
+        except InvalidStatus:
+            return False
+
+    async def page(self, line: str) -> bool:
+        """The path of a page, or the line about signing in."""
+        if not line.startswith("/sign-in "):
+            return line in {one.path for one in all_pages()}
+        assert line.endswith("POST /sign-out; each page also with .json (/ as /index.json)")
+        home = self.replica.dashboard
+        async with httpx.AsyncClient(trust_env=False, follow_redirects=True) as browser:
+            there = await browser.get(f"{home}/sign-in", follow_redirects=False)
+            page = await browser.get(f"{there.headers['location']}&as=anna")
+            twins = [await browser.get(f"{home}/{name}.json") for name in ("index", "agents")]
+            csrf = re.findall(r'name="csrf" value="([^"]*)"', page.text)[0]
+            await browser.post(f"{home}/sign-out", data={"csrf": csrf})
+            after = await browser.get(f"{home}/index.json")
+        return all(one.is_success for one in twins) and after.status_code == 401
+
+    async def mcp(self, line: str) -> bool:
+        """``claim  item lasting token``"""
+        name, *fields = line.split()
+        listed = (await self._call("/mcp", "tools/list", self.agent))["result"]["tools"]
+        inputs = {one["name"]: one["inputSchema"] for one in listed}.get(name)
+        return inputs is not None and {*inputs["required"]} <= {*fields} <= {*inputs["properties"]}
+
+    async def rpc(self, line: str) -> bool:
+        """``work.claim  item lasting token``. The wrong type of ``params`` keeps the method from running."""
+        name, *fields = line.split()
+        told = await self._call("/rpc", name, self.agent, params=[])
+        if told["error"]["code"] == NO_METHOD:
+            return False
+        known, needed = _fields(methods()[name].params)
+        return needed <= {*fields} <= known
+
+    async def _call(self, path: str, method: str, token: str, **more: object) -> Any:
+        headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
+        sent = {"jsonrpc": "2.0", "id": 1, "method": method, **more}
+        return (await self.client.post(path, json=sent, headers=headers)).json()
+
+    async def metric(self, line: str) -> bool:
+        """``ecos_jobs``, or ``in a group also: ecos_group_term ecos_group_spare``."""
+        where, _, names = line.rpartition(": ")
+        text = _metrics_of_a_group() if where else (await self.client.get("/metrics")).text
+        return {*names.split()} <= {*re.findall(r"(?m)^# TYPE (\S+)", text)}
+
+    async def json(self, line: str) -> bool:
+        """``ecos status --json: applied links``"""
+        asked, _, names = line.partition(": ")
+        return {*names.removeprefix("also ").split()} <= await self._reported(asked)
+
+    async def _reported(self, asked: str) -> set[str]:
+        """The fields of the JSON object that a command prints; none for a command that is not known here."""
+        calm = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0)
+        match asked.replace("ITEM", "WAZAA#29").split()[1:]:
+            case ["status" | "why", *_] as words:
+                return {*json.loads((await run(self.life.environment, *words))[1])}
+            case ["demo", "--once", "--json"]:
+                return {*json.loads(calm.as_json(0))}
+            case ["demo", "--once", "--json", "--chaos", "SEED"]:
+                wild = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0, Aftermath(1, 0, 0, ()))
+                return {*json.loads(wild.as_json(0))}
+            case ["demo", "--once", "--json", *more]:
+                return OF_DEMOS.get(" ".join(more), set())
+            case _:
+                return set()
+
+
+@asynccontextmanager
+async def live(folder: Path) -> AsyncIterator[Live]:
+    async with sandbox(folder) as life:
+        app = life.world.store.app
+        life.environment.update(
+            ECOS_DASHBOARD_PORT=str(free_ports(1)[0]),
+            ECOS_CLIENT_ID=app.client_id,
+            ECOS_CLIENT_SECRET=app.client_secret,
+        )
+        async with lived_in(life) as replica:
+            await settled(life, replica)
+            add = ("agent", "add", "ada", "--repositories", "gerivdb/WAZAA")
+            (agent, *_) = re.findall(r"ecos_[0-9a-f]+", (await run(life.environment, *add))[1])
+            signed = {"authorization": f"Bearer {agent}"}
+            async with httpx.AsyncClient(
+                base_url=replica.url, headers=signed, trust_env=False, timeout=None
+            ) as client:
+                yield Live(life, replica, client, agent)
+
+
+@cache
+def methods() -> dict[str, Method[Any, Any]]:
+    """Those that the loaded modules define. Whether the bot has one is asked of the bot."""
+    modules = [vars(one) for name, one in sys.modules.copy().items() if name.startswith("bot.")]
+    defined = [*TOOLS.values(), *(one for module in modules for one in module.values())]
+    return {one.name: one for one in defined if type(one) is Method}
+
+
+def _fields(params: type) -> tuple[set[str], set[str]]:
+    """All fields, and those without a default."""
+    known = inspect.signature(params).parameters
+    return {*known}, {name for name, one in known.items() if one.default is one.empty}
+
+
+def _metrics_of_a_group() -> str:
+    status = GroupStatus("group", "pbft", "a", "a", 1, True, 1, True, None, ())
+    registry = CollectorRegistry()
+    registry.register(GroupMeters(lambda: status))
+    registry.register(DropMeters(dict))
+    return generate_latest(registry).decode()
 
 
 def story(line: str) -> bool:
@@ -122,61 +288,92 @@ KINDS: dict[str, Callable[[str], bool]] = {
     "variable": variable,
     "comment": comment,
     "policy": policy,
+    "repofile": repofile,
+    "event": event,
+    "format": format_,
     "story": story,
 }
 
 
-async def offered(line: str, folder: Path, capfd: pytest.CaptureFixture[str]) -> bool:
+OF_A_BOT = ("route", "page", "mcp", "rpc", "metric", "json")
+
+
+async def offered(line: str, bot: Live | None = None) -> bool:
     """Whether ecos offers today what ``line`` says. A line of an unknown kind is not offered."""
     kind, _, rest = line.partition(" ")
-    match kind:
-        case "route":
-            return await route(rest.strip())
-        case "json":
-            return report(rest.strip(), folder, capfd)
-        case _:
-            return kind in KINDS and KINDS[kind](rest.strip())
+    if kind in OF_A_BOT:
+        return bool(await getattr(bot, kind)(rest.strip()))
+    return kind in KINDS and KINDS[kind](rest.strip())
 
 
 @pytest.fixture
 def lines() -> list[str]:
-    """What ``8268549`` offered, a line for each thing."""
-    kept = Path(os.environ.get(CONFORMANCE, ""), "offered-8268549.txt")
-    if CONFORMANCE not in os.environ or not kept.exists():
-        pytest.skip(f"no list of what was offered: {CONFORMANCE} names no folder with {kept.name}")
-    return kept.read_text("utf-8").splitlines()
+    """What the releases offered, a line for each thing."""
+    folder = Path(os.environ.get(CONFORMANCE, ""))
+    lists = [folder / f"offered-{release}.txt" for release in ("8268549", "72cb5ce3")]
+    for kept in lists:
+        if CONFORMANCE not in os.environ or not kept.exists():
+            pytest.skip(
+                f"no list of what was offered: {CONFORMANCE} names no folder with {kept.name}"
+            )
+    return sorted({line for kept in lists for line in kept.read_text("utf-8").splitlines()})
 
 
-async def test_all_that_was_offered_is_offered(
-    lines: list[str], tmp_path: Path, capfd: pytest.CaptureFixture[str]
-) -> None:
-    assert lines
-    assert [line for line in lines if not await offered(line, tmp_path, capfd)] == []
+async def test_all_that_was_offered_is_offered(lines: list[str]) -> None:
+    asked = [line for line in lines if not line.startswith(OF_A_BOT)]
+
+    assert asked
+    assert [line for line in asked if not await offered(line)] == []
 
 
-@pytest.mark.parametrize(
-    "line",
-    [
-        "",
-        "dance    every morning",
-        "command  ecos dance",
-        "command  ecos version loudly",
-        "command  ecos status  ITEM --dance",
-        "command  ecos erase  --why",
-        "variable ECOS_PORT  default `1`",
-        "variable ECOS_DANCE  default none",
-        "comment  /ecos dance",
-        "comment  /ecos status [<item>] [<dance>]",
-        "comment  /ecos link [as <relation>]",
-        "route    GET /dance",
-        "route    GET /webhooks",
-        "policy   dance",
-        "json     ecos status --json: links dance",
-        "json     ecos dance --json: links",
-        "story    every dance",
-    ],
-)
-async def test_what_is_not_offered_is_noticed(
-    line: str, tmp_path: Path, capfd: pytest.CaptureFixture[str]
-) -> None:
-    assert not await offered(line, tmp_path, capfd)
+@pytest.mark.long
+async def test_a_running_bot_offers_all_that_it_did(lines: list[str], tmp_path: Path) -> None:
+    asked = [line for line in lines if line.startswith(OF_A_BOT)]
+
+    assert asked
+    async with live(tmp_path) as bot:
+        assert [line for line in asked if not await offered(line, bot)] == []
+
+
+NOT_OFFERED = """
+dance    every morning
+command  ecos dance
+command  ecos version loudly
+command  ecos status  ITEM --dance
+command  ecos erase  --why
+variable ECOS_PORT  default `1`
+variable ECOS_DANCE  default none
+comment  /ecos dance
+comment  /ecos status [<item>] [<dance>]
+comment  /ecos link [as <relation>]
+route    GET /dance
+route    GET /webhooks
+route    GET /events  ?follow dance
+route    WEBSOCKET /dance
+page     /dance
+mcp      dance
+mcp      claim  item dance
+mcp      claim  token
+rpc      work.dance
+rpc      work.claim  item dance
+rpc      work.claim  token
+event    ecos.danced
+policy   dance
+policy   agents  dance
+repofile trust
+metric   ecos_dances
+metric   in a group also: ecos_group_term ecos_group_dances
+json     ecos status --json: links dance
+json     ecos why ITEM --json: dance
+json     ecos demo --once --json --pbft: also dance
+json     ecos dance --json: links
+format   fold 1000
+format   mesh protocol 0
+story    every dance
+"""
+
+
+@pytest.mark.long
+async def test_what_is_not_offered_is_noticed(tmp_path: Path) -> None:
+    async with live(tmp_path) as bot:
+        assert [line for line in NOT_OFFERED.splitlines() if await offered(line, bot)] == []
