@@ -6,9 +6,12 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
-from tests.sandbox.client import APP_ID, START, Client, person
+from bot.vocabulary import RepoName, Visibility
+from tests.sandbox.client import APP_ID, START, Client, person, world_from
+from tests.sandbox.conftest import SMALL
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 REPO = "/repos/gerivdb/WAZAA"
@@ -55,3 +58,20 @@ def test_a_ruleset_names_the_app_that_writes_the_check(world: World, client: Cli
     (rule,) = me.json("GET", f"{REPO}/rules/branches/main")
     known = rule["parameters"]["required_status_checks"]
     assert known == [{"context": "gate", "integration_id": APP_ID}, {"context": "lint"}]
+
+
+def test_on_the_free_plan_only_public_repositories_have_rules(observer: Observer | None) -> None:
+    story = SMALL.replace("gerivdb: {enterprise: geri}", "gerivdb: {plan: free}")
+    world = world_from(parse_story(story, "free.yml"), observer)
+    me, rules = Client(world).signed_in(), f"{REPO}/rules/branches/main"
+    world.act(acts.RequireCheck("anna", WAZAA, "gate"), START)
+    assert len(me.json("GET", rules)) == 1
+
+    world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE), START)
+    answer = me.call("GET", rules)
+
+    assert answer.status == 403
+    assert json.loads(answer.body)["message"].startswith("Upgrade to GitHub Pro")
+    with pytest.raises(Refusal, match="Upgrade to GitHub Pro"):
+        world.act(acts.RequireCheck("anna", WAZAA, "lint"), START)
+    assert person(world, "anna").json("PUT", f"{REPO}/pulls/30/merge", {})["merged"]

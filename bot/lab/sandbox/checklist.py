@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from bot.lab.sandbox.check_records import CONCLUSIONS, CheckRun, Required
 from bot.lab.sandbox.commits import MAIN, found
-from bot.lab.sandbox.merging import PASSED, missing_on
+from bot.lab.sandbox.merging import PASSED, missing_on, required_in
 from bot.lab.sandbox.records import Issue, Repository
 from bot.lab.sandbox.store import Store
 
@@ -59,7 +59,7 @@ def branch_of(store: Store, repo: Repository) -> Branch:
     items = sorted(store.issues_in(repo.id), key=lambda item: item.at.number)
     return Branch(
         tuple((path, text.decode("utf-8", "replace")) for path, text in sorted(files.items())),
-        store.required.get(repo.id, ()),
+        required_in(store, repo.id),
         tuple(sorted({run.name for run in store.checks.values() if run.repo == repo.id})),
         tuple(item for item in items if item.open and item.branch is not None),
     )
@@ -70,7 +70,7 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
     if pull.branch is None:
         return None
     sha, repo = pull.branch.head, pull.at.repo
-    required = {one.check for one in store.required.get(repo, ()) if pull.branch.into == MAIN}
+    required = {one.check for one in required_in(store, repo) if pull.branch.into == MAIN}
     lacking = missing_on(store, pull.branch)
     rows = [_row(run, run.name in required) for run in store.checks_of(sha)]
     rows += [

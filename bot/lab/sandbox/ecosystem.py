@@ -54,6 +54,7 @@ class SeedOwner:
     organization: bool
     enterprise: str | None
     installed: bool
+    free: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,10 +80,11 @@ def read_ecosystem(one: Table) -> Ecosystem:
 
 
 def _owner(login: str, one: Table) -> SeedOwner:
-    one.allow((), ("kind", "enterprise", "installed"))
+    one.allow((), ("kind", "enterprise", "installed", "plan"))
+    free = "plan" in one and one["plan"].one_of(("paid", "free")) == "free"
     person = "kind" in one and one["kind"].one_of(("organization", "user")) == "user"
     return SeedOwner(
-        login, not person, one.maybe("enterprise"), one.flag("installed", default=True)
+        login, not person, one.maybe("enterprise"), one.flag("installed", default=True), free
     )
 
 

@@ -3,12 +3,12 @@
 from dataclasses import dataclass
 from typing import Literal
 
-from bot.lab.sandbox.check_records import CheckRun
+from bot.lab.sandbox.check_records import CheckRun, Required
 from bot.lab.sandbox.commits import MAIN
 from bot.lab.sandbox.records import Branch
 from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.store import Store
-from bot.vocabulary import RepoId
+from bot.vocabulary import RepoId, Visibility
 
 PASSED = ("success", "neutral", "skipped")
 
@@ -21,10 +21,28 @@ class Missing:
     why: Literal["expected", "in progress", "failing"]
 
 
+def has_rules(store: Store, repo: RepoId) -> bool:
+    """On the free plan only public repositories have. Rules from the time when one was public have no effect."""
+    found = store.repositories[repo]
+    return found.visibility is Visibility.PUBLIC or not store.users[found.owner].free
+
+
+def check_plan(store: Store, repo: RepoId) -> None:
+    """Raises Refusal(403) in GitHub's words."""
+    if not has_rules(store, repo):
+        raise Refusal(
+            403, "Upgrade to GitHub Pro or make this repository public to enable this feature."
+        )
+
+
+def required_in(store: Store, repo: RepoId) -> tuple[Required, ...]:
+    return store.required.get(repo, ()) if has_rules(store, repo) else ()
+
+
 def missing(store: Store, repo: RepoId, sha: str) -> tuple[Missing, ...]:
     runs = store.checks_of(sha)
     found = []
-    for one in store.required.get(repo, ()):
+    for one in required_in(store, repo):
         own = [run for run in runs if run.name == one.check and one.app in (None, run.app)]
         why = "expected" if not own else _why(own[-1])
         if why is not None:

@@ -39,10 +39,13 @@ class Stamp:
 
 @dataclass(frozen=True, slots=True)
 class User:
+    """``free``: on the free plan, where only public repositories have rules."""
+
     id: UserId
     login: str
     kind: UserKind = "User"
     enterprise: str | None = None
+    free: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -62,7 +62,7 @@ def seed(story: Story, identity: Identity, links: Links | None = None) -> Store:
 def _with_people(store: Store, eco: Ecosystem) -> Store:
     for owner in eco.owners:
         kind = "Organization" if owner.organization else "User"
-        store = _user(store, User(UserId(0), owner.login, kind, owner.enterprise))  # type: ignore[arg-type]
+        store = _user(store, User(UserId(0), owner.login, kind, owner.enterprise, owner.free))  # type: ignore[arg-type]
     for user in eco.users:
         made = User(UserId(0), user.login, "Bot" if user.bot else "User", user.enterprise)
         store = _user(store, made)

@@ -5,6 +5,7 @@ from dataclasses import replace
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about
 from bot.lab.sandbox.check_records import CheckRun, Required
+from bot.lab.sandbox.merging import check_plan
 from bot.lab.sandbox.records import Issue, Repository
 from bot.lab.sandbox.refusal import Refusal, invalid
 from bot.lab.sandbox.shapes.checks import check_suite, pull_of, told_run
@@ -77,6 +78,7 @@ def press(store: Store, by: By, one: CheckRun, button: str) -> Change:
 
 def require(store: Store, by: By, repo: Repository, check: str, *, off: bool) -> Change:
     """Like GitHub's page: a check that an App has written already must come from that App."""
+    check_plan(store, repo.id)
     if not check.strip():
         raise invalid("Ruleset", "context", "missing_field")
     kept = tuple(one for one in store.required.get(repo.id, ()) if one.check != check)

@@ -4,6 +4,7 @@ from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes.code import merge_pull
 from bot.lab.sandbox.commits import MAIN, found
 from bot.lab.sandbox.endpoints.issues import pull_at
+from bot.lab.sandbox.merging import check_plan
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.shapes.pull import branch_of, files, listed_pull
@@ -30,6 +31,7 @@ def merge(call: Call) -> Outcome:
 
 def list_rules(call: Call) -> Outcome:
     """One ruleset for the default branch holds all required checks. Another branch has no rules."""
+    check_plan(call.store, call.repo.id)
     required = call.store.required.get(call.repo.id, ())
     if not required or call.args["branch"] != MAIN:
         return Outcome(200, [])
