@@ -20,6 +20,7 @@ import click
 
 from bot.cli.formatting import show
 from bot.cli.new_app import files
+from bot.cli.new_app.account import Account, account_kind
 from bot.cli.new_app.exchange import Made
 from bot.cli.new_app.manifest import LONGEST_NAME, NewApp, api_at, hook_at, why_public
 from bot.cli.new_app.site import Site
@@ -34,6 +35,10 @@ from bot.webhooks.server import Server, url_of
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
 OF_THE_APP = ("ECOS_APP_ID", KEY, KEY_PATH, "ECOS_WEBHOOK_SECRET", "ECOS_GITHUB_API_URL", *CLIENT)
+_RULESET = (
+    "To hold back pull requests, require ecos's check in a ruleset (docs/checks.md). "
+    "On GitHub's free plan, private repositories cannot require checks"
+)
 _CODE = re.compile(r"[\w-]{8,100}")
 
 
@@ -56,10 +61,19 @@ class Options:
 @click.option(
     "--dashboard", metavar="URL", help="Turn on the dashboard, for browsers at this address."
 )
-@click.option("--org", default="", metavar="NAME", help="Make it the App of an organization.")
+@click.option(
+    "--org",
+    default="",
+    metavar="NAME",
+    help="An organization owns the App, not you.",
+)
 @click.option("--name", default="", help="The App's name, which nobody else on GitHub has.")
 @click.option("--github", metavar="URL", help="GitHub Enterprise: its address.")
-@click.option("--public", is_flag=True, help="Let other accounts than the App's owner install it.")
+@click.option(
+    "--public",
+    is_flag=True,
+    help="Let other accounts install it, and sign in to the dashboard.",
+)
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, show_default=True,
               help="Port of the page on this machine.")  # fmt: skip
 @click.option("--replace", is_flag=True, help="Replace the key and the settings of an earlier App.")
@@ -81,6 +95,7 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
         )
     address, turned_on = _dashboard(options, environment)
     new = dataclasses.replace(_planned(options, settings), dashboard=address)
+    new = dataclasses.replace(new, kind=_kind_of_owner(new))
     made = asyncio.run(_register(new, options, settings, environment, turned_on))
     _tell_next(made, new, settings, terminal.environment)
 
@@ -108,6 +123,18 @@ def _planned(options: Options, settings: Settings) -> NewApp:
         options.public or bool(why),
         tuple(owners),
     )
+
+
+def _kind_of_owner(new: NewApp) -> Account:
+    """Raises Misconfigured if ``--org`` names a person: GitHub would show a page that says only 404."""
+    login = new.org or next(iter(new.owners), "")
+    kind = asyncio.run(account_kind(new.api, login)) if login else Account.UNKNOWN
+    if new.org and kind is Account.PERSON:
+        raise Misconfigured(
+            f"--org: {new.org} is a personal account, not an organization: leave out --org, "
+            f"and sign in on GitHub as {new.org}"
+        )
+    return kind
 
 
 def _dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, dict[str, str]]:
@@ -188,8 +215,8 @@ def _listen(port: int) -> socket.socket:
 
 def _invite(site: Site, environment: Mapping[str, str]) -> None:
     page, port = site.url + site.path, urlsplit(site.url).port
-    if site.new.doubt:
-        show(f"{site.new.doubt}.\n")
+    for note in filter(None, (site.new.doubt, site.new.privacy)):
+        show(f"{note}.\n")
     show(f"Open this page in your browser, and follow it to GitHub:\n\n    {page}\n")
     if _has_screen(environment):
         with suppress(OSError):  # the address is shown above
@@ -268,6 +295,7 @@ def _tell_next(made: Made, new: NewApp, settings: Settings, exported: Mapping[st
     steps += [
         f"Start ecos: {kept}ecos serve",
         f"Let your HTTPS proxy pass {new.hook} on to it (docs/proxy.md), and check all: {kept}ecos doctor",
+        _RULESET,
     ]
     show(
         f"\n{made.name} is registered for {made.owner}. Only you can read these files:\n"

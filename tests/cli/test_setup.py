@@ -10,11 +10,14 @@ import pytest
 
 from bot.cli.main import main
 from bot.cli.new_app import files
+from bot.cli.new_app.account import Account, account_kind
 from bot.cli.new_app.exchange import Made
 from bot.cli.new_app.manifest import NewApp, api_at, hook_at, why_public
 from bot.cli.new_app.site import BACK, Site
 from bot.config.saved import read_saved
 from bot.errors import Misconfigured, Outage
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from tests.cli.living import sandbox
 from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 URL = ("--url", "https://ecos.example")
@@ -68,6 +71,32 @@ def test_whoever_needs_org_learns_it_before_the_app_is_registered() -> None:
     assert "start it again with --org Geri" in replace(new(), owners=("Geri",)).doubt
     assert "start it again with --org NAME" in new().doubt
     assert new(org="Geri").doubt == replace(new(), public=True).doubt == ""
+
+
+def test_the_advice_about_org_follows_what_github_says_of_the_account() -> None:
+    meant = replace(new(), owners=("Geri",))
+
+    assert "Since Geri is an organization" in replace(meant, kind=Account.ORGANIZATION).doubt
+    assert replace(meant, kind=Account.PERSON).doubt.endswith("sign in as Geri")
+    assert "check the name after --org" in replace(new(org="Gery"), kind=Account.HIDDEN).doubt
+
+
+@pytest.mark.anyio
+async def test_github_is_asked_what_kind_an_account_is(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life:
+        api = life.box.api_url
+        kinds = [await account_kind(api, login) for login in ("Anna", "gerivdb", "no/body")]
+        life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET"),))
+        failing = await account_kind(api, "anna")
+
+    assert kinds == [Account.PERSON, Account.ORGANIZATION, Account.HIDDEN]
+    assert failing is await account_kind(api, "anna") is Account.UNKNOWN
+
+
+def test_whom_a_private_app_keeps_out_is_said_before_it_is_registered() -> None:
+    assert "only you can sign in to the dashboard" in new().privacy
+    assert "only members of Geri can sign in" in new(org="Geri").privacy
+    assert replace(new(), public=True).privacy == ""
 
 
 def test_a_private_app_that_ended_up_with_another_owner_is_told() -> None:

@@ -88,6 +88,7 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
         dashboard = f"http://127.0.0.1:{free_ports(1)[0]}"
         options = ("--org", "gerivdb", "--dashboard", dashboard)
         async with setting_up(life, *options, **given) as (process, page):
+            assert "outside collaborators cannot" in (await browser.get(page)).text
             done = await browser.get(await on_github(browser, page))
             out, err = await process.communicate()
         app = life.world.store.app
@@ -96,6 +97,7 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
         install = f"{life.box.url}/apps/ecos-gerivdb/installations/new"
         assert f'href="{install}"' in done.text
         assert install in out.decode()
+        assert "free plan, private repositories cannot require checks" in out.decode()
 
         key = (folder / "app.pem").read_text()
         for shown in (out.decode(), done.text):
@@ -118,6 +120,20 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
             there = (await browser.get(f"{dashboard}/sign-in")).headers["location"]
             back = await browser.get(f"{there}&as=anna", follow_redirects=True)
             assert "Sign out" in back.raise_for_status().text
+
+
+async def test_org_is_refused_for_a_personal_account(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life:
+        options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
+        given = {"ECOS_DATA_DIR": str(tmp_path / "data")}
+        process = await begin(given, "setup", *options, "--org", "anna")
+        assert process.stdout is not None
+        if await process.stdout.readline():  # it goes on, and would wait for the browser
+            process.kill()
+        _, err = await process.communicate()
+
+    assert process.returncode == 2
+    assert b"--org: anna is a personal account, not an organization: leave out --org" in err
 
 
 async def test_the_address_is_pasted_where_the_browser_cannot_come_back(tmp_path: Path) -> None:

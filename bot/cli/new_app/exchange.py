@@ -34,16 +34,19 @@ class Made:
         return f"{self.page}/installations/new"
 
 
+def visitor(api: str, timeout: float) -> httpx.AsyncClient:
+    """A client without credentials. It uses no proxy for a GitHub on this machine."""
+    here = urlsplit(api).hostname in ("127.0.0.1", "::1", "localhost")
+    headers = {"accept": "application/vnd.github+json", "user-agent": "ecos"}
+    return httpx.AsyncClient(timeout=timeout, trust_env=not here, headers=headers)
+
+
 async def exchange(api: str, code: str) -> Made:
     """Raises UserMistake if the code is not valid, and Outage if it may be tried again."""
     host = urlsplit(api).hostname
-    here = host in ("127.0.0.1", "::1", "localhost")
     try:
-        async with httpx.AsyncClient(timeout=PATIENCE, trust_env=not here) as client:
-            answer = await client.post(
-                f"{api}/app-manifests/{quote(code, safe='')}/conversions",
-                headers={"accept": "application/vnd.github+json", "user-agent": "ecos"},
-            )
+        async with visitor(api, PATIENCE) as client:
+            answer = await client.post(f"{api}/app-manifests/{quote(code, safe='')}/conversions")
     except httpx.TransportError as error:
         reason = str(error) or type(error).__name__
         raise Outage(f"{host} cannot be reached ({reason})") from None

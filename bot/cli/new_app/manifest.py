@@ -9,6 +9,7 @@ from urllib.parse import quote, urlsplit
 
 import yaml
 
+from bot.cli.new_app.account import Account
 from bot.config.dashboard import CALLBACK, USUAL_PORT
 from bot.config.values import http_address
 from bot.errors import Misconfigured
@@ -31,6 +32,8 @@ class NewApp:
     owners: tuple[str, ...] = ()
     """Whom ecos will serve, as far as that is known."""
     dashboard: str = f"http://127.0.0.1:{USUAL_PORT}"
+    kind: Account = Account.UNKNOWN
+    """What GitHub says of ``org``, or without one of the first of ``owners``."""
 
     @property
     def host(self) -> str:
@@ -48,18 +51,28 @@ class NewApp:
     @property
     def doubt(self) -> str:
         """What to check before the App is registered; else empty."""
+        if self.org and self.kind is Account.HIDDEN:
+            return f"GitHub shows no account {self.org} to visitors: check the name after --org"
         if self.org or self.public:
             return ""
         owner = self.owners[0] if self.owners else "NAME"
-        whose = (
-            f"If {owner} is an organization"
-            if self.owners
-            else "For the repositories of an organization"
-        )
+        if self.kind is Account.PERSON:
+            return f"The App will belong to the account that is signed in on GitHub: sign in as {owner}"
+        whose = "For the repositories of an organization"
+        if self.owners:
+            whose = f"{'Since' if self.kind is Account.ORGANIZATION else 'If'} {owner} is an organization"
         return (
             "The App will belong to your own account, and can be installed only there. "
             f"{whose}, stop ecos setup, and start it again with --org {owner}"
         )
+
+    @property
+    def privacy(self) -> str:
+        """Whom a private App keeps out; empty for a public one."""
+        if self.public:
+            return ""
+        limit = sign_in_limit(self.org or "you", personal=not self.org)
+        return f"The App will be private, so {limit}. To let them in, start again with --public"
 
     def out_of_reach(self, owner: str, slug: str) -> str:
         """What to do if the App of this ``owner`` cannot be installed where ecos should serve; else empty."""
@@ -83,6 +96,16 @@ class NewApp:
             "callback_urls": [self.dashboard + CALLBACK],
             "hook_attributes": {"url": self.hook, "active": True},
         }
+
+
+def sign_in_limit(owner: str, *, personal: bool) -> str:
+    """Who can sign in with a private App. ``owner`` is empty if it is not known."""
+    if not owner:
+        return "outside collaborators cannot sign in to the dashboard"
+    who, others = (
+        (owner, "collaborators") if personal else (f"members of {owner}", "outside collaborators")
+    )
+    return f"only {who} can sign in to the dashboard, and {others} cannot"
 
 
 def api_at(address: str) -> str:
