@@ -1,23 +1,24 @@
 """``ecos doctor``: what is wrong and how to fix it, one line each. It only reads."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
 import click
 
-from bot.cli.checkup import machine, registration
+from bot.cli.checkup import deliveries, machine, registration
 from bot.cli.checkup.crews import crews
 from bot.cli.checkup.dashboard import dashboard
 from bot.cli.checkup.files import files
-from bot.cli.checkup.finding import Finding, Status, ok, warn, wrong
+from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
 from bot.cli.checkup.gates import gates
 from bot.cli.checkup.group import first_start, group
 from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
-from bot.cli.formatting import show
+from bot.cli.checkup.registration import Ask, Registered, registered
+from bot.cli.formatting import counted, show
 from bot.cli.loopback import speak
 from bot.cli.opened import is_scanned, opened_ledger, pbft_member
 from bot.cli.service import served, told_by_the_bot, unserved
@@ -31,11 +32,14 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import without
 from bot.orchestrator import name_lookup
 from bot.orchestrator.recovery import recover
-from bot.orchestrator.why.waits import AT_WORK, waits
+from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
 from bot.state.backlog import What
 from bot.state.model import State
+from bot.vocabulary import Duration
 
 _NEED_A_START = ("ledger", "replica", "service", "waits")
+STALLED = Duration(15 * 60_000)
+"""Work that has waited for longer, for no known reason, gives a warning."""
 
 
 @click.command("doctor")
@@ -45,11 +49,13 @@ _NEED_A_START = ("ledger", "replica", "service", "waits")
     metavar="FILE",
     help="Also check this member's file. A PBFT replica needs it before its first start.",
 )
+@click.option("--all", "everything", is_flag=True, help="Also show each check that passed.")
 @click.pass_obj
-def doctor_command(terminal: Terminal, file: str | None) -> int:
-    """Check the settings, the ledger, the running bot, the App on GitHub, the policy and the crews.
+def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> int:
+    """Check the settings, the ledger, the disk, the running bot, the App on GitHub, the policy and the crews.
 
-    One line each: ok, warn or wrong, and how to fix it. Exits with 1 if anything is wrong.
+    A line for each problem (wrong or warn) says how to fix it. Then comes what cannot be checked (skip), and how many
+    checks passed (ok). Exits with 1 if anything is wrong.
     """
     environment, fault = terminal.environment, None
     try:
@@ -62,8 +68,18 @@ def doctor_command(terminal: Terminal, file: str | None) -> int:
     if isinstance(own, PbftFile) and not pbft_member(environment):  # it has never run here
         found = [one for one in found if one.about not in _NEED_A_START]
         found += first_start(own, Path(str(file)), ledger_in(data_dir(environment)))
-    show(terminal.redaction("\n".join(map(str, found))))
+    show(terminal.redaction("\n".join(_lines(found, everything=everything))))
     return 1 if any(one.verdict is Status.WRONG for one in found) else 0
+
+
+def _lines(found: Sequence[Finding], *, everything: bool) -> Iterator[str]:
+    """The worst first."""
+    for status in Status:
+        lines = [str(one) for one in found if one.verdict is status]
+        if status is Status.OK and lines and not everything:
+            yield f"{status:<5}  {counted(len(lines), 'check')} passed: `ecos doctor --all` shows them"
+        else:
+            yield from lines
 
 
 def _findings(
@@ -73,6 +89,7 @@ def _findings(
 
     ``member``: its name in a PBFT group.
     """
+    yield machine.disk(environment)
     if _needs_no_app(environment):
         yield from _of_scan(environment)
         return
@@ -80,32 +97,51 @@ def _findings(
     replica = list(machine.replica(environment))
     running = all(one.verdict is Status.OK for one in replica)
     yield from [fault] if fault else machine.settings(environment, running, keyless=keyless)
-    yield from dashboard(environment)
-    state, grouped = State(), False
+    ask, app = cache(partial(_ask, environment)), None
+    with suppress(Outage, UserMistake):  # `_github` says why
+        app = registered(ask, keyless=keyless) if running else None
+    yield from dashboard(environment, app)
+    state, grouped = None, False
     try:
         with opened_ledger(environment) as history:
             state, grouped = recover(history), history.meta("group") is not None and not member
+            told = told_by_the_bot(environment)
             yield from machine.ledger(history, state)
-            yield from _service(state, history, told_by_the_bot(environment))
+            yield from _service(state, told, app)
+            yield from _report(state, history, told, running=running)
     except (Misconfigured, Outage) as error:
         yield wrong("ledger", str(error))
     yield from files(environment)
     yield from replica
-    if running:
-        owners, ask = name_lookup.owners(state), partial(_ask, environment)
-        try:
-            yield from registration.registration(ask, owners, wall_clock, keyless=keyless)
-            yield from () if keyless else gates(ask, state)
-        except (Outage, UserMistake) as error:
-            yield warn("GitHub", f"not all was checked: {error}")
-    else:
-        yield from before_start(environment)
+    yield from _github(environment, ask, state, keyless) if running else before_start(environment)
     if keyless:
-        yield ok("executor", "run `ecos doctor` there for webhook, installations, policy and crews")
+        there = "deliveries, webhook, installations, policy and crews"
+        yield skip("executor", f"run `ecos doctor` there for {there}")
         return
     file = environment.get("ECOS_ECOSYSTEM", "").strip()
-    yield from policy(state, file, running=running, grouped=grouped)
-    yield from crews(environment, state, wall_clock())
+    found = policy(state or State(), file, running=running, grouped=grouped, app=app)
+    yield from _problems(found) if fault or state is None else found
+    yield from () if fault else crews(environment, state, wall_clock())
+
+
+def _problems(found: Iterable[Finding]) -> Iterator[Finding]:
+    """For checks that lacked the settings or the log: what they find in order may not be."""
+    return (one for one in found if one.verdict is not Status.OK)
+
+
+def _github(
+    environment: Mapping[str, str], ask: Ask, state: State | None, keyless: bool
+) -> Iterator[Finding]:
+    owners = name_lookup.owners(state or State())
+    try:
+        yield from registration.registration(ask, owners, wall_clock, keyless=keyless)
+        app = registered(ask, keyless=keyless)
+        if app is not None and state is not None and not keyless:
+            yield from gates(ask, app.number, state)
+            with opened_ledger(environment) as history:
+                yield from deliveries.listed(ask, app.number, history, state)
+    except (Misconfigured, Outage, UserMistake) as error:
+        yield warn("GitHub", f"not all was checked: {error}")
 
 
 def _needs_no_app(environment: Mapping[str, str]) -> bool:
@@ -115,7 +151,7 @@ def _needs_no_app(environment: Mapping[str, str]) -> bool:
 
 
 def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
-    yield ok("scan", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
+    yield skip("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
     try:
         with opened_ledger(environment) as history:
             state = recover(history)
@@ -129,13 +165,30 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
     yield from files(environment)
 
 
-def _service(state: State, history: Reading, told: Mapping[str, Any]) -> Iterator[Finding]:
+def _service(state: State, told: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:
+    """Those whom the log names are served only if GitHub lists them too."""
     nobody = unserved(state, told)
     if nobody is not None:
         say = warn if told.get("surveyed") is False else wrong
         yield say("service", f"nobody is served: {nobody}")
-    else:
-        yield ok("service", f"for {', '.join(served(state))}")
+    elif app is not None and app.installed is not None:
+        gone = ", ".join(one for one in served(state) if one.casefold() not in app.installed)
+        if gone:
+            yield warn("service", f"GitHub lists no working installation for {gone} any more")
+        else:
+            yield ok("service", f"for {', '.join(served(state))}")
+
+
+def _report(
+    state: State, history: Reading, told: Mapping[str, Any], *, running: bool
+) -> Iterator[Finding]:
+    """``told``: the report of the running bot."""
+    if running and told in ({}, STOPPED):
+        yield warn(
+            "replica",
+            "it gave no report, so signatures, events, queues and its group were not checked",
+        )
+    yield from deliveries.noted(state, told)
     yield from _signatures(told)
     yield from group(told)
     yield from messaging(told)
@@ -145,24 +198,35 @@ def _service(state: State, history: Reading, told: Mapping[str, Any]) -> Iterato
         yield warn("GitHub", without(what, problem))
     for wait in waits(state, history, told):
         if wait.what is not What.PARKED:  # they have a line of their own
-            yield (ok if wait.why == AT_WORK else warn)("waits", str(wait))
+            yield _wait(wait, wall_clock())
+
+
+def _wait(wait: Wait, now: int) -> Finding:
+    if wait.why != AT_WORK:
+        return warn("waits", str(wait))
+    if now - wait.since > STALLED:
+        return warn("waits", f"{wait}; if `ecos status` shows no progress, read the bot's log")
+    return ok("waits", str(wait))
 
 
 def _signatures(told: Mapping[str, Any]) -> Iterator[Finding]:
     known = told.get("signatures")
     if known is None:
         return
+    if not known["valid"] and not known["wrong"]:
+        yield skip("signatures", "no webhook came since the start, so the secret was not tried")
+        return
     if known["last_valid"]:
         yield ok("signatures", f"{known['valid']} valid since the start, {known['wrong']} wrong")
         return
-    counted = f"{known['wrong']} webhooks had a wrong signature since the start"
+    refused = f"{known['wrong']} webhooks had a wrong signature since the start"
     compare = "compare ECOS_WEBHOOK_SECRET with the webhook secret in the App's settings"
     if known["valid"]:
         yield warn(
-            "signatures", f"{counted}: anybody can send such; if others are missing, {compare}"
+            "signatures", f"{refused}: anybody can send such; if others are missing, {compare}"
         )
     else:
-        yield wrong("signatures", f"{counted}, and none a valid one: {compare}")
+        yield wrong("signatures", f"{refused}, and none a valid one: {compare}")
 
 
 def _ask(environment: Mapping[str, str], path: str, installation: int | None) -> Mapping[str, Any]:

@@ -2,6 +2,7 @@
 
 import getpass
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit, urlunsplit
@@ -57,8 +58,13 @@ def ready(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
         answer = httpx.get(url, timeout=PATIENCE, trust_env=False, verify=_is_tls(url))
     except httpx.TransportError as error:
         raise _silent(url, error) from None
-    checks: Mapping[str, Mapping[str, Any]] = answer.json()["checks"] if _is_json(answer) else {}
-    return checks
+    with suppress(ValueError):
+        match answer.json():
+            case {"checks": dict(checks)} if checks:
+                return checks
+    raise Outage(
+        f"what answers at {url} (with {answer.status_code}) is not ecos: does `ecos serve` run?"
+    )
 
 
 def speak(

@@ -15,7 +15,8 @@ APP = "/app"
 HOOK = "/app/hook/config"
 INSTALLATIONS = "/app/installations"
 RATE_LIMIT = "/rate_limit"
-_PATHS = frozenset({APP, HOOK, INSTALLATIONS, RATE_LIMIT})
+DELIVERIES = "/app/hook/deliveries"
+_PATHS = frozenset({APP, HOOK, INSTALLATIONS, RATE_LIMIT, DELIVERIES})
 _REPOSITORY = re.compile(r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII)
 
 _HEADERS = ("date",)
@@ -31,8 +32,11 @@ def may_ask(path: str) -> bool:
 
 
 async def ask(github: GitHub, path: str, installation: int | None) -> Mapping[str, Any]:
-    """Request all pages and return the answer as JSON: ``status``, ``headers`` and ``body``, or a ``reason``."""
-    query = _PAGE if path == INSTALLATIONS else ()
+    """Request all pages and return the answer as JSON: ``status``, ``headers`` and ``body``, or a ``reason``.
+
+    Of the deliveries, only the newest page is read.
+    """
+    query = _PAGE if path in (INSTALLATIONS, DELIVERIES) else ()
     caller = None if installation is None else InstallationId(installation)
     call, listed = Call(caller, "GET", path, query), []
     while True:
@@ -42,7 +46,7 @@ async def ask(github: GitHub, path: str, installation: int | None) -> Mapping[st
         onward = next_page(call, outcome)
         if isinstance(outcome.body, list):
             listed += outcome.body
-        if onward is None:
+        if onward is None or path == DELIVERIES:
             break
         call = onward
     headers = {name: value for name, value in outcome.headers.items() if name in _HEADERS}

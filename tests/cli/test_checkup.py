@@ -10,8 +10,9 @@ import pytest
 from immutables import Map
 
 from bot.cli.checkup import registration
+from bot.cli.checkup.deliveries import SHOWN, noted
 from bot.cli.checkup.finding import Finding, Status
-from bot.cli.checkup.machine import SHOWN, deliveries, replica, settings
+from bot.cli.checkup.machine import replica, settings
 from bot.cli.checkup.policy import policy
 from bot.config.document import Entry
 from bot.config.policy import policy_in
@@ -180,8 +181,8 @@ def test_deliveries_that_have_not_come_are_named_the_oldest_first() -> None:
         )
         for nth in range(SHOWN + 2)
     }
-    assert deliveries(State()).verdict is Status.OK
-    found = str(deliveries(replace(State(), missed=Map(missed))))
+    assert list(noted(State(), {})) == []
+    (found,) = map(str, noted(replace(State(), missed=Map(missed)), {}))
 
     assert found.startswith(
         "warn   deliveries: 7 did not arrive, and are requested again: 29:6 (issues, 2026-"

@@ -87,7 +87,7 @@ def test_of_a_key_only_that_it_is_there() -> None:
     lacking = told(ECOS_LLM="openai/small")["key"]
     assert lacking == "warn not set: name its file in ECOS_LLM_KEY_FILE, or set OPENAI_API_KEY"
     own = told(ECOS_LLM="openai/small", ECOS_LLM_BASE_URL="http://localhost:8/v1")["key"]
-    assert own == "ok not set; a server of your own may not need one"
+    assert own == "skip not set; a server of your own may not need one"
 
 
 def test_what_is_wrong_with_the_settings_is_told_once() -> None:

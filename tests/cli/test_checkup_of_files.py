@@ -28,18 +28,18 @@ def test_a_file_that_others_may_read_is_named_with_the_command_that_mends_it(
     key.write_text("s3cret")
     key.chmod(0o600)
     given = {variable: str(key)} if variable else {}
-    assert lines(ecos("doctor", **given).out) == [
-        "ok     files: no other user may read the ledger or a key"
+    assert lines(ecos("doctor", "--all", **given).out) == [
+        "ok     files: no other user may read the ledger" + (f" or {key}" if variable else "")
     ]
     open_ = key if variable else folder / LEDGER
     open_.chmod(0o644)
 
-    (found,) = lines(ecos("doctor", **given).out)
+    (found,) = lines(ecos("doctor", "--all", **given).out)
     assert found.startswith(f"warn   files: other users may read {open_}")
 
     mended(found)
     assert open_.stat().st_mode & 0o777 == 0o600
-    assert lines(ecos("doctor", **given).out)[0].startswith("ok ")
+    assert lines(ecos("doctor", "--all", **given).out)[0].startswith("ok ")
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root gives files away")
@@ -50,9 +50,9 @@ def test_a_key_that_the_bot_reads_through_its_group_is_left_alone(
     key.write_text("s3cret")
     os.chown(key, 4242, -1)
     key.chmod(0o640)
-    assert lines(ecos("doctor", ECOS_LLM_KEY_FILE=str(key)).out)[0].startswith("ok ")
+    assert lines(ecos("doctor", "--all", ECOS_LLM_KEY_FILE=str(key)).out)[0].startswith("ok ")
 
     key.chmod(0o644)
-    (found,) = lines(ecos("doctor", ECOS_LLM_KEY_FILE=str(key)).out)
+    (found,) = lines(ecos("doctor", "--all", ECOS_LLM_KEY_FILE=str(key)).out)
 
     assert f"run `sudo chown {os.geteuid()} {key} && sudo chmod 600 {key}`" in found

@@ -140,7 +140,7 @@ def test_commands_say_what_a_member_cannot_do(capsys: Captured) -> None:
 
 def test_doctor_wants_no_key_at_a_replica(capsys: Captured) -> None:
     ecos(f"group init {GROUP}")
-    ecos("doctor --group ecos-group/a.yml", "a")
+    ecos("doctor --all --group ecos-group/a.yml", "a")
     said = capsys.readouterr().out
     assert "ok     ECOS_PRIVATE_KEY: not set" in said
     assert ("the files fit" in said, "no bot runs" in said) == (True, False)

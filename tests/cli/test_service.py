@@ -54,7 +54,7 @@ async def test_an_import_that_the_rate_limit_holds_back_says_until_when(tmp_path
     assert "\n  serves      gerivdb\n" in status
     assert "\n  waits       import of 2 repositories, since 20" in status
     assert "Z: GitHub's rate limit until 20" in status
-    assert "\nwarn   waits: import of 2 repositories, since 20" in doctor
+    assert "warn   waits: import of 2 repositories, since 20" in doctor
     assert code == 0
 
 
@@ -82,7 +82,7 @@ async def test_where_the_app_is_installed_nowhere_nobody_is_served(tmp_path: Pat
             code, doctor, _ = await ecos(life.environment, "doctor")
 
     assert "\n  serves      nobody: the App is installed nowhere: install it on GitHub\n" in status
-    assert "\nwrong  service: nobody is served: the App is installed nowhere" in doctor
+    assert "wrong  service: nobody is served: the App is installed nowhere" in doctor
     assert code == 1
 
 
@@ -97,7 +97,7 @@ async def test_while_github_does_not_say_where_the_app_is_installed_nothing_is_c
             _, doctor, _ = await ecos(life.environment, "doctor")
 
     assert told["unserved"].startswith("GitHub did not say where the App is installed (")
-    assert "\nwarn   service: nobody is served: GitHub " in doctor
+    assert "warn   service: nobody is served: GitHub " in doctor
 
 
 async def test_an_app_that_none_of_the_owners_installed_serves_nobody(tmp_path: Path) -> None:
@@ -153,7 +153,7 @@ async def test_a_secret_that_does_not_match_is_named(tmp_path: Path) -> None:
             _, doctor, _ = await ecos(life.environment, "doctor")
 
     assert (
-        "\nwrong  signatures: 2 webhooks had a wrong signature since the start, and none a valid one: "
+        "wrong  signatures: 2 webhooks had a wrong signature since the start, and none a valid one: "
         in doctor
     )
     assert "compare ECOS_WEBHOOK_SECRET with the webhook secret in the App's settings" in doctor
@@ -191,7 +191,7 @@ async def test_the_announced_end_of_the_api_is_in_the_doctors_words(
         code, doctor, _ = await ecos(life.environment, "doctor")
 
     assert (
-        "\nwarn   GitHub: GitHub will end the version of its API that ecos uses on 2099-11-27: "
+        "warn   GitHub: GitHub will end the version of its API that ecos uses on 2099-11-27: "
         in doctor
     )
     assert code == 0
@@ -214,6 +214,6 @@ async def test_the_clock_of_a_demo_is_its_own_and_right(tmp_path: Path) -> None:
     """Its story may play in another year, for the bot as for the simulated GitHub."""
     async with theatre(load_story(SMALL), tmp_path, 0) as audience:
         await audience.rest()
-        _, doctor, _ = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "doctor")
+        _, doctor, _ = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "doctor", "--all")
 
     assert "\nok     clock: " in doctor

@@ -19,14 +19,14 @@ pytestmark = pytest.mark.anyio
 async def test_where_all_is_well_it_says_so(tmp_path: Path, observer: Observer | None) -> None:
     async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
         await settled(life, replica)
-        code, out, err = await ecos(life.environment, "doctor")
+        code, out, err = await ecos(life.environment, "doctor", "--all")
 
     assert (code, err) == (0, "")
     assert "\nok     webhook: goes to http://127.0.0.1:" in out
     assert "\nok     rate limit of gerivdb: " in out
     assert "\nok     replica, leader: term 1" in out
     assert "\nok     clock: " in out
-    assert {line.split()[0] for line in out.splitlines()} == {"ok"}
+    assert {line.split()[0] for line in out.splitlines()} <= {"ok", "skip"}
 
 
 async def test_what_is_wrong_is_said_and_is_exit_1(
@@ -39,8 +39,8 @@ async def test_what_is_wrong_is_said_and_is_exit_1(
         code, out, _ = await ecos(bare, "doctor")
 
     assert code == 1
-    assert "\nwrong  permission issues: read, and write is needed" in out
-    assert "\nwrong  event issue_comment: not subscribed" in out
+    assert "wrong  permission issues: read, and write is needed" in out
+    assert "wrong  event issue_comment: not subscribed" in out
     assert "warn   ECOS_APP_ID: is not set" in out
 
 
@@ -57,9 +57,9 @@ async def test_what_an_app_for_an_older_ecos_lacks_is_said_and_is_no_fault(
         code, out, _ = await ecos(life.environment, "doctor")
 
     assert code == 0
-    assert {line.split()[0] for line in out.splitlines()} == {"ok", "warn"}
-    assert "\nwarn   event pull_request_review: not subscribed, so reviews are not read" in out
-    assert "\nwarn   permission checks: none, so pull requests get no checks" in out
+    assert {line.split()[0] for line in out.splitlines()} - {"skip"} == {"ok", "warn"}
+    assert "warn   event pull_request_review: not subscribed, so reviews are not read" in out
+    assert "warn   permission checks: none, so pull requests get no checks" in out
 
 
 async def test_without_a_bot_it_looks_at_what_is_there(
@@ -69,7 +69,7 @@ async def test_without_a_bot_it_looks_at_what_is_there(
         spoilt = life.environment | {"ECOS_PORT": "http", "ECOS_PRIVATE_KEY": "no key"}
         _, fresh, _ = await ecos(spoilt, "doctor")
         await park(life, "old-1")
-        code, out, err = await ecos(spoilt, "doctor")
+        code, out, err = await ecos(spoilt, "doctor", "--all")
 
     assert (code, err) == (1, "")
     assert "wrong  ECOS_PORT: is 'http': give a whole number from 0 to 65535" in out
@@ -77,7 +77,7 @@ async def test_without_a_bot_it_looks_at_what_is_there(
     assert "wrong  ledger: ECOS_DATA_DIR: no ledger in " in fresh
     assert "ok     log: 3 entries, all intact" in out
     assert "warn   parked: 1 event could not be handled" in out
-    assert "ok     deliveries: none missing" in out
+    assert "none missing" not in out
     assert "so GitHub was not asked" in out
     assert "no key" not in out
 

@@ -41,7 +41,7 @@ async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Pat
                 has = {"PRIVATE_KEY" in given, "of-the-model" in given, token, shared}
                 assert has == {name == "executor"}
             at_b = {"ECOS_DATA_DIR": str(local.folder("b"))}
-            code, out, _ = await ecos(at_b, "doctor")
+            code, out, _ = await ecos(at_b, "doctor", "--all")
             assert (code, "the App is ecos" in out, "cannot be checked" in out) == (0, True, False)
             for name in ("a", "executor"):
                 since = len(run.lines)

@@ -5,7 +5,7 @@ import subprocess
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, ok, warn
+from bot.cli.checkup.finding import Finding, ok, skip, warn
 from bot.config.crews import read_crew_settings
 from bot.config.settings import texts_of
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
@@ -25,8 +25,11 @@ _INSTEAD = (
 )
 
 
-def crews(environment: Mapping[str, str], state: State, now: Instant) -> Iterator[Finding]:
-    """One line for each check. There are only warnings: if no crew works, drafts are made from the template."""
+def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[Finding]:
+    """One line for each check. There are only warnings: if no crew works, drafts are made from the template.
+
+    ``state``: ``None`` if the ledger could not be read.
+    """
     try:
         crew_settings = read_crew_settings(texts_of(environment), environment)
     except Misconfigured as wrong:
@@ -34,7 +37,8 @@ def crews(environment: Mapping[str, str], state: State, now: Instant) -> Iterato
         return
     yield _interpreter(crew_settings.python)
     yield from _model(crew_settings.model)
-    yield _budget(crew_settings, state, now)
+    if state is not None:
+        yield _budget(crew_settings, state, now)
 
 
 def _interpreter(python: Path) -> Finding:
@@ -68,11 +72,11 @@ def _model(model: Model) -> Iterator[Finding]:
         yield ok("crews, model", "extractive: it compares titles and needs no network")
         return
     where = f" at {model.address}" if model.base_url else ""
-    yield ok("crews, model", f"{model.name}{where}; only a draft shows whether it answers")
+    yield skip("crews, model", f"{model.name}{where}; only a draft shows whether it answers")
     if model.key:
         yield ok("crews, key", "set")
     elif model.base_url:
-        yield ok("crews, key", "not set; a server of your own may not need one")
+        yield skip("crews, key", "not set; a server of your own may not need one")
     else:
         provider = model.name.partition("/")[0].upper().replace("-", "_")
         yield warn(

@@ -24,7 +24,8 @@ def files(environment: Mapping[str, str]) -> Iterator[Finding]:
         return
     yield from found
     if not found and (ledger or keys):
-        yield ok("files", "no other user may read the ledger or a key")
+        seen = ["the ledger"] * bool(ledger) + [*map(str, keys)]
+        yield ok("files", f"no other user may read {' or '.join(seen)}")
 
 
 def _ledger(files: list[Path]) -> Iterator[Finding]:

@@ -5,11 +5,16 @@ from enum import StrEnum
 
 
 class Status(StrEnum):
-    OK = "ok"
-    WARN = "warn"
-    """It works, or could not be checked; somebody should look at it."""
+    """In the order in which the lines are printed."""
+
     WRONG = "wrong"
     """It cannot work like this."""
+    WARN = "warn"
+    """It works, or its check failed; somebody should look at it."""
+    SKIP = "skip"
+    """It cannot be checked from here, or not yet; nothing points to a fault."""
+    OK = "ok"
+    """This run has seen that it is so."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,6 +29,10 @@ class Finding:
 
 def ok(about: str, words: str) -> Finding:
     return Finding(Status.OK, about, words)
+
+
+def skip(about: str, words: str) -> Finding:
+    return Finding(Status.SKIP, about, words)
 
 
 def warn(about: str, words: str) -> Finding:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from urllib.parse import quote
 
 from bot.cli.checkup.finding import Finding, ok, warn
-from bot.cli.checkup.registration import Ask, answered
+from bot.cli.checkup.registration import Ask, answered, message_in
 from bot.errors import Outage
 from bot.github.check_run import DEPENDENCIES
 from bot.github.fields import Fields, objects
@@ -13,14 +13,19 @@ from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel, InstallationId, RepoName
 
+_FREE_PLAN = (
+    "on GitHub's free plan a private repository cannot require checks, so a failing check stops nobody: "
+    "make the repository public, upgrade its owner's plan, or set `checks: advise`"
+)
 
-def gates(ask: Ask, state: State) -> Iterator[Finding]:
-    """A line for each repository with ``checks: gate``."""
+
+def gates(ask: Ask, app: int, state: State) -> Iterator[Finding]:
+    """A line for each repository with ``checks: gate``. ``app``: the number of ecos's App."""
     for repo, known in sorted(state.repositories.items()):
         if known.installation is not None and level_of(state, repo) is CheckLevel.GATE:
             name = known.snapshot.name
             if adopted(repo, state):
-                yield _gate(ask, name, known.installation)
+                yield _gate(ask, app, name, known.installation)
             else:
                 yield warn(
                     f"gate {name}",
@@ -29,14 +34,16 @@ def gates(ask: Ask, state: State) -> Iterator[Finding]:
                 )
 
 
-def _gate(ask: Ask, name: RepoName, installation: InstallationId) -> Finding:
+def _gate(ask: Ask, app: int, name: RepoName, installation: InstallationId) -> Finding:
     about = f"gate {name}"
     try:
         home = Fields.of(answered(ask(f"/repos/{name}", installation)), "a repository")
         branch = home.text("default_branch")
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"
-        rules = objects(answered(ask(path, installation)), "rules")
-        apps = [*_required(rules)]
+        told = ask(path, installation)
+        if told.get("status") == 403 and message_in(told).startswith("Upgrade to GitHub"):
+            return warn(about, _FREE_PLAN)
+        apps = [*_required(objects(answered(told), "rules"))]
     except Outage as outage:
         return warn(about, f"cannot be checked: {outage}")
     if not apps:
@@ -49,6 +56,12 @@ def _gate(ask: Ask, name: RepoName, installation: InstallationId) -> Finding:
         return warn(
             about,
             f"{DEPENDENCIES!r} may come from any App: choose ecos as its source in the ruleset",
+        )
+    if others := ", ".join(str(one) for one in apps if one != app):
+        return warn(
+            about,
+            f"{DEPENDENCIES!r} must come from the App {others}, and ecos is {app}, so no pull request can merge: "
+            "choose ecos as its source in the ruleset",
         )
     return ok(about, f"{branch} requires {DEPENDENCIES!r}")
 

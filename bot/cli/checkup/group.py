@@ -7,7 +7,7 @@ from typing import Any
 
 import apsw
 
-from bot.cli.checkup.finding import Finding, ok, warn, wrong
+from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.cluster.history import Head
 from bot.cluster.reader import LedgerReader
 from bot.config.pbft import PbftFile
@@ -48,7 +48,7 @@ def first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
         command = (
             f"ecos {'executor' if file.executes else 'serve'} --group {shlex.quote(str(path))}"
         )
-        yield ok(
+        yield skip(
             "group", f"the files fit: start it with `{command}`, then run this again to ask GitHub"
         )
 

@@ -1,20 +1,24 @@
-"""Checks this machine: the settings of this terminal, the ledger with its log, and whether the bot runs."""
+"""Checks this machine: the settings of this terminal, the ledger with its log, the disk, and whether the bot runs."""
 
+import os
+import shutil
 from collections.abc import Callable, Iterator, Mapping
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
 from bot.cli.formatting import counted
 from bot.cli.loopback import ready
 from bot.cluster.reader import LedgerReader
-from bot.config.settings import KEY, KEY_PATH, VARIABLES, misspelt, read_settings
+from bot.config.folder import ledger_to_read
+from bot.config.settings import KEY, KEY_PATH, VARIABLES, data_dir, misspelt, read_settings
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.orchestrator.log_text import when
 from bot.state.model import State
 from bot.state.views import parked
 
-SHOWN = 5
-"""How many missing deliveries are listed."""
+MB = 1_000_000
+FULL, LOW = 10 * MB, 500 * MB
+"""With less free space the next writes fail; with less than the second, they soon may."""
 _SOUND = {"ECOS_APP_ID": "1", KEY: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid settings, to test one variable at a time."""
 
@@ -67,6 +71,8 @@ def replica(environment: Mapping[str, str]) -> Iterator[Finding]:
     for name, check in checks.items():
         say: Callable[[str, str], Finding] = ok if check.get("ok") is True else wrong
         yield say(f"replica, {name}", str(check.get("detail", "")))
+    if not all(check.get("ok") is True for check in checks.values()):
+        yield warn("GitHub", "not asked, since the bot is not ready")
 
 
 def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
@@ -91,18 +97,18 @@ def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
         )
     else:
         yield ok("parked", "nothing")
-    yield deliveries(state)
 
 
-def deliveries(state: State) -> Finding:
-    """Deliveries that GitHub lists as sent and that are not in the log."""
-    if not state.missed:
-        return ok("deliveries", "none missing")
-    missed = sorted(state.missed.items(), key=lambda one: one[1].at)
-    named = ", ".join(f"{cause} ({one.event}, {when(one.at)})" for cause, one in missed[:SHOWN])
-    more = f" and {len(missed) - SHOWN} more" if len(missed) > SHOWN else ""
-    return warn(
-        "deliveries",
-        f"{len(missed)} did not arrive, and are requested again: {named}{more}; "
-        "check that GitHub can reach this server",
-    )
+def disk(environment: Mapping[str, str]) -> Finding:
+    """The free space where the ledger is, or will be. A backup needs as much as the ledger takes."""
+    path = ledger_to_read(data_dir(environment)).absolute()
+    there = next(filter(os.path.exists, (path, *path.parents)))
+    try:
+        free, taken = shutil.disk_usage(there).free, path.stat().st_size if there == path else 0
+    except OSError as error:
+        return warn("disk", f"cannot be checked: {there}: {error.strerror}")
+    words = f"{free // MB:,} MB free for {path.parent}, where the ledger takes {taken // MB:,} MB"
+    if free >= max(LOW, taken):
+        return ok("disk", words)
+    say = wrong if free < FULL else warn
+    return say("disk", f"only {words}: make room, since ecos stops when the disk is full")

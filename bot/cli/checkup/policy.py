@@ -1,9 +1,10 @@
 """Compares the policy file with the log: owners without ecos, and names that ecos does not know."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
+from bot.cli.checkup.registration import Registered
 from bot.config.policy import check_change, doubts, losses, policy_hash, read_policy
 from bot.errors import Misconfigured
 from bot.state.model import State
@@ -12,8 +13,10 @@ from bot.vocabulary import IssueId, IssueRef
 _MEND = "check the name, or install ecos there"
 
 
-def policy(state: State, file: str, *, running: bool, grouped: bool = False) -> Iterator[Finding]:
-    """``file``: its path, if there is one."""
+def policy(
+    state: State, file: str, *, running: bool, grouped: bool = False, app: Registered | None = None
+) -> Iterator[Finding]:
+    """``file``: its path, if there is one. ``app``: what GitHub said of it, if it was asked."""
     said, now = state.policy, None
     try:
         now = read_policy(Path(file)) if file else None
@@ -39,15 +42,7 @@ def policy(state: State, file: str, *, running: bool, grouped: bool = False) -> 
     elif not said.owners:
         owner = state.first_owner or "the owner of the first installation"
         yield ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
-    served = {account.login.casefold() for account in state.installations.values()}
-    for owner in said.owners:
-        if owner.casefold() in served:
-            yield ok(f"owner {owner}", "ecos is installed there")
-        else:
-            yield warn(
-                f"owner {owner}",
-                "ecos is not installed there: install the App, or unlist the owner",
-            )
+    yield from _owners(said.owners, state, app)
     for repo in dict.fromkeys(row.repo for row in said.aliases):
         if state.meant(repo) is None:
             yield warn(f"repository {repo}", "not known, so its aliases mean nothing: " + _MEND)
@@ -55,6 +50,22 @@ def policy(state: State, file: str, *, running: bool, grouped: bool = False) -> 
         yield _master(ref, state)
     for what, problem in mistaken_files(state):
         yield warn(what, problem)
+
+
+def _owners(owners: Sequence[str], state: State, app: Registered | None) -> Iterator[Finding]:
+    """Without GitHub's list, only those that the log does not know get a line."""
+    listed = app.installed if app else None
+    logged = {account.login.casefold() for account in state.installations.values()}
+    for owner in owners:
+        if owner.casefold() not in (logged if listed is None else listed):
+            words = (
+                "ecos is not installed there, or suspended: install the App, or unlist the owner"
+            )
+            if app and not app.public and app.owner.casefold() != owner.casefold():
+                words += f". The App belongs to {app.owner}: only a public one can be installed for others"
+            yield warn(f"owner {owner}", words)
+        elif listed is not None:
+            yield ok(f"owner {owner}", "ecos is installed there")
 
 
 def mistaken_files(state: State) -> Iterator[tuple[str, str]]:

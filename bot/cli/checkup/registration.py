@@ -1,6 +1,8 @@
 """Checks the App on GitHub: permissions, events, webhook, installations, rate limits and clock. The bot asks GitHub."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
 from typing import Any
 
@@ -15,10 +17,47 @@ from bot.vocabulary import Instant
 FEW = 0.1
 """A rate limit of which less than this share is left gives a warning."""
 
+QUOTED = 200
+"""Characters of GitHub's message in a line."""
+
 Told = Mapping[str, Any]
 """GitHub's answer as the bot returns it: ``status``, ``headers`` and ``body``, or ``reason``."""
 Ask = Callable[[str, int | None], Told]
 """Lets the bot request a path from GitHub, as the App or as one of its installations."""
+
+
+@dataclass(frozen=True, slots=True)
+class Registered:
+    """The App as GitHub shows it now. ``installed``: the accounts, case-folded; ``None`` if they were not listed."""
+
+    number: int
+    owner: str
+    personal: bool
+    installed: frozenset[str] | None
+
+    @property
+    def public(self) -> bool:
+        """GitHub does not say so, but a private App is installed only for its owner. False means unknown."""
+        return bool((self.installed or frozenset()) - {self.owner.casefold()})
+
+
+def registered(ask: Ask, *, keyless: bool) -> Registered | None:
+    """``None`` if GitHub does not show it; :func:`registration` says why."""
+    try:
+        app = _body(ask(APP, None))
+        owner, installed = app.object("owner"), None
+        with suppress(Outage):
+            listed = () if keyless else objects(answered(ask(INSTALLATIONS, None)), "installations")
+            working = (one.object("account") for one in listed if not one.has("suspended_at"))
+            installed = None if keyless else frozenset(_login(one).casefold() for one in working)
+        personal = owner.value.get("type") == "User"
+        return Registered(app.number("id"), _login(owner), personal, installed)
+    except Outage:
+        return None
+
+
+def _login(account: Fields) -> str:
+    return account.text("login") if account.has("login") else account.text("slug")
 
 
 def registration(
@@ -37,6 +76,8 @@ def registration(
         yield wrong(
             "GitHub", f"{outage}: check ECOS_APP_ID, the private key and ECOS_GITHUB_API_URL{where}"
         )
+        if "date" in told.get("headers", ()):  # a wrong clock is one cause of a refusal
+            yield _clock(told, at)
         return
     yield ok("GitHub", f"the App is {app.text('slug')}, number {app.number('id')}")
     yield _clock(told, at)
@@ -93,7 +134,7 @@ def _hook(told: Told) -> Iterator[Finding]:
     elif not str(url).endswith("/webhooks"):
         yield wrong("webhook", f"goes to {url}, where ecos does not listen: its path is /webhooks")
     else:
-        yield ok("webhook", f"goes to {url}; only a delivery shows whether that leads here")
+        yield ok("webhook", f"goes to {url}")
     if kind == "json":
         yield ok("webhook, content type", "json")
     else:
@@ -120,8 +161,7 @@ def _installations(ask: Ask, owners: frozenset[str], app: Fields) -> Iterator[Fi
 
 
 def _installation(one: Fields, ask: Ask, owners: frozenset[str], app: Fields) -> Iterator[Finding]:
-    account = one.object("account")
-    login = account.text("login") if account.has("login") else account.text("slug")
+    login = _login(one.object("account"))
     about = f"installation {login}"
     if one.has("suspended_at"):
         yield warn(
@@ -193,5 +233,12 @@ def answered(told: Told) -> Any:
     if "reason" in told:
         raise Outage(f"GitHub gave no answer ({told['reason']})")
     if told.get("status") != 200:
-        raise Outage(f"GitHub answered {told.get('status')}")
+        said = f" ({message[:QUOTED]})" if (message := message_in(told)) else ""
+        raise Outage(f"GitHub answered {told.get('status')}{said}")
     return told.get("body")
+
+
+def message_in(told: Told) -> str:
+    """GitHub's own words about an error; empty if there are none."""
+    body = told.get("body")
+    return str(body.get("message", "")) if isinstance(body, dict) else ""

@@ -1,0 +1,129 @@
+"""``ecos doctor`` says "ok" only for what it has just seen, and explains what GitHub does not allow."""
+
+import re
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from immutables import Map
+
+from bot.config.clock import wall_clock
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.wire import Observer
+from tests.cli.living import STORY, Life, lived_in, sandbox, settled
+from tests.end_to_end.process import ecos, until
+
+pytestmark = pytest.mark.anyio
+
+
+@asynccontextmanager
+async def at_rest(
+    folder: Path, policy: str, story: str = STORY, observer: Observer | None = None
+) -> AsyncIterator[Life]:
+    """A bot that has answered one command."""
+    (file := folder / "ecosystem.yml").write_text(policy, "utf-8")
+    async with sandbox(folder, observer, story) as life:
+        life.environment["ECOS_ECOSYSTEM"] = str(file)
+        async with lived_in(life) as replica:
+            await settled(life, replica)
+            life.say("anna", "/ecos help")
+            await settled(life, replica)
+            yield life
+
+
+async def told(life: Life, about: str, **more: str) -> str:
+    """The lines about one subject."""
+    _, out, err = await ecos(life.environment | more, "doctor", "--all")
+    assert err == ""
+    return "\n".join(re.findall(rf"(?m)^\w+ +(?:{about}).*", out))
+
+
+@pytest.mark.long
+async def test_a_list_of_deliveries_that_cannot_be_read_is_a_warning(
+    tmp_path: Path, observer: Observer | None
+) -> None:
+    async with at_rest(tmp_path, "owners: [gerivdb]", observer=observer) as life:
+        down = Rule(Status(502), "GET", "/hook/deliveries$", times=1_000)
+        life.world.faults = FaultPlan(rules=(down,))
+        code, out, _ = await ecos(life.environment, "doctor")
+
+    assert "none missing" not in out
+    assert (
+        "warn   deliveries: cannot be checked, so some may be missing: GitHub answered 502" in out
+    )
+    assert code == 0
+
+
+@pytest.mark.long
+async def test_a_lost_webhook_is_named_before_the_bot_has_noticed_it(tmp_path: Path) -> None:
+    async with at_rest(tmp_path, "owners: [gerivdb]") as life:
+        whole = await told(life, "deliveries")
+        life.world.faults = FaultPlan(drop_next=1)
+        life.say("anna", "/ecos status")
+        await until(life.box.idle)
+        lost = await told(life, "deliveries")
+
+    assert re.fullmatch(
+        r"ok     deliveries: none missing of the newest \d+ that GitHub lists, .*", whole
+    )
+    assert re.fullmatch(
+        r"(skip|warn) +deliveries: the log lacks 1 webhook .*\(issue_comment, .*", lost
+    )
+
+
+@pytest.mark.long
+async def test_an_installation_counts_only_while_github_lists_it(tmp_path: Path) -> None:
+    async with at_rest(tmp_path, "owners: [gerivdb]") as life:
+        listed = await told(life, "service|owner")
+        life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "installations$", 1_000),))
+        unread = await told(life, "service|owner|installations")
+        life.world.faults = FaultPlan()
+        life.world.store = replace(life.world.store, installations=Map())  # without a webhook
+        gone = await told(life, "service|owner")
+
+    assert [line[:2] for line in listed.splitlines()] == ["ok", "ok"]
+    assert re.fullmatch("warn   installations: cannot be checked: .*", unread)
+    assert "warn   service: GitHub lists no working installation for gerivdb" in gone
+    assert "warn   owner gerivdb: ecos is not installed there" in gone
+
+
+@pytest.mark.long
+async def test_the_free_plan_is_named_where_it_keeps_a_gate_from_working(
+    tmp_path: Path, observer: Observer | None
+) -> None:
+    story = STORY.replace("{enterprise: geri}", "{plan: free}").replace("public", "private", 1)
+    policy = "owners: [gerivdb]\nadopted: [gerivdb]\nchecks: gate"
+    async with at_rest(tmp_path, policy, story, observer) as life:
+        private, public = sorted((await told(life, "gate")).splitlines(), reverse=True)
+
+    assert private.startswith(
+        "warn   gate gerivdb/WAZAA: on GitHub's free plan a private repository"
+    )
+    assert public.startswith("warn   gate gerivdb/FLUENCE: no ruleset requires")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("kind", "limit"),
+    [
+        ("organization", "only members of gerivdb can sign in to the dashboard, and outside"),
+        ("user", "only gerivdb can sign in to the dashboard, and collaborators cannot"),
+    ],
+)
+async def test_whom_a_private_app_keeps_out_is_explained(
+    tmp_path: Path, kind: str, limit: str
+) -> None:
+    story = STORY.replace("{enterprise: geri}", f"{{kind: {kind}}}\n    octo: {{installed: false}}")
+    given = {"ECOS_DASHBOARD_PORT": "8040", "ECOS_CLIENT_ID": "Iv1.a", "ECOS_CLIENT_SECRET": "hush"}
+    async with at_rest(tmp_path, "owners: [gerivdb, octo]", story) as life:
+        alone = await told(life, "sign-in|owner", **given)
+        life.world.act(acts.Install("octo", "octo"), wall_clock())
+        public = await told(life, "sign-in|owner", **given)
+
+    assert f"skip   sign-in: if the App is private, {limit}" in alone
+    assert "The App belongs to gerivdb: only a public one can be installed for others" in alone
+    assert "ok     owner octo" in public
+    assert "private" not in public
