@@ -142,9 +142,10 @@ async def test_the_action_installs_what_it_runs(tmp_path: Path, observer: Observ
     assert "::error title=ecos / dependencies::Waits for WAZAA#31\n" in job.out
 
 
-def test_the_action_names_all_that_it_takes_from_elsewhere_by_commit() -> None:
+def test_the_action_and_its_examples_name_each_action_by_commit() -> None:
     action = yaml.safe_load(ACTION.read_text("utf-8"))
     used = [step["uses"] for step in action["runs"]["steps"] if "uses" in step]
+    used += re.findall(r"uses: (\S+)", (ROOT / "docs/action.md").read_text("utf-8"))
 
     assert used
     assert all(re.search(r"@[0-9a-f]{40}$", one) for one in used)
