@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import socket
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -103,6 +104,18 @@ async def test_a_hook_that_is_away_is_a_failed_delivery(world: World, url: str |
             continue
         (one,) = (await client.get("/_sandbox/deliveries")).json()
     assert [tried["status"] for tried in one["attempts"]] == [0]
+
+
+async def test_a_hook_that_does_not_answer_in_time_is_a_failed_delivery(world: World) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as frozen:
+        url, statuses = f"http://127.0.0.1:{frozen.getsockname()[1]}/", asyncio.Queue[int]()
+        async with shell.running(world, url, None, Clock()) as sandbox:
+            assert sandbox.delivery_timeout == 10
+            sandbox.delivery_timeout = 0.05
+            sandbox.delivered = lambda _, status: statuses.put_nowait(status)
+            world.act(acts.Comment("tom", WAZAA, 29, "hi"), START)
+            sandbox.touched()
+            assert await statuses.get() == 0
 
 
 async def test_an_unexpected_error_is_a_failed_delivery_and_a_shutdown_is_none(

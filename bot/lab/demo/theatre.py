@@ -47,7 +47,7 @@ from bot.messaging.rpc.wire import LONGEST
 from bot.record.policy import Policy
 from bot.research.port import stand_ins_at
 from bot.running import Running
-from bot.vocabulary import DAY
+from bot.vocabulary import DAY, Duration
 
 GLANCE_S = 0.005
 SILENCE_S = 0.2
@@ -55,6 +55,8 @@ SILENCE_S = 0.2
 STILL_S = 60.0
 """Seconds without any progress after which the play says what it waits for."""
 PORTS_TRIED = 50
+LATE_LISTING = Duration(15_000)
+"""The most by which a delivery is listed late under chaos. Up to three looks of the bot pass over it."""
 
 
 Box = Callable[[int], AbstractAsyncContextManager[shell.Sandbox]]
@@ -172,6 +174,8 @@ async def theatre(
     faults = chaos.faults if chaos else NO_FAULTS
     allowance = Limits().faster(FASTER)
     world = World(seed(story, Identity(APP_ID, public_half(key), SECRET)), faults, allowance)
+    if chaos:
+        world.list_deliveries_late(LATE_LISTING)
     async with AsyncExitStack() as stack:
         box = await _open_box(
             stack, partial(shell.running, world, None, journal_of(folder), clock), port

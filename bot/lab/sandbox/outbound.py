@@ -4,13 +4,14 @@ from dataclasses import dataclass, field
 
 from bot.frozen import replace
 from bot.lab.sandbox.changes.change import Happening
+from bot.lab.sandbox.dice import within
 from bot.lab.sandbox.faults import FaultPlan, delays
 from bot.lab.sandbox.hookshot import body_of, guid, webhook
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.records import App, Attempt, Delivery
 from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.wire import Webhook
-from bot.vocabulary import DeliveryId, Instant
+from bot.vocabulary import DeliveryId, Duration, Instant
 
 ALWAYS = ("installation", "installation_repositories", "installation_target", "ping")
 """Events that every App gets without subscribing to them."""
@@ -18,9 +19,10 @@ ALWAYS = ("installation", "installation_repositories", "installation_target", "p
 
 @dataclass(slots=True)
 class Outbound:
-    """A queue of (due, order, guid, whether it is a redelivery)."""
+    """A queue of (due, order, guid, whether it is a redelivery). ``late``: the most by which an attempt is listed late."""
 
     seed: str
+    late: Duration
     events: int = 0
     queued: int = 0
     queue: list[tuple[Instant, int, DeliveryId, bool]] = field(default_factory=list)
@@ -41,7 +43,7 @@ class Outbound:
         for wait in waits:
             self._push(Instant(now + wait), name, again=False)
         if not waits:
-            store, lost = _attempt(store, now, again=False)
+            store, lost = self._attempt(store, now, again=False)
             one = replace(one, attempts=(replace(lost, status=0),))
         store = replace(store, deliveries=store.deliveries.set(name, one))
         entry = Happened(now, name, happening.event, happening.action, len(waits))
@@ -62,7 +64,7 @@ class Outbound:
         sent = []
         while self.queue and self.queue[0][0] <= now:
             due, _, name, again = self.queue.pop(0)
-            store, attempt = _attempt(store, now, again=again)
+            store, attempt = self._attempt(store, now, again=again)
             one = store.deliveries[name]
             one = replace(one, attempts=(*one.attempts, attempt))
             store = replace(store, deliveries=store.deliveries.set(name, one))
@@ -82,13 +84,13 @@ class Outbound:
         )
         return store, Delivered(now, sent.guid, sent.attempt, status)
 
+    def _attempt(self, store: Store, now: Instant, *, again: bool) -> tuple[Store, Attempt]:
+        store, fresh = store.fresh()
+        listed = Instant(now + within(self.late, 0, "listed", fresh))
+        return store, Attempt(fresh, now, None, again, listed)
+
 
 def _wants(app: App, event: str) -> bool:
     """An App that may write checks gets the events about them without subscribing."""
     checks = event in ("check_run", "check_suite") and app.permissions.get("checks") == "write"
     return checks or event in (*app.events, *ALWAYS)
-
-
-def _attempt(store: Store, now: Instant, *, again: bool) -> tuple[Store, Attempt]:
-    store, fresh = store.fresh()
-    return store, Attempt(fresh, now, None, again)

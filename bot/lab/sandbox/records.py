@@ -220,12 +220,16 @@ class Token:
 
 @dataclass(frozen=True, slots=True)
 class Attempt:
-    """One attempt to send a delivery; ``status`` is None until it has ended, 0 if it was lost."""
+    """One attempt to send a delivery; ``status`` is None until it has ended, 0 if it was lost.
+
+    ``listed``: GitHub does not show it before this time.
+    """
 
     id: int
     at: Instant
     status: int | None
     redelivery: bool
+    listed: Instant
 
 
 @dataclass(frozen=True, slots=True)

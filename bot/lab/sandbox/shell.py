@@ -57,8 +57,8 @@ class Sandbox:
     """A world with a server. ``webhook_url`` may be set later: until then deliveries fail.
 
     ``kill``, which ends the bot, may be set later too: until then no page offers it. ``silence``: seconds after which a
-    call without an answer is cut off, as on GitHub. ``delivered`` is called with each webhook and the status of its
-    answer, or 0.
+    call without an answer is cut off, as on GitHub; ``delivery_timeout``: the same for a webhook, which has then failed.
+    ``delivered`` is called with each webhook and the status of its answer, or 0.
     """
 
     world: World
@@ -72,6 +72,7 @@ class Sandbox:
     kill: control.Kill | None = None
     delivered: Callable[[Webhook, int], None] = lambda hook, status: None
     silence: float = 10.0
+    delivery_timeout: float = 10.0
     papers: StandIns = field(default_factory=StandIns)
 
     @property
@@ -149,9 +150,9 @@ class Sandbox:
             async with self.lines:
                 if self.webhook_url is not None:
                     headers = dict(hook.headers)
-                    answer = await client.post(self.webhook_url, content=hook.body, headers=headers)
-                    status = answer.status_code
-        except (httpx.TransportError, httpx.InvalidURL):
+                    sent = client.post(self.webhook_url, content=hook.body, headers=headers)
+                    status = (await wait_for(sent, self.delivery_timeout)).status_code
+        except (httpx.TransportError, httpx.InvalidURL, TimeoutError):
             pass  # recorded as a failed delivery, as on GitHub
         except Exception:  # recorded too, or the delivery would never be listed
             log.exception("the sandbox could not send a webhook")

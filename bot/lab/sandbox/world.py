@@ -25,7 +25,7 @@ from bot.lab.sandbox.routes import Route, route_of
 from bot.lab.sandbox.shapes.json import decode
 from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.wire import Answer, Answered, NoAnswer, Observer, Request, Response, Webhook
-from bot.vocabulary import Instant, RepoId
+from bot.vocabulary import Duration, Instant, RepoId
 
 
 class World:
@@ -47,11 +47,15 @@ class World:
         self.replicas: tuple[tuple[str, str], ...] = ()
         self._limits = allowance or Limits()
         self._observer = observer
-        self._outbound = Outbound(str(store.app.id))
+        self._outbound = Outbound(str(store.app.id), Duration(0))
         self._usage: dict[str, Usage] = {}
         self._late: list[tuple[Instant, int, Request]] = []
         self._past: list[tuple[Instant, Store]] = []
         self._requests = 0
+
+    def list_deliveries_late(self, most: Duration) -> None:
+        """From now on, each delivery appears in the App's list up to so long after it was sent."""
+        self._outbound.late = most
 
     def handle(self, request: Request, now: Instant) -> Answer:
         """Answer one API request. What a fault hides from the client is in the journal too."""

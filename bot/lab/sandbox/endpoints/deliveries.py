@@ -39,7 +39,7 @@ def _finished(call: Call) -> list[tuple[Delivery, Attempt]]:
         (one, attempt)
         for one in call.store.deliveries.values()
         for attempt in one.attempts
-        if attempt.status is not None
+        if attempt.status is not None and attempt.listed <= call.now
     ]
     return sorted(found, key=lambda pair: pair[1].id, reverse=True)
 
