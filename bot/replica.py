@@ -4,13 +4,14 @@ Production, the simulation and tests use the same code; they differ in the ports
 """
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from enum import Enum, auto
 from functools import partial
 from typing import Any
 
 from bot.config.policy import check_change, losses, policy_hash
 from bot.github.pacer import Pacer
+from bot.github.reconcile import Attempt
 from bot.orchestrator.admission import admitted
 from bot.orchestrator.context import GOING, Context
 from bot.orchestrator.earlier_entries import began_before
@@ -44,6 +45,8 @@ COMPLETE_SINCE = 8
 """The version of the rules from which on an import reads assignees, labels and GitHub's own relations."""
 ONCE_KINDS = frozenset({codec.kind_of(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
+_FINAL_KINDS = ONCE_KINDS | {codec.kind_of(Reconciled)}
+"""After one of these under its key, a delivery is not looked for any more."""
 
 
 class Duty(Enum):
@@ -65,7 +68,10 @@ class App:
 
 
 class Replica:
-    """``salt`` returns the salt of a text. Erased texts stay secret only if it is random."""
+    """``salt`` returns the salt of a text. Erased texts stay secret only if it is random.
+
+    ``fetched`` is called with each missed delivery that was read from GitHub, before it is proposed.
+    """
 
     def __init__(
         self, app: App, ports: Ports, salt: Callable[[], bytes], pacer: Pacer, limits: Limits
@@ -76,7 +82,9 @@ class Replica:
         self.app_id = app.id
         self._context = context = Context(ports, pacer, app.pages, limits)
         self._around = around = GatherDependencies(lambda: context.state, salt, app.host)
-        inbox = Inbox(app.id, handles, self.received)
+        self.fetched: Callable[[Attempt, bytes], None] = lambda *_: None
+        self._own_door = self._door(Hook(app.id, ()), lambda *_: None)
+        inbox = Inbox(app.id, handles, self.accounted_for, self._take)
         self.leader = (
             Primary(context, around)
             if app.duty is Duty.DECIDE
@@ -103,6 +111,10 @@ class Replica:
     def received(self, cause: str) -> bool:
         """Whether the log contains the webhook or command of this ``cause``."""
         return any(one.entry.kind in ONCE_KINDS for one in self._ports.history.by_key(cause))
+
+    def accounted_for(self, cause: str) -> bool:
+        """Whether the log contains the webhook of this ``cause``, or says that it was read and is ignored."""
+        return any(one.entry.kind in _FINAL_KINDS for one in self._ports.history.by_key(cause))
 
     def meters(self) -> WorkMeters:
         """What waits in this replica, and what GitHub refused it, for ``/metrics``."""
@@ -170,7 +182,18 @@ class Replica:
         lag: Lag | None = None,
     ) -> Door:
         """``count`` is called with the event and the outcome of each delivery."""
+        door = self._door(hook, self._standing if lag is None else lambda *_: None)
+        return replace(door, count=count, lag=lag)
 
+    async def _take(self, attempt: Attempt, payload: bytes) -> int:
+        """Handle a delivery that was read from GitHub as the endpoint does; returns the status. Raises Outage.
+
+        It has no signature, and needs none: GitHub showed it to the App's key.
+        """
+        self.fetched(attempt, payload)
+        return (await self._own_door.receive(attempt.event, attempt.delivery, payload)).status
+
+    def _door(self, hook: Hook, standing: Callable[[Place, str], TextId | None]) -> Door:
         def admits(inbound: Inbound) -> bool:
             if isinstance(inbound, GOING):
                 self._context.leaving.add(cause_of(hook.app_id, inbound.source.delivery))
@@ -180,13 +203,8 @@ class Replica:
             hook,
             self._propose,
             admits,
-            Texts(
-                self._salt,
-                self._standing if lag is None else lambda *_: None,
-                lambda bot, repo: bot_works_in(bot, repo, self.state),
-            ),
-            count,
-            lag=lag,
+            Texts(self._salt, standing, lambda bot, repo: bot_works_in(bot, repo, self.state)),
+            lambda *_: None,
             encode=self._context.own.encode,
         )
 

@@ -149,7 +149,8 @@ class Replica:
         around = GatherDependencies(
             lambda: self.context.state, lambda: os.urandom(16), "github.com", APP
         )
-        leader = Leader(self.context, around, Inbox(1, lambda *_: False, lambda _: True))
+        inbox = Inbox(1, lambda *_: False, lambda _: True, lambda *_: asyncio.sleep(0, 204))
+        leader = Leader(self.context, around, inbox)
         self.shell = Shell(self.context, leader)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:

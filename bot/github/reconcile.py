@@ -8,13 +8,16 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
 
+from bot.errors import Outage
 from bot.github.fields import Fields, objects
 from bot.github.port import Answer, Call, Outcome
-from bot.github.reader import good, next_page, spoken
+from bot.github.reader import NotOffered, good, next_page, spoken
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 
 IGNORED = 204
 """The status with which ecos answers a delivery that it does not handle, which is therefore not in the log."""
+PAGE_TRIES = 3
+"""For each page after the first, so that one error does not discard a long list."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,8 +72,7 @@ async def reconcile(
     upto: Instant | None = None
     call: Call | None = attempts_call()
     while call is not None:
-        outcome = await send(call)
-        page = read_attempts(outcome)
+        outcome, page = await _page(call, send, 1 if upto is None else PAGE_TRIES)
         if page is None:
             return None
         upto = window.cut(_date(outcome)) if upto is None else upto
@@ -85,6 +87,18 @@ async def reconcile(
     sent = (one for one in asked if not window.precedes(one.at) and one.at < end)
     missing = sorted((one for one in sent if not here(one)), key=lambda one: (one.at, one.id))
     return Looked(tuple(missing), end)
+
+
+async def _page(
+    call: Call, send: Callable[[Call], Awaitable[Outcome]], tries: int
+) -> tuple[Outcome, tuple[Attempt, ...] | None]:
+    outcome = await send(call)
+    try:
+        return outcome, read_attempts(outcome)
+    except Outage:
+        if tries == 1:
+            raise
+    return await _page(call, send, tries - 1)
 
 
 def attempts_call() -> Call:
@@ -107,9 +121,15 @@ def delivery_call(attempt: AttemptId) -> Call:
 
 
 def read_delivery(outcome: Outcome) -> bytes:
-    """The payload that GitHub sent, as JSON. Raises Outage if GitHub gives no usable answer."""
+    """The payload that GitHub sent, as JSON. These are not the bytes that were signed.
+
+    Raises NotOffered if GitHub does not show it, and Outage if it gives no usable answer.
+    """
     found = Fields.of(good(spoken(outcome, "a delivery"), "a delivery").body, "a delivery")
-    return json.dumps(found.object("request").object("payload").value).encode()
+    request = found.object("request")
+    if not request.has("payload"):
+        raise NotOffered("GitHub shows a delivery without its payload")
+    return json.dumps(request.object("payload").value).encode()
 
 
 def redelivery_call(attempt: AttemptId) -> Call:

@@ -81,7 +81,7 @@ class DeliveryMissed:
     """GitHub sent a webhook that is not in the log. The entry's key is its cause, so that what arrives later follows
     it.
 
-    ``attempt``: GitHub's last attempt, ``at`` that time. From here on ecos asks for the webhook again.
+    ``attempt``: GitHub's last attempt, ``at`` that time. From here on ecos tries to get the webhook.
     """
 
     delivery: DeliveryId
@@ -97,10 +97,12 @@ class Reconciled:
     """All that GitHub sent before ``upto`` was received, or is noted as missed.
 
     ``lost``: since when something is missing that GitHub cannot send again. What changed since then is read again.
+    ``ignored``: the missed delivery that is the entry's key is not needed: ecos ignores it, or has it already.
     """
 
     upto: Instant
     lost: Instant | None = None
+    ignored: bool = False
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -51,8 +51,10 @@ def lost(state: State, now: Instant) -> Instant | None:
     return Instant(min((checked, *late)) - LATE)
 
 
-def reconcile(branch: State, reconciled: Reconciled, index: Index) -> None:
+def reconcile(branch: State, reconciled: Reconciled, key: str, index: Index) -> None:
     """All deliveries before ``upto`` arrived or are noted as missed. Drop those that GitHub cannot send again."""
+    if reconciled.ignored:
+        come(branch, key)
     upto = reconciled.upto
     branch.reconciled = max(branch.reconciled, upto)
     if reconciled.lost is None:

@@ -120,7 +120,7 @@ def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
         case DeliveryMissed():
             deliveries.miss(branch, key, payload)
         case Reconciled():
-            deliveries.reconcile(branch, payload, index)
+            deliveries.reconcile(branch, payload, key, index)
         case Parked(cause, reason):
             if cause in branch.waiting:
                 parked = replace(branch.waiting[cause], parked=reason, superseded=0)

@@ -6,7 +6,7 @@ does not change when a comment is edited or deleted.
 
 import asyncio
 from collections import OrderedDict, deque
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
 
 import structlog
@@ -19,7 +19,7 @@ from bot.tasks import cancel, wait_for
 from bot.vocabulary import AttemptId, DeliveryId
 
 PAGES = 10
-"""Of the list, read at once. Older deliveries are found when ``ReconcileWorker`` has them sent again."""
+"""Of the list, read at once. ``ReconcileWorker`` finds older deliveries, and passes them to ``learn``."""
 KNOWN, PAYLOADS = 20_000, 64
 """How many deliveries are remembered, and how many payloads."""
 
@@ -53,13 +53,19 @@ class Deliveries:
             return None
         return attempt.event, await self.payload(attempt)
 
+    def learn(self, attempt: Attempt, payload: bytes) -> None:
+        """Keep a delivery that the executor has read elsewhere, since the replicas are about to ask for it."""
+
+        async def given() -> bytes | Outage:
+            return payload
+
+        self._remember(attempt)
+        self._load(attempt.delivery, given)
+
     async def payload(self, attempt: Attempt) -> bytes:
         """All replicas ask for it, and GitHub is asked once. Raises Outage."""
         delivery = attempt.delivery
-        if delivery not in self._payloads:
-            self._payloads[delivery] = asyncio.create_task(self._fetch(attempt))
-            if len(self._payloads) > PAYLOADS:
-                self._payloads.popitem(last=False)
+        self._load(delivery, lambda: self._fetch(attempt))
         payload = await asyncio.shield(self._payloads[delivery])
         if isinstance(payload, Outage):
             self._payloads.pop(delivery, None)
@@ -96,9 +102,20 @@ class Deliveries:
         for attempt in reversed(new):
             if attempt.delivery not in self._known:
                 self._appeared(attempt)
-            self._known[attempt.delivery] = attempt
-            if len(self._known) > KNOWN:
-                self._known.popitem(last=False)
+            self._remember(attempt)
+
+    def _remember(self, attempt: Attempt) -> None:
+        self._known[attempt.delivery] = attempt
+        if len(self._known) > KNOWN:
+            self._known.popitem(last=False)
+
+    def _load(
+        self, delivery: DeliveryId, read: Callable[[], Coroutine[None, None, bytes | Outage]]
+    ) -> None:
+        if delivery not in self._payloads:
+            self._payloads[delivery] = asyncio.create_task(read())
+            if len(self._payloads) > PAYLOADS:
+                self._payloads.popitem(last=False)
 
     async def _new(self) -> list[Attempt]:
         """Newest first, down to the page below which all were seen. Raises Outage."""

@@ -70,6 +70,7 @@ class Sweeper:
     ) -> None:
         self._replica, self._door, self._times = replica, door, times
         self.deliveries = Deliveries(github, self._appeared, times.listed)
+        replica.fetched = self.deliveries.learn
         state = replica.state
         self._since = Instant((state.reconciled or state.recorded_at or now()) - 1_000)
         self._round = 0
@@ -91,9 +92,9 @@ class Sweeper:
             self._due[self._round + 2].append((attempt, 0))
 
     async def _tried(self, attempt: Attempt, tries: int) -> bool:
-        """False if there is nothing to do: it is in the log, or ecos ignores it."""
+        """False if there is nothing to do: it is in the log, ecos ignores it, or ``CatchUp`` gets it."""
         cause = cause_of(self._replica.app_id, attempt.delivery)
-        if self._replica.received(cause):
+        if self._replica.accounted_for(cause) or cause in self._replica.state.missed:
             return False
         if tries:
             log.warning("a webhook is still not in the log", key=cause, tries=tries)

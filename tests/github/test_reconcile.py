@@ -4,11 +4,13 @@ import pytest
 
 from bot.errors import Outage
 from bot.github.port import Answer, NoAnswer, Outcome
+from bot.github.reader import NotOffered
 from bot.github.reconcile import (
     Attempt,
     Looked,
     Window,
     attempts_call,
+    read_delivery,
     read_redelivery,
     reconcile,
     redelivery_call,
@@ -100,6 +102,19 @@ def test_pages_are_read_until_one_lies_before_the_window() -> None:
 
     last = page(listed(1, "a", 5))
     assert found(*pages, last) == (["a", "b", "c"], 3)
+
+
+def test_a_later_page_that_fails_is_asked_for_again_twice() -> None:
+    first, failed = page(listed(2, "b", 30), more=True), Answer(502)
+
+    assert found(first, failed, failed, page(listed(1, "a", 5))) == (["a", "b"], 4)
+    with pytest.raises(Outage):
+        found(first, failed, failed, failed)
+
+
+def test_a_delivery_without_its_payload_is_not_offered() -> None:
+    with pytest.raises(NotOffered):
+        read_delivery(Answer(200, {}, {"request": {"headers": None, "payload": None}}))
 
 
 def test_a_github_without_the_list_says_so() -> None:

@@ -76,9 +76,8 @@ class Replica:
             ports = Ports(lambda: self._now, Memory(), self, self, warn=lambda _: None)
             context = Context(ports, Pacer(), "https://github.com", Limits())
             around = GatherDependencies(lambda: context.state, lambda: b"salt", "github.com")
-            shell = Shell(
-                context, Leader(context, around, Inbox(1, lambda *_: True, lambda _: True))
-            )
+            inbox = Inbox(1, lambda *_: True, lambda _: False, lambda *_: asyncio.sleep(0, 202))
+            shell = Shell(context, Leader(context, around, inbox))
             context.state = log.state
             context.inbounds = {
                 one.entry.key: received.inbound

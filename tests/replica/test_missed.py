@@ -7,10 +7,10 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
-from bot.orchestrator import reconcile_worker
+from bot.orchestrator.catch_up import TRIES
 from bot.record.payload import DeliveryMissed, Received, Reconciled
 from bot.replica import App
-from bot.vocabulary import AttemptId, DeliveryId, Instant
+from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 from tests.replica import virtual
 from tests.replica.village import Village, place, policy, village_store
 from tests.sandbox.client import START
@@ -162,7 +162,8 @@ def test_one_that_is_noted_twice_is_asked_for_once(monkeypatch: pytest.MonkeyPat
     village = settled()
     cause = refuse(village, 400)
     monkeypatch.setattr(Village, "receive", refuses)
-    village.wait(6 * MINUTE)
+    while not asked(village):
+        village.step()
     village.propose(village.state.missed[cause], cause)
     village.wait(MINUTE)
 
@@ -170,7 +171,7 @@ def test_one_that_is_noted_twice_is_asked_for_once(monkeypatch: pytest.MonkeyPat
     assert asked(village) == 1
 
 
-def test_one_that_had_come_when_it_was_noted_is_forgotten_when_it_comes_again() -> None:
+def test_one_that_had_come_when_it_was_noted_is_not_asked_for() -> None:
     """The note stands behind what it misses, as when GitHub's answer was long on its way."""
     village = settled()
     village.say("tom", "WAZAA#29", TALK)
@@ -185,7 +186,7 @@ def test_one_that_had_come_when_it_was_noted_is_forgotten_when_it_comes_again() 
     village.propose(note, cause)
     village.wait(6 * MINUTE)
 
-    assert life(village, cause).count("received") == 2
+    assert life(village, cause)[-2:] == ["delivery-missed", "reconciled"]
     assert not village.state.missed
     assert len(village.said("WAZAA#29")) == 1
 
@@ -198,47 +199,61 @@ def test_the_end_of_a_day_away_is_found_over_many_pages() -> None:
 
     assert sorted(missed(village)) == sorted(causes)
     assert not village.state.missed
-    assert asked(village) == 120
+    assert asked(village) == 0, "so many are read"
 
 
-def test_few_are_asked_for_at_once() -> None:
+def test_one_that_github_lists_minutes_late_is_found() -> None:
     village = settled()
-    for number in range(reconcile_worker.BUDGET + 10):
-        lose(village, f"Depends on #31, {number}")
-    while not asked(village):
+    village.wait(HOUR)
+    village.world.list_deliveries_late(Duration(25 * MINUTE))
+    causes = [lose(village, "/ecos help") for _ in range(4)]
+    village.wait(6 * MINUTE)
+    assert len(missed(village)) < len(causes), "a look has passed over them"
+
+    village.wait(25 * MINUTE)
+    assert sorted(missed(village)) == sorted(causes)
+    assert len(village.said("WAZAA#29")) == len(causes)
+
+
+def test_one_that_is_listed_after_the_log_says_that_its_time_is_checked_is_found() -> None:
+    village = settled()
+    village.wait(57 * MINUTE)
+    village.world.list_deliveries_late(Duration(29 * MINUTE))
+    sent, causes = village.now, [lose(village, "/ecos help") for _ in range(4)]
+    while village.state.reconciled <= sent:
         village.step()
-    village.wait(MINUTE)
-    assert asked(village) == reconcile_worker.BUDGET
+    assert len(missed(village)) < len(causes)
+    village.die()
+    village.wait(HOUR)
+
+    assert len(village.said("WAZAA#29")) == len(causes)
 
 
-def test_one_that_fails_when_it_comes_again_is_asked_for_once_more() -> None:
+def test_one_that_fails_when_it_comes_again_is_read(monkeypatch: pytest.MonkeyPatch) -> None:
     village = settled()
     cause = refuse(village, 503)
-    with pytest.MonkeyPatch.context() as door:
-        door.setattr(Village, "receive", refuses)
-        while asked(village) < 1:
-            village.step()
-        village.wait(MINUTE)
-    village.wait(10 * MINUTE)
+    monkeypatch.setattr(Village, "receive", refuses)
+    village.wait(6 * MINUTE)
 
-    assert asked(village) == 2
+    assert asked(village) == 1
     assert len(village.said("WAZAA#29")) == 1
     assert cause not in village.state.missed
 
 
-def test_one_that_is_refused_again_and_again_is_asked_for_some_times_a_term_and_given_up(
+def test_one_that_neither_comes_nor_can_be_read_is_asked_for_some_times_a_term_and_given_up(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     village = settled()
     cause = refuse(village, 400)
     monkeypatch.setattr(Village, "receive", refuses)
+    village.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", r"/deliveries/\d+$", 99),))
     village.wait(HOUR)
-    assert (asked(village), len(missed(village))) == (reconcile_worker.TRIES, 1)
+    assert (asked(village), len(missed(village))) == (TRIES, 1)
     assert village.state.missed
 
     village.die()
     village.wait(HOUR)
-    assert (asked(village), len(missed(village))) == (2 * reconcile_worker.TRIES, 1)
+    assert (asked(village), len(missed(village))) == (2 * TRIES, 1)
 
     village.now = Instant(village.now + 4 * DAY)
     village.die()
@@ -313,13 +328,13 @@ def test_github_away_is_asked_again_and_loses_nothing() -> None:
     village.world.faults = FaultPlan(
         rules=(
             Rule(Status(502), method="GET", path="/app/hook", times=3),
-            Rule(Status(502), method="POST", path="/attempts", times=2),
+            Rule(Status(502), method="POST", path="/attempts"),
         )
     )
     village.wait(HOUR)
 
     assert len(village.said("WAZAA#29")) == 1
-    assert asked(village) == 3
+    assert asked(village) == 1, "then it is read"
     assert [type(one) for one in village.payloads()].count(Received) > 0
 
 

@@ -32,10 +32,11 @@ HANDLED = {
 def audit_deliveries(evidence: Evidence, findings: Findings) -> int:
     """Count the deliveries that ecos must handle. One that is not in the ledger is lost."""
     book, prefix = evidence.book, f"{evidence.scene.app_id}:"
+    ignored = {one.key for one in evidence.file.entries if one.kind == "reconciled"}
     expected = {
         prefix + guid: event
         for guid, event in evidence.journal.events.items()
-        if _handled(event) and _listed(event, evidence)
+        if _handled(event, prefix + guid in ignored) and _listed(event, evidence)
     }
     for cause, event in expected.items():
         if cause not in book.received:
@@ -64,13 +65,12 @@ def audit_decisions(evidence: Evidence, findings: Findings) -> int:
     return len(book.facts)
 
 
-def _handled(event: Event) -> bool:
+def _handled(event: Event, ignored: bool) -> bool:
+    """``ignored``: the ledger says that ecos missed it, read it, and does not need it."""
     if event.event not in HANDLED:
         return False
-    if (event.event, event.action) == (
-        "pull_request_review",
-        "submitted",
-    ) and 204 in event.statuses:
+    review = (event.event, event.action) == ("pull_request_review", "submitted")
+    if review and (ignored or 204 in event.statuses):
         return False  # GitHub sends an empty review with each comment on a line; ecos ignores it
     actions = HANDLED[event.event]
     return actions is None or event.action in actions

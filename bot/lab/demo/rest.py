@@ -63,5 +63,5 @@ def _is_missed(one: Delivery, bot: app.Bot, app_id: int) -> bool:
     return (
         failed
         and handles(one.event, one.action)
-        and not bot.replica.received(cause_of(app_id, one.guid))
+        and not bot.replica.accounted_for(cause_of(app_id, one.guid))
     )

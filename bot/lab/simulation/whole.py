@@ -49,6 +49,8 @@ LIMITS = Limits(
     redraft=_SOON,
 )
 """As in production, but shorter where longer waits would test nothing more."""
+_LATE_LISTING = Duration(60_000)
+"""Longer than ``grace`` and ``reconcile`` together, so that a look passes over a delivery."""
 _HEALING: Micros = 300 * SECOND
 _OWED: Micros = 3_600 * SECOND
 """Virtual time. It is long, since GitHub may have asked for a long pause."""
@@ -64,6 +66,8 @@ class Whole(Simulation):
         world, seed = self._world, options.seed
         self._dice = Dice(seed, "whole")
         self._sandbox = Sandbox(village(), _faults(seed))
+        if Dice(seed, "listing").chance(0.6):
+            self._sandbox.list_deliveries_late(_LATE_LISTING)
         self._github = GitHub(self._sandbox, world.timeline, seed, self._deliver)
         self._people = People(self._github, world.timeline, seed)
         self._watch, self._census = Watch(), Census(world)
@@ -190,7 +194,7 @@ class Whole(Simulation):
             return "webhooks are on their way"
         causes = (cause_of(APP_ID, guid) for guid in self._failed())
         return next(
-            (f"{one} has not come" for one in causes if not leader.replica.received(one)), None
+            (f"{one} has not come" for one in causes if not leader.replica.accounted_for(one)), None
         )
 
     def _failed(self) -> list[DeliveryId]:

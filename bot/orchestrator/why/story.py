@@ -70,7 +70,9 @@ class Story:
             case DeliveryMissed(_, attempt, name, action, at):
                 what = f"{name} {action or ''}".strip()
                 yield f"missed: GitHub sent {what} at {when(at)}, and it did not arrive"
-                yield f"GitHub is asked to send its delivery {attempt} again"
+                yield f"GitHub is asked for its delivery {attempt}"
+            case Reconciled(ignored=True):
+                yield "it is not needed: ecos ignores it, or has it already"
             case Reconciled(upto, lost):
                 yield f"everything that GitHub sent before {when(upto)} has arrived, or is noted as missed"
                 if lost is not None:
