@@ -66,7 +66,7 @@ class CatchUp:
         self._open: set[str] = set()
         self._asked = Counter[str]()
         self._failures = Counter[str]()
-        self._paused = False
+        self._paused = self._many = False
         for cause, missed in context.state.missed.items():
             self.add(cause, missed.at)
 
@@ -91,7 +91,9 @@ class CatchUp:
         context, failures = self._context, 0
         while True:
             while self._paused or not self._heap:
+                self._many = False
                 await self._due.wait()
+            self._many |= len(context.state.missed) > FEW
             batch = self._next()
             read = await context.scheduler.together([self._get(*one) for one in batch.items()])
             for (cause, missed), payload in zip(batch.items(), read, strict=True):
@@ -129,14 +131,13 @@ class CatchUp:
 
     async def _get(self, cause: str, missed: DeliveryMissed) -> bytes | Outage | None:
         """Its payload, or why that cannot be read now; ``None`` if it comes another way."""
-        context = self._context
         if self._holds(cause):  # it arrived while it was noted
             await self._ignore(cause)
             return None
         first = not (self._asked[cause] or self._failures[cause])
         try:
-            if first and len(context.state.missed) <= FEW:
-                await self._ask(cause, missed, context.limits.grace)
+            if first and not self._many:
+                await self._ask(cause, missed, self._context.limits.grace)
                 return None
             return await self._read(cause, missed)
         except Outage as outage:

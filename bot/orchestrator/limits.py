@@ -18,7 +18,7 @@ class Limits:
     one roll-up, so that a burst of events costs a few. ``suspended``: after how long a suspended installation is
     checked again, as is a list that GitHub did not show. ``reconcile``: how often GitHub's deliveries are listed,
     without those younger than ``grace``, which may still arrive; ``overlap``: how far each look goes back before the
-    end of the last one, since GitHub may list a delivery minutes late. ``renamed``: until a reply is written again where
+    end of the last one, since GitHub may list a delivery late. ``renamed``: until a reply is written again where
     GitHub found nothing; the names of repositories are looked up meanwhile. ``thumbs``: how often a proposal is checked
     for reactions. ``redraft``: how long after a change of its facts a section is drafted again, so that a burst leads
     to one draft. ``expiry``: how long a proposal waits for an answer. ``run``, ``day``: how much one draft, and all

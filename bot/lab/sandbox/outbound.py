@@ -19,7 +19,10 @@ ALWAYS = ("installation", "installation_repositories", "installation_target", "p
 
 @dataclass(slots=True)
 class Outbound:
-    """A queue of (due, order, guid, whether it is a redelivery). ``late``: the most by which an attempt is listed late."""
+    """A queue of (due, order, guid, whether it is a redelivery).
+
+    ``late``: the most by which an attempt is listed late.
+    """
 
     seed: str
     late: Duration

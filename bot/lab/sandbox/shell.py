@@ -57,7 +57,7 @@ class Sandbox:
     """A world with a server. ``webhook_url`` may be set later: until then deliveries fail.
 
     ``kill``, which ends the bot, may be set later too: until then no page offers it. ``silence``: seconds after which a
-    call without an answer is cut off, as on GitHub; ``delivery_timeout``: the same for a webhook, which has then failed.
+    call without an answer is cut off, as on GitHub; ``delivery_timeout``: the same for a webhook, which then fails.
     ``delivered`` is called with each webhook and the status of its answer, or 0.
     """
 
