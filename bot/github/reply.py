@@ -24,7 +24,7 @@ async def reply(task: Task) -> Result:
     """Raises BrokenInvariant if the task has no text."""
     if task.text is None:
         raise BrokenInvariant(f"reply {task.id} has no text")
-    if task.tries.uncertain:
+    if task.tries.uncertain or task.tries.unlogged is not None:
         looked = await look(task)
         if not isinstance(looked, Found):
             return failure(task, looked)
@@ -58,7 +58,7 @@ async def settle_reply(task: Task) -> Settlement:
 
 async def look(task: Task) -> Found | Denied | Later:
     marker = reply_marker(task.id)
-    return await find(task, lambda seen: seen == marker, task.tries.first)
+    return await find(task, lambda seen: seen == marker, task.tries.unlogged or task.tries.first)
 
 
 async def _keep_one(task: Task, looked: Found) -> Result:

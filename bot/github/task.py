@@ -43,7 +43,8 @@ class Tries:
     ``count`` writes may have been sent, the first not before ``first``, the last not after ``last``. ``uncertain``: at
     least one of them may be on GitHub, or may still appear. A ``Refresh`` that replaces an uncertain one inherits its
     tries. ``postponed``: how often it was put off, first at ``since``, since an attempt that only reads may fail
-    without ever writing.
+    without ever writing. ``unlogged``: since when a reply may have been written without an entry in this log, which may
+    have been restored from a backup.
     """
 
     count: int = 0
@@ -52,6 +53,7 @@ class Tries:
     uncertain: bool = False
     postponed: int = 0
     since: Instant | None = None
+    unlogged: Instant | None = None
 
     @property
     def failures(self) -> int:

@@ -10,11 +10,13 @@ from bot.errors import BrokenInvariant, NewerLedger
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.entry import Committed
-from bot.record.inbound import Inbound
+from bot.record.inbound import CommentWritten, Inbound, ItemWritten
 from bot.record.payload import Decided, Received
 from bot.state import evolve, snapshot
 from bot.state.model import State
-from bot.vocabulary import Index, Instant, StateHash
+from bot.vocabulary import Index, Instant, StateHash, Term
+
+_RECEIVED = codec.kind_of(Received)
 
 
 def refuse_newer(fold: int, decision: Committed | None) -> None:
@@ -65,6 +67,25 @@ def waiting_inbounds(history: Reading, state: State) -> dict[str, Inbound]:
     """What each waiting cause received, oldest first."""
     causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
     return {cause: received(history, cause) for cause in causes}
+
+
+def happened_before(history: Reading, cause: str, term: Term, began: Instant) -> Instant | None:
+    """When ``cause`` happened, if that may be before this ``term``, which ``began`` at that time.
+
+    The log may be a restored backup, so the cause may have been answered although no entry says so.
+    """
+    entries = [one.entry for one in history.by_key(cause)]
+    arrival = next((one for one in entries if one.kind == _RECEIVED), None)
+    if arrival is None:
+        return None
+    match received(history, cause):
+        case CommentWritten(comment=written) | ItemWritten(item=written):
+            at = written.updated_at
+        case _:
+            at = arrival.recorded_at
+    missed = entries[0] is not arrival
+    earlier = missed or arrival.term != term or at < began - began % 1000
+    return min(at, began) if earlier else None
 
 
 def recorded_at(history: Reading, index: Index) -> Instant:

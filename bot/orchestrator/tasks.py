@@ -9,6 +9,7 @@ from dataclasses import replace
 from bot.github.task import Task, Tries
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
+from bot.orchestrator.recovery import happened_before
 from bot.orchestrator.write_kind import Urgency
 from bot.orchestrator.write_table import row_of
 from bot.record.action import (
@@ -104,4 +105,7 @@ def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
         pending.attempting or pending.uncertain,
         pending.postponed,
         None if since is None else min(context.now, max(since, let_in, context.since)),
+        happened_before(context.history, pending.cause, context.term, context.since)
+        if isinstance(pending.action, Reply)
+        else None,
     )
