@@ -10,7 +10,7 @@ from bot.errors import BrokenInvariant
 from bot.frozen import dataclass
 from bot.record.entry import Committed, Entry, EntryRow
 from bot.record.text import Place, Text
-from bot.vocabulary import Index, Instant, ReplicaId, StateHash, Term, TextId
+from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, StateHash, Term, TextId
 
 START = Index(0)
 """Before the first entry."""
@@ -159,6 +159,9 @@ class Reading(Protocol):
 
     def texts_at(self, place: Place, upto: Index, limit: int) -> tuple[TextId, ...]:
         """Texts of ``place`` that were stored with an entry up to ``upto``; at most ``limit``, in any order."""
+
+    def comments_at(self, item: IssueId) -> frozenset[CommentId]:
+        """The comments of ``item`` of which a text is stored."""
 
     def texts_with(
         self, words: Sequence[str], after: Index, upto: Index

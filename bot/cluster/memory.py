@@ -25,8 +25,8 @@ from bot.cluster.history import (
     erases_nothing,
 )
 from bot.record.entry import Committed, EntryRow
-from bot.record.text import Place, Text, text_id
-from bot.vocabulary import Index, Instant, TextId
+from bot.record.text import CREW, Place, Text, text_id
+from bot.vocabulary import CommentId, Index, Instant, IssueId, TextId
 
 
 class Memory:
@@ -139,6 +139,10 @@ class Memory:
             if index <= upto and text.place is not None and place.holds(text.place)
         )
         return tuple(islice(found, limit))
+
+    def comments_at(self, item: IssueId) -> frozenset[CommentId]:
+        here, places = Place(item.repo, item.number), (one.place for one, _ in self._texts.values())
+        return frozenset(one.comment for one in places if one and here.holds(one)) - {0, CREW}
 
     def texts_with(
         self, words: Sequence[str], after: Index, upto: Index

@@ -22,8 +22,8 @@ from bot.cluster.history import PAGE, START, Head, LogCheck, Snapshot, Tip
 from bot.cluster.rows import Row
 from bot.cluster.schema import close, open_reader
 from bot.record.entry import BATCH_LIMIT, Committed, Entry, EntryRow
-from bot.record.text import Place, text_id
-from bot.vocabulary import Index, Instant, StateHash, TextId
+from bot.record.text import CREW, Place, text_id
+from bot.vocabulary import CommentId, Index, Instant, IssueId, StateHash, TextId
 
 _COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM entries
     WHERE hash IS NOT NULL AND """
@@ -43,6 +43,7 @@ _TEXT = "SELECT content FROM texts WHERE id = ?"
 _TEXTS = """SELECT json_group_object(id, hex(content)) FROM texts
     WHERE id IN (SELECT value FROM json_each(?))"""
 _TEXTS_IN = "SELECT id FROM texts WHERE repo = ?"
+_COMMENTS = "SELECT DISTINCT comment FROM texts WHERE repo = ? AND number = ?"
 _TEXTS_BY = "SELECT id FROM texts WHERE idx = ?"
 _TEXTS_BETWEEN = "SELECT id, idx FROM texts WHERE idx > ? AND idx <= ? AND"
 _HOLDS = "CAST(content AS TEXT) LIKE ? ESCAPE '!'"
@@ -151,6 +152,10 @@ class LedgerReader:
             sql, values = f"{sql} AND comment = ?", (*values, place.comment)
         rows = self._all(f"{sql} AND idx <= ? LIMIT ?", (*values, upto, limit))
         return tuple(TextId(name) for (name,) in rows)
+
+    def comments_at(self, item: IssueId) -> frozenset[CommentId]:
+        rows = self._all(_COMMENTS, (item.repo, item.number))
+        return frozenset(CommentId(one) for (one,) in rows if one not in (0, CREW))
 
     def texts_with(
         self, words: Sequence[str], after: Index, upto: Index

@@ -27,6 +27,7 @@ from bot.record.inbound import (
     ItemTransferred,
     ItemWritten,
 )
+from bot.record.link import Origin
 from bot.record.text import Place
 from bot.state.model import Repository
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemState, RepoName
@@ -103,17 +104,24 @@ async def _transferred(work: Import, item: IssueId, found: ItemRead) -> None:
 async def deleted_comments(
     work: Import, found: ItemRead, thread: list[listing.CommentRead] | None = None
 ) -> None:
-    """Find the comments with links that were deleted. Those that are in the ``thread`` need no request of their own."""
+    """Find the deleted comments that state links or whose texts are stored; for a scan, only the former.
+
+    Those that are in the ``thread`` need no request of their own.
+    """
     state, item = work.state, IssueId(work.repo, found.number)
     origins = state.origins_of.get(item, ())
-    stating = [one for one in origins if one.comment and state.statements[one].text is not None]
-    if thread is None and len(stating) > 2:
+    kept = {
+        one.comment for one in origins if one.comment and state.statements[one].text is not None
+    }
+    if not work.scans:
+        kept |= work.context.history.comments_at(item)
+    if thread is None and len(kept) > 2:
         try:
             thread = await listing.thread(work.ask, work.access, found)
         except NotOffered:
             thread = None
     listed = {one.id for one in thread or ()}
-    for origin in (one for one in stating if one.comment not in listed):
+    for origin in (Origin(item, one) for one in sorted(kept - listed)):
         call = comment_call(work.access, work.home.snapshot.name, origin)
         known = work.state.items.get(item)
         if known is not None and _gone(await work.ask(call)):

@@ -24,7 +24,17 @@ from bot.cluster.memory import Memory
 from bot.errors import BrokenInvariant
 from bot.record.entry import Committed, Entry
 from bot.record.text import Place, Text, salted
-from bot.vocabulary import CommentId, Index, Instant, ReplicaId, RepoId, StateHash, Term, TextId
+from bot.vocabulary import (
+    CommentId,
+    Index,
+    Instant,
+    IssueId,
+    ReplicaId,
+    RepoId,
+    StateHash,
+    Term,
+    TextId,
+)
 
 HELLO = salted("hello \ud83d", b"s" * 16)
 
@@ -230,6 +240,7 @@ def test_texts_are_found_by_where_they_stand(history: History) -> None:
     assert at(Place(repo, 29), upto=2) == {title.id, one.id}
     assert len(at(Place(repo), limit=2)) == 2
     assert at(Place(repo, 31)) == set()
+    assert history.comments_at(IssueId(repo, 29)) == {5, 6}
     assert history.slots(Index(1), 1) == (slot(2, 0, next_door, elsewhere),)
 
 

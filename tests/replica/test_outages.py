@@ -190,6 +190,21 @@ def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> N
     assert [len(away.said(one)) for one in ("WAZAA#31", "FLUENCE#20")] == [0, 1]
 
 
+@pytest.mark.parametrize("comments", [1, pytest.param(4, marks=pytest.mark.long)])
+def test_a_comment_without_links_that_was_deleted_meanwhile_is_erased(comments: int) -> None:
+    village = Village()
+    village.flow()
+    first, *_ = [village.say("tom", "WAZAA#31", f"Remark {nth}") for nth in range(comments)]
+    village.flow()
+    village.act(acts.DeleteComment("tom", first))
+    unheard(village)(7 * DAY)
+    village.die()
+    village.wait(HOUR)
+
+    kept = {village.history.text(one) for one in village.words}
+    assert [f"Remark {nth}" in kept for nth in range(comments)] == [False, *[True] * (comments - 1)]
+
+
 def pieces(village: Village) -> set[str]:
     """The causes of what was imported after the outage."""
     keys = {one.entry.key for one in village.history.read() if one.entry.kind == "received"}
