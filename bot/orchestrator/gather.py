@@ -14,7 +14,7 @@ from bot.github.port import Call, Outcome
 from bot.github.standing import stands
 from bot.orchestrator import relation_recheck
 from bot.orchestrator.import_rights import Rights
-from bot.orchestrator.incoming_text import is_imported, place_of
+from bot.orchestrator.incoming_text import has_left, is_imported, place_of
 from bot.orchestrator.needs import Asked, Asking, needs
 from bot.orchestrator.needs import ask as _ask
 from bot.orchestrator.questions import TARGET_LIMIT, Hand, Questions
@@ -90,6 +90,8 @@ async def gather(
     looked = await asking.look(look) if look.texts else Looked({}, {}, look)
     hand = Hand(looked.contents, around.salt, targets, around.fetches)
     questions = Questions(inbound, state, app, hand)
+    if has_left(inbound, state):
+        return Gathered(state, app, looked, wanted=frozenset(questions.wanted))
     examined = False
     for incoming in look.spoken:
         heard = hear(incoming, looked)
@@ -155,7 +157,7 @@ def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
     said = isinstance(inbound, InstallationChanged) and (
         inbound.suspended or inbound.change is InstallationChange.DELETED
     )
-    if own is not None and not said and not state.suspended(own):
+    if own is not None and not (said or state.suspended(own) or own in state.uninstalled):
         return own
     others = (one for one in state.installations if one != own and not is_scan(one))
     return min((one for one in others if not state.suspended(one)), default=None)

@@ -18,6 +18,7 @@ from bot.record.inbound import (
     FeatureInbound,
     ImportEnded,
     Inbound,
+    InstallationChange,
     InstallationChanged,
     ItemChange,
     ItemDeleted,
@@ -28,6 +29,7 @@ from bot.record.inbound import (
     OperatorSpoke,
     Pushed,
     RelationChanged,
+    RepositoryChange,
     RepositoryChanged,
     RepositorySnapshot,
     Source,
@@ -75,6 +77,7 @@ class IncomingText:
 
 
 _WITH_SOURCE = Webhook | TextDue | PageListed  # made once: that takes longer than the check
+_DELETED = (RepositoryChange.DELETED, InstallationChange.DELETED)
 
 
 def source_of(inbound: Inbound) -> Source | None:
@@ -154,6 +157,17 @@ def is_imported(inbound: Inbound) -> bool:
     return listed or isinstance(inbound, (TextDue, PageListed))
 
 
+def has_left(inbound: Inbound, known: State) -> bool:
+    """Whether it is a webhook of a repository or installation that has left. News of a deletion still counts."""
+    if not (known.left or known.uninstalled) or not isinstance(inbound, Webhook):
+        return False
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged)) and inbound.change in _DELETED:
+        return False
+    source = inbound.source
+    left = source.repository is not None and source.repository.id in known.left
+    return left or source.installation in known.uninstalled
+
+
 def is_late(inbound: Inbound, known: State) -> bool:
     """Whether it was listed in a repository, or for an item, that ecos lost access to before the decision."""
     if isinstance(inbound, PageListed):
@@ -171,7 +185,7 @@ def _reached(source: Source, known: State) -> bool:
 
 def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, ...]:
     """The texts of ``inbound`` that may be new compared with ``known``, the item's body first."""
-    if is_late(inbound, known):
+    if is_late(inbound, known) or has_left(inbound, known):
         return ()
     return tuple(
         [_of_agent(one, known, me) if one.by.bot else one for one in _spoken(inbound, known, me)]

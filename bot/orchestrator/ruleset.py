@@ -9,7 +9,7 @@ from collections.abc import Callable
 from bot.frozen import replace
 from bot.orchestrator.changes import LastRule, changes
 from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.incoming_text import is_late
+from bot.orchestrator.incoming_text import has_left, is_late
 from bot.orchestrator.page_parts import is_overtaken, parts
 from bot.orchestrator.rules.command import command
 from bot.orchestrator.rules.edit_conflict import crossed
@@ -38,6 +38,8 @@ LAST_RULES: tuple[LastRule, ...] = (refresh,)
 
 def decide(inbound: Inbound, situation: Situation) -> Decision:
     """The facts to record and the actions to take for ``inbound``."""
+    if has_left(inbound, situation.known):
+        return NOTHING
     decision, now = (_of_page if type(inbound) is PageListed else _of_rules)(inbound, situation)
     if situation.observed.app.scans:
         return Decision(decision.facts)

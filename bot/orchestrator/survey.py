@@ -57,7 +57,7 @@ async def survey(
     listed: list[Found] = []
     for installation in of_the_ecosystem(installations or (), state()):
         held = await _listed(send, installation, complete)
-        listed.append(held)
+        listed.append(await _without_stale(send, held, state()))
     everywhere = {one.id: one for found in listed for one in found.repositories}
     for place, found in enumerate(listed):
         if found.unlisted is None:
@@ -80,6 +80,16 @@ async def _listed(send: Send, installation: InstallationRead, complete: bool) ->
     if repositories is None:
         return Found(replace(installation, suspended=True), ())
     return Found(installation, tuple({one.id: one for one in repositories}.values()))
+
+
+async def _without_stale(send: Send, found: Found, state: State) -> Found:
+    """A list may be out of date, so GitHub is asked about each repository in it that has left."""
+    kept = [
+        one
+        for one in found.repositories
+        if one.id not in state.left or await _reaches(send, found.installation.id, one.name)
+    ]
+    return replace(found, repositories=tuple(kept))
 
 
 async def _pages(

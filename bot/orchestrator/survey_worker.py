@@ -1,9 +1,10 @@
 """When a survey is made, and which causes wait for it.
 
 A survey is made at the start of a term, when a webhook comes from an unknown installation, when GitHub refuses or
-restores access to an installation, and regularly while one is suspended or its repositories are not listed. What it
-finds enters the log as inbounds of its own. A cause whose installation is unknown waits for that, because it decides
-what a name like ``WAZAA#29`` means.
+restores access to an installation, and regularly while one is suspended or its repositories are not listed. One is also
+made when a repository leaves or returns, since the webhook that said so may be late. What it finds enters the log
+as inbounds of its own. A cause whose installation is unknown waits for that, because it decides what a name like
+``WAZAA#29`` means. So does a webhook from a repository that left, which counts only if that has returned.
 """
 
 from collections.abc import Callable, Iterator
@@ -12,7 +13,7 @@ from bot.errors import Outage
 from bot.github.reader import NotOffered
 from bot.orchestrator.admission import admitted
 from bot.orchestrator.context import Context
-from bot.orchestrator.incoming_text import source_of
+from bot.orchestrator.incoming_text import has_left, source_of
 from bot.orchestrator.survey import Found, after_scan, news, survey
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
@@ -30,6 +31,12 @@ def is_undecided_survey(cause: str, state: State) -> bool:
     return waiting is not None and waiting.parked is None
 
 
+def doubted(inbound: Inbound, state: State) -> InstallationId | None:
+    """The installation of a webhook from a repository that left: that may have returned there."""
+    source = source_of(inbound) if has_left(inbound, state) else None
+    return source.installation if source and source.installation in state.installations else None
+
+
 class SurveyWorker:
     """``opened`` is called when causes that waited may continue."""
 
@@ -37,6 +44,9 @@ class SurveyWorker:
         self._context = context
         self.opened: Callable[[], None] = lambda: None
         self._due = context.watch(lambda state: state.installations)
+        context.watch(lambda state: state.left, self._due)
+        self._left = context.state.left
+        """As at the start of the last survey."""
         self._wanted = True
         self._deciding = True
         self._checked: set[InstallationId] = set()
@@ -44,6 +54,8 @@ class SurveyWorker:
         self._looked_at = Instant(0)
         self._refusals = 0
         """How often in a row GitHub did not show a list of repositories."""
+        for inbound in context.inbounds.values():
+            self._may_have_returned(inbound)
 
     async def run(self) -> None:
         context, failures = self._context, 0
@@ -51,7 +63,7 @@ class SurveyWorker:
         while True:
             while not self._is_due():
                 await self._due.wait(self._look_again_at())
-            self._wanted = False
+            self._wanted, self._left = False, context.state.left
             try:
                 complete = self._refusals < REFUSALS
                 found = await survey(lambda: context.state, context.send, complete=complete)
@@ -103,6 +115,7 @@ class SurveyWorker:
         )
         if suspended or self._renamed(inbound):
             self._want()
+        self._may_have_returned(inbound)
 
     def refused(self, installation: InstallationId) -> None:
         """GitHub gives no token for it: check whether it is suspended, unless that was just done."""
@@ -119,6 +132,11 @@ class SurveyWorker:
         if self._context.now >= self._looked_at + self._context.limits.renamed:
             self._want()
 
+    def _may_have_returned(self, inbound: Inbound) -> None:
+        if (installation := doubted(inbound, self._context.state)) is not None:
+            self._strangers.add(installation)
+            self._want()
+
     def _want(self) -> None:
         self._wanted = True
         self._due.set()
@@ -126,7 +144,8 @@ class SurveyWorker:
     def _is_due(self) -> bool:
         """The webhook that ends a suspension may be lost, and a list that was refused may be shown later."""
         again = self._look_again_at()
-        return self._wanted or (again is not None and again <= self._context.now)
+        moved = self._context.state.left is not self._left
+        return self._wanted or moved or (again is not None and again <= self._context.now)
 
     def _look_again_at(self) -> Instant | None:
         if self._refusals or any(

@@ -19,8 +19,8 @@ from bot.record.listed import PageListed
 from bot.record.payload import Erased
 from bot.record.text import CREW, Place
 from bot.state.model import State
-from bot.state.owed import Doom
-from bot.vocabulary import Index, IssueId
+from bot.state.owed import Doom, Waiting
+from bot.vocabulary import Index, IssueId, Visibility
 
 _REMOVING = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
 """The facts after which texts are gone, besides the statement of a deleted comment."""
@@ -41,6 +41,16 @@ def doom(branch: State, fact: Fact, cause: str, index: Index) -> None:
         for told in told_of(branch, place):
             branch.erasing = branch.erasing.set(told, Doom(index, cause, why))
             branch.briefed = branch.briefed.delete(IssueId(told.repo, told.number))
+
+
+def doom_ignored(branch: State, waiting: Waiting, cause: str) -> None:
+    """Note the texts of a late webhook from a repository that left, unless ecos still follows that as a public one."""
+    assert waiting.repo is not None
+    place, known = Place(waiting.repo), branch.repositories.get(waiting.repo)
+    if known is None or known.snapshot.visibility is not Visibility.PUBLIC:
+        noted = branch.erasing.get(place)
+        upto = max(waiting.received, noted.upto) if noted else waiting.received
+        branch.erasing = branch.erasing.set(place, Doom(upto, cause, "the repository is gone"))
 
 
 def told_of(state: State, gone: Place) -> list[Place]:

@@ -197,6 +197,8 @@ def _decide(branch: State, decided: Decided | Effect[Any], index: Index) -> None
         again = replace(waiting, parked=None, superseded=waiting.superseded + 1)
         branch.waiting = branch.waiting.set(decided.cause, again)
         return
+    if not decided.facts and waiting.repo in branch.left:
+        erasing.doom_ignored(branch, waiting, decided.cause)
     _carry_out(branch, decided, index)
     branch.waiting = branch.waiting.delete(decided.cause)
 

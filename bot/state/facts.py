@@ -85,6 +85,7 @@ def _observe_item(branch: State, fact: ItemObserved, index: Index, now: Instant)
     before = branch.items.get(item.id)
     if fact.since is not None:
         branch.since = branch.since.set(item.id, fact.since)
+        branch.turned = branch.turned.set(item.id, fact.since)
     elif before is not None and before.state is not item.state:
         branch.since = branch.since.set(item.id, item.updated_at)
     elif before is None and item.state is ItemState.OPEN:
@@ -122,6 +123,8 @@ def _observe_repository(
         imports.end(branch, repository.id)
     elif known is None or known.installation != installation:
         imports.start(branch, repository.id, index)
+    if installation is not None and repository.id in branch.left:
+        branch.left = branch.left.delete(repository.id)
     branch.repositories = branch.repositories.set(
         repository.id, Repository(repository, installation)
     )
@@ -133,6 +136,7 @@ def _remove_repository(
     branch: State, removed: RepositoryRemoved, index: Index, now: Instant
 ) -> None:
     repo = removed.repo
+    branch.left = branch.left.set(repo, index)
     imports.end(branch, repo)
     imports.SCANS.discard(branch, repo)
     (away.keep if removed.returns else away.forget)(branch, repo)
@@ -150,6 +154,8 @@ def _remove_installation(
     branch: State, fact: InstallationRemoved, index: Index, now: Instant
 ) -> None:
     installation = fact.installation
+    if not imports.is_scan(installation):
+        branch.uninstalled = branch.uninstalled.set(installation, index)
     if installation in branch.written:
         branch.written = branch.written.delete(installation)
     if installation in branch.installations:
@@ -157,6 +163,7 @@ def _remove_installation(
     for repo, known in list(branch.repositories.items()):
         if known.installation == installation:
             imports.end(branch, repo)
+            branch.left = branch.left.set(repo, index)
             branch.repositories = branch.repositories.set(repo, Repository(known.snapshot, None))
     graph.bump(branch, keys.REPOSITORIES, index)
 

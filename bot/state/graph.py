@@ -138,6 +138,7 @@ def _remove_item(branch: State, item: IssueId, index: Index) -> None:
     branch.origins_of = _dropped(branch.origins_of, item)
     branch.items = _dropped(branch.items, item)
     branch.since = _dropped(branch.since, item)
+    branch.turned = _dropped(branch.turned, item)
     branch.heads = _dropped(branch.heads, item)
     branch.headed = _dropped(branch.headed, item)
     branch.replies = _dropped(branch.replies, item)

@@ -183,11 +183,14 @@ class State:
     - ``files``: the configuration files that repositories have
     - ``saved``: how many edits of comments were not needed, since a later one included them
     - ``missed``: cause → a delivery that did not arrive; complete for all that GitHub sent before ``reconciled``
+    - ``left``, ``uninstalled``: a repository that left the App and has not returned, or a deleted installation
+      → the entry that said so. Their late webhooks are ignored
     - ``imports``: repository whose earlier items are not all read → the entry that brought it
     - ``changed``: for an import that reads only what changed: since when
     - ``names``, ``former``: current names, and former ones that nobody else has, case-folded
     - ``moved``: where a transferred item is now
     - ``since``: when an item got its state; missing for one that was closed before ecos knew it
+    - ``turned``: the newest such time that GitHub told, and that was not inferred from a later event
     - ``heads``: open pull request → its newest commit, as far as GitHub said
     - ``headed``: the same → when GitHub said so
     - ``origins_of``: item → its texts with a statement, sorted
@@ -217,6 +220,8 @@ class State:
     reconciled: Instant = Instant(0)
     installations: Table[InstallationId, Account] = field(default_factory=Map)
     repositories: Table[RepoId, Repository] = field(default_factory=Map)
+    left: Table[RepoId, Index] = field(default_factory=Map)
+    uninstalled: Table[InstallationId, Index] = field(default_factory=Map)
     imports: Table[RepoId, Index] = field(default_factory=Map)
     changed: Table[RepoId, Instant] = field(default_factory=Map)
     names: Table[RepoName, RepoId] = field(default_factory=Map)
@@ -224,6 +229,7 @@ class State:
     items: Table[IssueId, ItemSnapshot] = field(default_factory=Map)
     moved: Table[IssueId, IssueId] = field(default_factory=Map)
     since: Table[IssueId, Instant] = field(default_factory=Map)
+    turned: Table[IssueId, Instant] = field(default_factory=Map)
     heads: Table[IssueId, str] = field(default_factory=Map)
     headed: Table[IssueId, Instant] = field(default_factory=Map)
     statements: Table[Origin, Statement] = field(default_factory=Map)

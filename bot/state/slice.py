@@ -26,7 +26,7 @@ Narrow = Callable[[State, Items], object]
 ALWAYS = (keys.POLICY, keys.REPOSITORIES)
 _WHOLE = (
     *("applied", "policy", "policy_hash", "files", "first_owner"),
-    *("installations", "repositories", "names", "former"),
+    *("installations", "repositories", "left", "uninstalled", "names", "former"),
 )
 """The fields that a slice has whole."""
 _whole = attrgetter(*_WHOLE)
@@ -125,8 +125,10 @@ def _own_at(state: State, items: Items) -> Window[tuple[IssueId, Aspect], Own]:
 def _narrowed() -> dict[str, Narrow]:
     """How the other fields of the state look in a slice; those that are not named here are empty there."""
     found: dict[str, Narrow] = {name: partial(_nothing, name) for name in FIELDS}
-    by_item = ("items", "moved", "since", "origins_of", "links_of", "replies", "limited", "spoken")
-    for name in (*by_item, "heads", "headed", "mistaken", "refused", "restores", "bodies"):
+    for name in (
+        *("items", "moved", "since", "turned", "origins_of", "links_of", "replies", "limited"),
+        *("spoken", "heads", "headed", "mistaken", "refused", "restores", "bodies"),
+    ):
         found[name] = partial(_by_item, name)
     return found | {
         "statements": lambda state, items: _said_at(state, state.statements, items),

@@ -85,6 +85,8 @@ class _State:
     reconciled: Instant
     installations: Pairs[InstallationId, Account]
     repositories: Pairs[RepoId, Repository]
+    left: Pairs[RepoId, Index]
+    uninstalled: Pairs[InstallationId, Index]
     imports: Pairs[RepoId, Index]
     changed: Pairs[RepoId, Instant]
     names: Pairs[RepoName, RepoId]
@@ -92,6 +94,7 @@ class _State:
     items: Pairs[IssueId, ItemSnapshot]
     moved: Pairs[IssueId, IssueId]
     since: Pairs[IssueId, Instant]
+    turned: Pairs[IssueId, Instant]
     heads: Pairs[IssueId, str]
     headed: Pairs[IssueId, Instant]
     statements: Pairs[Origin, Statement]

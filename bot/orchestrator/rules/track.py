@@ -37,6 +37,8 @@ from bot.record.inbound import (
 from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
+_TURNS = (ItemChange.CLOSED, ItemChange.REOPENED)
+
 
 def track(inbound: Inbound, situation: Situation) -> Decision:
     """Record what the webhook showed and what was fetched."""
@@ -86,19 +88,31 @@ def _shown(inbound: Inbound, source: Source | None, situation: Situation) -> Ite
     item = item_of(inbound)
     if item is not None and not _is_echo(inbound, source, situation):
         item = _as_fetched(item, situation)
-        yield from _item(item, situation, _since(inbound, item, situation))
+        yield from _item(item, situation, _since(inbound, item))
+        yield from _late_turn(inbound, situation.known)
     if isinstance(inbound, ItemWritten):
         yield from _head(inbound, situation)
 
 
-def _since(inbound: Inbound, item: ItemSnapshot, situation: Situation) -> Instant | None:
-    """When ``item`` got its state, if no change of state shows it: a reopening may arrive before the closing."""
+def _since(inbound: Inbound, item: ItemSnapshot) -> Instant | None:
+    """When ``item`` got its state, if ``inbound`` says so."""
     if not isinstance(inbound, ItemWritten):
         return None
-    known = situation.known.items.get(item.id)
-    still_open = item.state is ItemState.OPEN and (known is None or known.state is ItemState.OPEN)
-    reopened = inbound.change is ItemChange.REOPENED and still_open
-    return inbound.item.updated_at if reopened else inbound.since
+    turned = inbound.change in _TURNS and item.state is inbound.item.state
+    return inbound.since or (inbound.item.updated_at if turned else None)
+
+
+def _late_turn(inbound: Inbound, state: State) -> Iterator[Fact]:
+    """A closing or reopening that comes after newer events still says since when the item has its state."""
+    if isinstance(inbound, ItemWritten) and inbound.change in _TURNS:
+        item, known = inbound.item, state.items.get(inbound.item.id)
+        at = item.updated_at
+        if (
+            known
+            and known.state is item.state
+            and state.turned.get(item.id, 0) < at < known.updated_at
+        ):
+            yield ItemObserved(known, at)
 
 
 def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> bool:
