@@ -13,6 +13,7 @@ from bot.errors import Outage
 from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.group.status import has_quorum
 from bot.lab.sandbox import acts
+from bot.untrusted import deliveries
 from bot.vocabulary import DAY, Duration, Instant
 from tests.cluster.pbft_group import NEVER
 from tests.untrusted.parties import NAMES, TIMES, parties
@@ -68,6 +69,27 @@ async def test_replicas_that_never_asked_github_agree_to_an_uninstall(tmp_path: 
 
         await group.until(lambda: not group["executor"].state.installations)
         assert not group["executor"].state.repositories
+
+
+@pytest.mark.long
+async def test_missed_webhooks_beyond_the_executors_list_are_read_and_checked(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(deliveries, "PAGES", 0)
+    async with parties(tmp_path, RESTARTING) as group:
+        await group.kill("executor")
+        group.life.box.webhook_url = None
+        for _ in range(8):
+            group.life.say("anna", "/ecos help")
+        await group.until(group.life.box.idle)
+        loop = replace(group.tempo.loop, grace=Duration(0))
+        group.tempo = replace(group.tempo, loop=loop)
+        await group.start("executor")
+        await group.until(lambda: len(group.life.comments()) == 8)
+
+        sent = group.life.world.store.deliveries.values()
+        commands = [one for one in sent if b'"body":"/ecos help"' in one.body]
+        assert [len(one.attempts) for one in commands] == [1] * 8, "none was sent again"
 
 
 async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
