@@ -120,7 +120,7 @@ class CatchUp:
 
     def _next(self) -> dict[str, DeliveryMissed]:
         """Without those that came meanwhile, or that GitHub keeps no more."""
-        state, batch = self._context.state, {}
+        state, batch = self._context.state, dict[str, DeliveryMissed]()
         while self._heap and len(batch) < AT_ONCE:
             _, at, _, cause = heappop(self._heap)
             if cause in state.missed and at >= self._context.now - kept(state):
