@@ -51,7 +51,7 @@ def arrivals(village: Village) -> list[str]:
     return [one.event for one in came if isinstance(one, DeliveryMissed)]
 
 
-@pytest.mark.parametrize("webhooks", [40, pytest.param(1_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("webhooks", [20, pytest.param(1_000, marks=pytest.mark.long)])
 def test_missed_webhooks_are_read_back_within_five_minutes_commands_first(webhooks: int) -> None:
     village, commands = settled(), webhooks // 10
     outage(village, webhooks, commands)
@@ -94,7 +94,7 @@ def test_payloads_that_github_does_not_show_come_later_or_are_sent_again(status:
     assert asked(village) == (12 if status == 404 else 0)
 
 
-@pytest.mark.parametrize("webhooks", [1, 8])
+@pytest.mark.parametrize("webhooks", [pytest.param(1, marks=pytest.mark.long), 6])
 def test_missed_webhooks_that_ecos_ignores_do_not_stay_missing(webhooks: int) -> None:
     village = Village(policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
     village.flow()

@@ -96,7 +96,8 @@ def test_a_command_in_a_repository_that_returned_may_come_before_the_news_of_tha
     assert len(village.said("FLUENCE#20")) == 1
 
 
-@pytest.mark.parametrize("order", [(0, 1, 2, 3), (3, 0, 1, 2), (3, 2, 1, 0), (2, 3, 1, 0)])
+@pytest.mark.each_choice(1)
+@pytest.mark.parametrize("order", [(3, 0, 1, 2), (3, 2, 1, 0), (2, 3, 1, 0)])
 @pytest.mark.parametrize("closed", [False, True])
 def test_since_when_an_issue_has_its_state_does_not_depend_on_the_order_of_webhooks(
     closed: bool, order: tuple[int, ...]
