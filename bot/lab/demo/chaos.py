@@ -15,7 +15,7 @@ from bot.github.limits import Limits as GitHubLimits
 from bot.github.task import Patience
 from bot.lab.demo.crashable_bot import Death
 from bot.lab.sandbox.dice import within
-from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates
+from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
 from bot.messaging.bus.queue import Terms
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.vocabulary import DAY, Duration
@@ -57,12 +57,15 @@ _RATES = Rates(
     timeout_before=0.03,
     timeout_after=0.04,
     late_write=0.04,
+    collision=0.1,
+    too_quick=0.05,
 )
 _WEBHOOKS = WebhookRates(
     duplicated=0.2, delayed=0.1, reordered=0.2, dropped=0.05, longest_delay=Duration(500)
 )
 _DEATHS = (Death.KILLED, Death.POWER_LOSS)
 _LATEST_WRITE, _OLDEST_LIST = Duration(400), Duration(400)
+_PARENT_BUSY = Duration(10)
 
 
 @dataclass(slots=True)
@@ -91,6 +94,9 @@ class Chaos:
             retry_after_s=1,
             longest_late_write=_LATEST_WRITE,
             seed=self.seed,
+            parent_busy=_PARENT_BUSY,
+            sunset=API_END,
+            dependabot=0.1,
         )
 
     def enter(self, scene: int) -> None:

@@ -26,7 +26,8 @@ def on_code(store: Store, user: User, repo: Repository, act: acts.CodeAct, now: 
         case acts.EndWorkflow():
             on = repo if act.number is None else _pull(store, user, repo, act)
             allow(store, user, repo, type(act))
-            return workflows.end(store, by, on, now, (act.name, act.conclusion))
+            result = workflows.Result(act.name, act.conclusion, act.dynamic)
+            return workflows.end(store, by, on, now, result)
         case _:
             return _on_pull(store, user, _pull(store, user, repo, act), act, now)
 

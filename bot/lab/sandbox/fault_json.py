@@ -35,7 +35,9 @@ def _rule(data: Mapping[str, Any]) -> faults.Rule:
 
 
 def _fault(data: Mapping[str, Any]) -> faults.Fault:
-    """``fault``: timeout-before, timeout-after, late-write (``delay`` in ms) or a status code (``retry_after_s``)."""
+    """``fault``: timeout-before, timeout-after, late-write (``delay`` in ms), collision, too-quick or a status code
+    (both with ``retry_after_s``).
+    """
     match data.get("fault"):
         case "timeout-before":
             return faults.TimeoutBefore()
@@ -43,6 +45,10 @@ def _fault(data: Mapping[str, Any]) -> faults.Fault:
             return faults.TimeoutAfter()
         case "late-write":
             return faults.LateWrite(Duration(int(data.get("delay", 5_000))))
+        case "collision":
+            return faults.Collision()
+        case "too-quick":
+            return faults.TooQuick(data.get("retry_after_s"))
         case int(code):
             return faults.Status(code, data.get("retry_after_s"))
         case other:

@@ -7,9 +7,13 @@ run has the same faults.
 import re
 from dataclasses import dataclass, field, replace
 
+from bot.lab.sandbox.answers import http_date
+from bot.lab.sandbox.changes.sub_issues import UNABLE
 from bot.lab.sandbox.dice import chance, within
+from bot.lab.sandbox.limits import SECONDARY
+from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.wire import Request
-from bot.vocabulary import Duration, Instant
+from bot.vocabulary import DAY, Duration, Instant
 
 _NEVER = Instant(0)
 _NO_LAG, _HALF_A_MINUTE, _LATEST = Duration(0), Duration(30_000), Duration(15_000)
@@ -40,7 +44,20 @@ class LateWrite:
     delay: Duration
 
 
-Fault = Status | TimeoutBefore | TimeoutAfter | LateWrite
+@dataclass(frozen=True, slots=True)
+class Collision:
+    """422 instead of a new sub-issue, as if another one were being added to its parent."""
+
+
+@dataclass(frozen=True, slots=True)
+class TooQuick:
+    """422 instead of a new comment: it "was submitted too quickly"."""
+
+    retry_after_s: int | None = None
+
+
+Refused = Status | Collision | TooQuick
+Fault = Refused | TimeoutBefore | TimeoutAfter | LateWrite
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +76,10 @@ class Rule:
 
 @dataclass(frozen=True, slots=True)
 class Rates:
-    """How often each fault happens, 0 to 1; the last two affect writes only."""
+    """How often each fault happens, 0 to 1.
+
+    ``timeout_after`` and ``late_write`` affect writes only, ``collision`` new sub-issues, ``too_quick`` new comments.
+    """
 
     server_error: float = 0.0
     too_many: float = 0.0
@@ -67,6 +87,8 @@ class Rates:
     timeout_before: float = 0.0
     timeout_after: float = 0.0
     late_write: float = 0.0
+    collision: float = 0.0
+    too_quick: float = 0.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,7 +107,9 @@ class FaultPlan:
     """``drop_next``: how many of the next webhooks are lost. ``down_until``: every request gets a 502 until then.
 
     ``stale_lists``: the most by which lists are out of date. ``reactions_missing``: an older GitHub Enterprise Server
-    that answers 404 to every reaction; ``natives_missing``: to sub-issues, dependencies and pins.
+    that answers 404 to every reaction; ``natives_missing``: to sub-issues, dependencies and pins. ``parent_busy``: for
+    so long after a new sub-issue, another one for that parent collides with it. ``sunset``: answers announce the end of
+    the API's version for that time. ``dependabot``: how often a failed run of Dependabot follows what a person does.
     """
 
     rules: tuple[Rule, ...] = ()
@@ -99,9 +123,14 @@ class FaultPlan:
     retry_after_s: int = 60
     longest_late_write: Duration = _LATEST
     seed: int = 0
+    parent_busy: Duration = _NO_LAG
+    sunset: Instant = _NEVER
+    dependabot: float = 0.0
 
 
 NO_FAULTS = FaultPlan()
+API_END = Instant(1_836_259_200_000)
+"""10 March 2028, which GitHub announces for the version 2022-11-28."""
 
 
 def strike(
@@ -139,11 +168,43 @@ def _by_rate(plan: FaultPlan, request: Request, number: int) -> Fault | None:
             (rates.timeout_after, TimeoutAfter()),
             (rates.late_write, LateWrite(Duration(late))),
         )
+    if adds_sub_issue(request):
+        ladder += ((rates.collision, Collision()),)
+    elif request.method == "POST" and request.path.endswith("/comments"):
+        ladder += ((rates.too_quick, TooQuick(plan.retry_after_s)),)
     for rate, fault in ladder:
         if roll < rate:
             return fault
         roll -= rate
     return None
+
+
+def adds_sub_issue(request: Request) -> bool:
+    return request.method == "POST" and request.path.endswith("/sub_issues")
+
+
+def refusal_of(fault: Refused) -> Refusal:
+    """GitHub's answer, in its words."""
+    if isinstance(fault, Collision):
+        return Refusal(422, f"{UNABLE}Priority has already been taken")
+    wait = {} if fault.retry_after_s is None else {"retry-after": str(fault.retry_after_s)}
+    if isinstance(fault, TooQuick):
+        error = {"resource": "IssueComment", "code": "unprocessable", "field": "data"}
+        said = error | {"message": "was submitted too quickly"}
+        return Refusal(422, "Validation Failed", wait, (said,))
+    return Refusal(fault.code, SECONDARY if fault.code in (403, 429) else "Server Error", wait)
+
+
+def announcement(plan: FaultPlan) -> dict[str, str]:
+    """The headers that announce the end of the API's version, two years after it was deprecated."""
+    if not plan.sunset:
+        return {}
+    deprecated = Instant(plan.sunset - 731 * DAY)
+    return {"deprecation": http_date(deprecated), "sunset": http_date(plan.sunset)}
+
+
+def dependabot_fails(plan: FaultPlan, moment: int) -> bool:
+    return chance(plan.seed, "dependabot", moment) < plan.dependabot
 
 
 _NATIVE = re.compile(r"/issues/[0-9]+/(?:sub_issues?|parent|dependencies/\w+)(?:/|$)|/pin$")

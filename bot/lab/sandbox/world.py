@@ -11,7 +11,8 @@ from bot.lab.sandbox.acts import Act
 from bot.lab.sandbox.answers import http_date, refused, respond
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import Caller, caller_of
-from bot.lab.sandbox.changes.change import Effect
+from bot.lab.sandbox.changes import workflows
+from bot.lab.sandbox.changes.change import By, Effect
 from bot.lab.sandbox.changes.queue import settle
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.gate import run
@@ -52,6 +53,7 @@ class World:
         self._late: list[tuple[Instant, int, Request]] = []
         self._past: list[tuple[Instant, Store]] = []
         self._requests = 0
+        self._added: dict[str, Instant] = {}
 
     def list_deliveries_late(self, most: Duration) -> None:
         """From now on, each delivery appears in the App's list up to so long after it was sent."""
@@ -63,10 +65,10 @@ class World:
         self._requests += 1
         number = self._requests
         self.faults, fault = faults.strike(self.faults, request, number, now)
-        match fault:
+        match fault := fault or self._collision(request, now):
             case None:
                 return Answered(self._answer(request, now, number, None))
-            case faults.Status():
+            case faults.Status() | faults.Collision() | faults.TooQuick():
                 return Answered(self._fail(request, now, number, fault))
             case faults.TimeoutBefore():
                 self._note_unanswered(request, now, number, "timeout-before")
@@ -85,6 +87,8 @@ class World:
         change = perform(self.store, act, now)
         self._apply(changed(change, 200), now)
         self.journal.append(Acted(now, type(act).__name__, change.effect))
+        if faults.dependabot_fails(self.faults, len(self.journal)):
+            self._fail_update(change.effect, now)
         return change.effect
 
     def ping(self, now: Instant) -> None:
@@ -219,12 +223,27 @@ class World:
         if outcome.redeliver is not None:
             self._outbound.again(outcome.redeliver, now)
 
-    def _fail(self, request: Request, now: Instant, number: int, fault: faults.Status) -> Response:
-        wait = {} if fault.retry_after_s is None else {"retry-after": str(fault.retry_after_s)}
-        text = limits.SECONDARY if fault.code in (403, 429) else "Server Error"
-        refusal = refused(request, Refusal(fault.code, text, wait))
+    def _collision(self, request: Request, now: Instant) -> faults.Collision | None:
+        """Refuse a new sub-issue while its parent is busy with the one before."""
+        if not self.faults.parent_busy or not faults.adds_sub_issue(request):
+            return None
+        if now < self._added.get(request.path, 0) + self.faults.parent_busy:
+            return faults.Collision()
+        self._added[request.path] = now
+        return None
+
+    def _fail_update(self, after: Effect, now: Instant) -> None:
+        """A run of Dependabot fails where a person has just acted."""
+        repo = self.store.repositories.get(after.repo) if after.repo else None
+        if repo is not None:
+            result = workflows.Result(f"pip in /. - Update #{after.id}", "failure", dynamic=True)
+            change = workflows.end(self.store, By(repo.owner), repo, now, result)
+            self._apply(changed(change, 200), now)
+
+    def _fail(self, request: Request, now: Instant, number: int, fault: faults.Refused) -> Response:
+        refusal = refused(request, faults.refusal_of(fault))
         response = respond(request, refusal, {"date": http_date(now)})
-        what = (self._who(request, now), response.status, None, f"status-{fault.code}")
+        what = (self._who(request, now), response.status, None, f"status-{response.status}")
         self._note(request, now, number, what)
         self._observed(request, response)
         return response
@@ -241,7 +260,7 @@ class World:
     def _common_headers(self, who: str, now: Instant) -> dict[str, str]:
         usage = self._usage.get(who)
         spent = {} if usage is None else dict(limits.headers(self._limits, usage))
-        return spent | {"date": http_date(now)}
+        return spent | faults.announcement(self.faults) | {"date": http_date(now)}
 
     def _refund(self, who: str) -> None:
         usage = self._usage.get(who)

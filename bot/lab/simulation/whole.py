@@ -7,7 +7,7 @@ from functools import partial
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage
 from bot.features.drafts.facts import THEORY
-from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates
+from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.wire import Webhook
@@ -242,11 +242,14 @@ def _has_section(issue: Issue) -> bool:
 
 def _faults(seed: int) -> FaultPlan:
     dice = Dice(seed, "faults")
-    rates = Rates(0.05, 0.02, 0.02, 0.03, 0.03, 0.03) if dice.chance(0.6) else Rates()
+    rates = Rates(0.05, 0.02, 0.02, 0.03, 0.03, 0.03, 0.1, 0.03) if dice.chance(0.6) else Rates()
     webhooks = WebhookRates(0.2, 0.2, 0.2, longest_delay=Duration(5_000))
     return FaultPlan(
         rates=rates,
         webhooks=webhooks if dice.chance(0.6) else WebhookRates(),
         stale_lists=Duration(3_000 if dice.chance(0.5) else 0),
         seed=dice.bits() % 2**32,
+        parent_busy=Duration(50),
+        sunset=API_END,
+        dependabot=0.05,
     )

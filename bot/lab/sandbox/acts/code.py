@@ -62,13 +62,17 @@ class QueuePull:
 
 @dataclass(frozen=True, slots=True)
 class EndWorkflow:
-    """A workflow ends on the newest commit of a pull request, or of the default branch without a ``number``."""
+    """A workflow ends on the newest commit of a pull request, or of the default branch without a ``number``.
+
+    ``dynamic``: GitHub itself started it, as for Dependabot.
+    """
 
     by: str
     repo: RepoName
     name: str
     conclusion: str = "success"
     number: int | None = None
+    dynamic: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ from bot.vocabulary import Instant
 MOST_CHILDREN = 100
 """Closed ones count. https://docs.github.com/issues/tracking-your-work-with-issues/adding-sub-issues"""
 MOST_LEVELS = 8
-_UNABLE = "An error occurred while adding the sub-issue to the parent issue. "
+UNABLE = "An error occurred while adding the sub-issue to the parent issue. "
 
 
 def _effect(store: Store, kind: EffectKind, child: Issue, parent: Issue, by: By) -> Effect:
@@ -73,13 +73,13 @@ def _check(store: Store, child: Issue, parent: Issue) -> None:
     above = (parent.at, *known.ancestors(parent.at))
     owners = {store.repositories[one.at.repo].owner for one in (child, parent)}
     if len(owners) > 1:
-        raise Refusal(422, _UNABLE + "The sub-issue must belong to the owner of the parent issue.")
+        raise Refusal(422, UNABLE + "The sub-issue must belong to the owner of the parent issue.")
     if child.at in known.parents:
-        raise Refusal(422, _UNABLE + "Issue may not contain duplicate sub-issues and "
-                                     "Sub issue may only have one parent")  # fmt: skip
+        raise Refusal(422, UNABLE + "Issue may not contain duplicate sub-issues and "
+                                    "Sub issue may only have one parent")  # fmt: skip
     if child.at in above:
-        raise Refusal(422, _UNABLE + "Sub issue may not be its own parent or one of its parents.")
+        raise Refusal(422, UNABLE + "Sub issue may not be its own parent or one of its parents.")
     if len(known.sub_issues(parent.at)) >= MOST_CHILDREN:
-        raise Refusal(422, _UNABLE + f"Parent cannot have more than {MOST_CHILDREN} sub-issues")
+        raise Refusal(422, UNABLE + f"Parent cannot have more than {MOST_CHILDREN} sub-issues")
     if len(above) + known.height(child.at) > MOST_LEVELS:
-        raise Refusal(422, _UNABLE + f"Issue cannot have more than {MOST_LEVELS} levels.")
+        raise Refusal(422, UNABLE + f"Issue cannot have more than {MOST_LEVELS} levels.")

@@ -1,6 +1,7 @@
 """Workflow runs. Each has one job, whose check run GitHub Actions owns."""
 
 from dataclasses import replace
+from typing import NamedTuple
 
 from bot.lab.sandbox.changes import checks
 from bot.lab.sandbox.changes.change import By, Change, Effect
@@ -16,11 +17,17 @@ from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant
 
 
-def end(
-    store: Store, by: By, on: Repository | Issue, now: Instant, result: tuple[str, str]
-) -> Change:
-    """``on``: a pull request, or a repository for its default branch; ``result``: the name and the conclusion."""
-    name, conclusion = result
+class Result(NamedTuple):
+    """``dynamic``: GitHub itself started the run, as for Dependabot."""
+
+    name: str
+    conclusion: str
+    dynamic: bool = False
+
+
+def end(store: Store, by: By, on: Repository | Issue, now: Instant, result: Result) -> Change:
+    """``on``: a pull request, or a repository for its default branch."""
+    name, conclusion, dynamic = result
     if not name.strip():
         raise invalid("WorkflowRun", "name", "missing_field")
     if conclusion not in CONCLUSIONS:
@@ -35,7 +42,7 @@ def end(
     made = checks.create(store, by, job)
     store, fresh = made.store.fresh()
     same = sum((one.repo, one.name) == (repo.id, name) for one in store.workflows.values())
-    event = "push" if pull is None else "pull_request"
+    event = "dynamic" if dynamic else "push" if pull is None else "pull_request"
     run = WorkflowRun(
         fresh, repo.id, name, sha, event, conclusion, by.user, now, same + 1, made.effect.id
     )
