@@ -3,23 +3,26 @@
 https://docs.github.com/rest/about-the-rest-api/api-versions (RFC 9745, RFC 8594)
 """
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 
 from bot.github.port import Answer
 
 ENDED = "GitHub ended the version of its API that ecos uses: update ecos"
+NOTICE = timedelta(days=180)
+"""How long before the end ecos warns. GitHub announces it two years ahead, when there may be no newer ecos yet."""
 _OF_THE_ITEM = ("deleted", "disabled")
 """Words in a 410 about an issue, or about the issues of a repository."""
 
 
 def announced(answer: Answer) -> str | None:
-    """What ``answer`` says of the end, as a sentence; ``None`` if nothing."""
-    if "sunset" not in answer.headers and "deprecation" not in answer.headers:
+    """A sentence about the end, if ``answer`` announces it for a day that is near by GitHub's clock."""
+    if "sunset" not in answer.headers:
         return None
-    end = _date(answer.headers.get("sunset"))
-    when = f"on {end:%Y-%m-%d}" if end is not None else "soon"
-    return f"GitHub will end the version of its API that ecos uses {when}: update ecos before that"
+    end, now = _date(answer.headers["sunset"]), _date(answer.headers.get("date"))
+    if end is None or (now is not None and end - now > NOTICE):
+        return None
+    return f"GitHub will end the version of its API that ecos uses on {end:%Y-%m-%d}: update ecos before that"
 
 
 def ended(answer: Answer) -> bool:

@@ -184,14 +184,14 @@ async def test_the_announced_end_of_the_api_is_in_the_doctors_words(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     usual = World._common_headers
-    sunset = {"sunset": "Fri, 27 Nov 2099 14:34:29 GMT"}
+    sunset = {"sunset": "Fri, 27 Nov 2020 14:34:29 GMT"}
     monkeypatch.setattr(World, "_common_headers", lambda *given: usual(*given) | sunset)
     async with sandbox(tmp_path) as life, lived_in(life) as replica:
         await settled(life, replica)
         code, doctor, _ = await ecos(life.environment, "doctor")
 
     assert (
-        "warn   GitHub: GitHub will end the version of its API that ecos uses on 2099-11-27: "
+        "warn   GitHub: GitHub will end the version of its API that ecos uses on 2020-11-27: "
         in doctor
     )
     assert code == 0

@@ -38,20 +38,28 @@ def test_an_item_that_is_gone_is_gone(answer: Answer) -> None:
     assert isinstance(classify(CALL, Heard(answer, Instant(0)), 0), Denied)
 
 
-def test_an_announcement_is_logged_once_with_its_day() -> None:
+def test_an_end_that_is_near_is_logged_once_with_its_day() -> None:
     warned: list[str] = []
     notices = Notices(warned.append)
     for _ in range(3):
-        notices.hear(CALL, Answer(200, {"deprecation": "@1574865269", "sunset": AFTER}))
+        notices.hear(CALL, Answer(200, {"sunset": AFTER, "date": "Mon, 01 Jun 2020 00:00:00 GMT"}))
         notices.hear(CALL, Answer(200))
-        notices.hear(CALL, Answer(200, {"deprecation": "true"}))
 
-    assert len(warned) == 2
+    assert warned == [notices.ending]
     assert "ecos uses on 2020-11-27: update ecos" in warned[0]
 
 
-def test_an_announcement_without_a_day_is_logged_too() -> None:
+@pytest.mark.parametrize(
+    "headers",
+    [
+        {"deprecation": "@1574865269", "sunset": AFTER, "date": BEFORE},
+        {"deprecation": "true", "date": BEFORE},
+        {"sunset": "one day", "date": BEFORE},
+    ],
+)
+def test_an_end_that_is_far_away_or_has_no_day_needs_no_update(headers: dict[str, str]) -> None:
     warned: list[str] = []
-    Notices(warned.append).hear(CALL, Answer(200, {"deprecation": "true"}))
+    notices = Notices(warned.append)
+    notices.hear(CALL, Answer(200, headers))
 
-    assert "ecos uses soon: update ecos" in warned[0]
+    assert (warned, notices.ending) == ([], None)
