@@ -157,3 +157,25 @@ def test_a_pull_request_that_is_no_work_is_listed_and_in_french_too() -> None:
     assert "en attente : 0 · en cours : 1" in text
     assert "**Workflows en échec**\n\n- [WAZAA\\#" in text
     assert f" Retry · [CI](https://github.com/gerivdb/WAZAA/actions/runs/{run})\n" in text
+
+
+UPDATE = "npm_and_yarn in /. - Update #1400188885"
+
+
+def test_runs_that_github_starts_itself_are_no_failing_workflows() -> None:
+    village, _ = planned()
+    for name in (UPDATE, "Automatic Dependency Submission"):
+        village.act(acts.EndWorkflow("anna", place("WAZAA#0").repo, name, "failure", dynamic=True))
+    village.flow()
+
+    assert FAILING not in village.shown("WAZAA#29")[0]
+
+
+def test_a_run_of_dependabot_that_an_older_ecos_stored_is_not_shown() -> None:
+    """The log does not say what started a run."""
+    village, _ = planned()
+    ran(village, "WAZAA", "failure", UPDATE)
+    ran(village, "WAZAA", "failure")
+
+    assert "[CI]" in village.shown("WAZAA#29")[0]
+    assert "npm" not in village.shown("WAZAA#29")[0]

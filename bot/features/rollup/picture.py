@@ -1,5 +1,6 @@
 """What a roll-up shows: the progress of a plan, its open items by status, and what is only related. Pure."""
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 
@@ -128,8 +129,17 @@ def _failing(
     work: Collection[IssueId], linked: Collection[IssueId], audience: Audience
 ) -> dict[IssueId, tuple[RunSnapshot, ...]]:
     branches = {home(one.repo) for one in work}
-    found = ((one, failing(audience.state, one)) for one in sorted({*branches, *linked}))
+    found = (
+        (one, tuple(run for run in failing(audience.state, one) if not _is_update(run, audience)))
+        for one in sorted({*branches, *linked})
+    )
     return {one: runs for one, runs in found if runs}
+
+
+def _is_update(run: RunSnapshot, audience: Audience) -> bool:
+    """Whether it is a run of Dependabot that an older ecos stored. Only its name shows that."""
+    name = audience.words(run.name) if run.name else None
+    return re.search(r" - Update #\d+$", name or "") is not None
 
 
 def _wait(item: IssueId, audience: Audience) -> Wait:

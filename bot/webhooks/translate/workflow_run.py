@@ -18,6 +18,8 @@ from bot.webhooks.translate.shapes import (
 
 FAILED = {"success": False, "failure": True, "timed_out": True, "startup_failure": True}
 """Other ends, such as ``cancelled`` or ``skipped``, say nothing about the code: the run before them still counts."""
+DYNAMIC = "dynamic"
+"""The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""
 
 
 class Run(msgspec.Struct):
@@ -43,10 +45,10 @@ class WorkflowRunEvent(InRepository, kw_only=True):
 
 
 def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound | None:
-    """``None`` for a run that neither passed nor failed."""
+    """``None`` for a run that neither passed nor failed, or that is none of the repository's workflows."""
     run, repository = event.workflow_run, event.repository
     failed = FAILED.get(run.conclusion or "")
-    if failed is None:
+    if failed is None or run.event == DYNAMIC:
         return None
     of_pull = run.event.startswith("pull_request")
     name = run.name or run.path
