@@ -88,7 +88,8 @@ class ItemWritten:
     bot edited it, possibly the empty text; not kept for other edits. ``moved_from``: the repository from which the
     issue was transferred, if that opened it. ``head``: the newest commit of a pull request. ``since``: when it got its
     state, if a list said so. ``marks``: of an issue. ``assignee``: whom the sender assigned or unassigned.
-    ``branches``, ``merged_by``: of a pull request, if a webhook showed them.
+    ``branches``, ``merged_by``: of a pull request, if a webhook showed them. ``label``: the digest of the label that
+    the sender added.
     """
 
     source: Source
@@ -104,6 +105,7 @@ class ItemWritten:
     assignee: str | None = None
     branches: Branches | None = None
     merged_by: Actor | None = None
+    label: str | None = None
 
 
 @kind("item-deleted")

@@ -31,6 +31,11 @@ def label_digest(label: str) -> str:
     return digest(skill_in(label))
 
 
+def name_digest(label: str) -> str:
+    """The same only for names that GitHub takes for one label."""
+    return digest(label.casefold())
+
+
 def marks_from(logins: Iterable[str], labels: Sequence[str], state_reason: object) -> Marks:
     skills = [one for one in labels if (found := _PREFIX.match(_folded(one))) and found["skill"]]
     others = (one for one in labels if one not in skills and one != _OWN)

@@ -1,5 +1,6 @@
 """The "blocked" label on every item that something blocks, if the policy names a label."""
 
+from bot.features.labels import owner
 from bot.features.labels.undo import FOLDS, REVERSAL, SENTENCES, WORDINGS
 from bot.features.labels.wanted import RECEIPT, due, outdated, preview, shown, worded
 from bot.github.label import settle_label, stands, write_label
@@ -10,9 +11,9 @@ from bot.record.action import BLOCKED_LABEL, Refresh
 from bot.state.kept import Kept
 
 LABELS = Feature(
-    folds=FOLDS,
+    folds=(*FOLDS, owner.FOLD),
     wordings=WORDINGS,
-    sentences=SENTENCES,
+    sentences=(*SENTENCES, owner.SENTENCE),
     reversals=(REVERSAL,),
     writes=(
         WriteKind(
@@ -33,6 +34,7 @@ LABELS = Feature(
     kept=(Kept(BLOCKED_LABEL, stands),),
     receipts=(RECEIPT,),
     follow_ups=(FollowUp(outdated, BLOCKED_LABEL),),
+    rules=(owner.taken_over,),
     last_rules=(due,),
     previews=(preview,),
 )

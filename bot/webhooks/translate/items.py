@@ -11,6 +11,7 @@ from bot.record.inbound import (
 from bot.record.snapshots import Branches
 from bot.record.text import Place
 from bot.text.section import without_sections
+from bot.text.skills import name_digest
 from bot.vocabulary import (
     Instant,
     IssueId,
@@ -45,6 +46,7 @@ def issue_written(collector: TextCollector, event: IssueEvent, *, change: ItemCh
         moved_from=_moved_from(event),
         marks=marks(event.issue),
         assignee=event.assignee.login if event.assignee else None,
+        label=_added(event),
     )
 
 
@@ -92,7 +94,12 @@ def pull_request_written(
         head=pull.head.sha if pull.head else None,
         branches=_branches(event),
         merged_by=actor(pull.merged_by) if pull.merged_by else None,
+        label=_added(event),
     )
+
+
+def _added(event: IssueEvent | PullRequestEvent) -> str | None:
+    return name_digest(event.label.name) if event.label and event.action == "labeled" else None
 
 
 def _branches(event: PullRequestEvent) -> Branches | None:

@@ -197,12 +197,14 @@ class MarkedIssue(Item):
 class IssueEvent(InRepository, kw_only=True):
     issue: MarkedIssue
     assignee: Account | None = None
+    label: Label | None = None
     changes: Changes | None = None
 
 
 class PullRequestEvent(InRepository, kw_only=True):
     repository: HomeRepository
     pull_request: Pull
+    label: Label | None = None
     changes: Changes | None = None
 
 

@@ -1,0 +1,54 @@
+"""The label belongs to whoever added it last: ecos does not remove one that somebody else added again."""
+
+from bot.frozen import dataclass
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.log_text import Sentence
+from bot.orchestrator.situation import Situation
+from bot.record.action import BLOCKED_LABEL
+from bot.record.fact import Fact
+from bot.record.inbound import Inbound, ItemWritten
+from bot.record.kind import kind
+from bot.state import graph
+from bot.state.facts import Fold
+from bot.state.model import State
+from bot.text.skills import name_digest
+from bot.vocabulary import Duration, Index, Instant, IssueId
+
+RESOLUTION = Duration(1_000)
+"""GitHub's times are whole seconds."""
+
+
+@kind("label-taken-over")
+@dataclass(frozen=True, slots=True)
+class LabelTakenOver(Fact):
+    """Somebody else added the label that ecos had added to ``item``, after it was removed."""
+
+    item: IssueId
+
+
+def taken_over(inbound: Inbound, situation: Situation) -> Decision:
+    """A late webhook about a label from before ecos added its own changes nothing."""
+    if not isinstance(inbound, ItemWritten) or inbound.label is None:
+        return NOTHING
+    item = inbound.item
+    own = situation.known.own.get((item.id, BLOCKED_LABEL))
+    if own is None or own.text is None or inbound.source.sender.id == situation.me:
+        return NOTHING
+    if inbound.label != name_digest(own.text) or item.updated_at + RESOLUTION <= own.at:
+        return NOTHING
+    return Decision((LabelTakenOver(item.id),))
+
+
+def _disown(branch: State, fact: LabelTakenOver, index: Index, now: Instant) -> None:
+    if (fact.item, BLOCKED_LABEL) in branch.own:
+        branch.own = branch.own.delete((fact.item, BLOCKED_LABEL))
+    graph.touch(branch, fact.item, index)
+
+
+FOLD = Fold(LabelTakenOver, _disown)
+SENTENCE = Sentence(
+    LabelTakenOver,
+    lambda fact, log: (
+        f"somebody else added the label of {log.item(fact.item)} again: ecos leaves it"
+    ),
+)
