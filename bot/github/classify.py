@@ -22,7 +22,11 @@ LIMIT_PAUSE = Duration(60_000)
 """GitHub's advice for a limit without a date: at least a minute, growing."""
 LONGEST_OUTAGE = Duration(24 * 3_600_000)
 """An action that fails for so long is given up."""
-REASON_LENGTH = 160
+REASON_LENGTH = 240
+TOO_QUICK = "submitted too quickly"
+"""In a 422: a limit on new content."""
+COLLISION = "priority has already been taken"
+"""In a 422: somebody added another sub-issue to that parent at the same time."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +103,7 @@ def classify(call: Call, heard: Heard, tries: int) -> Meaning:
             return Later(reason, at, soon, uncertain=sent and call.writes)
         case NoToken(reason=reason):
             return Later(reason, at, soon, uncertain=False)
-        case Answer() as answer if is_limit(answer):
+        case Answer() as answer if is_limit(answer) or _says(answer, TOO_QUICK):
             unnamed = Instant(at + backoff(LIMIT_PAUSE, tries))
             return Later(_reason(answer), at, named_wait(answer, at) or unnamed, uncertain=False)
         case Answer() as answer if ended(answer):
@@ -109,7 +113,9 @@ def classify(call: Call, heard: Heard, tries: int) -> Meaning:
         case Answer(status) as answer if status >= 500 or status == 408:
             return Later(_reason(answer), at, soon, uncertain=call.writes)
         # 401: the next attempt gets a new token; 409: somebody else wrote; 3xx: moved, and a webhook will say where to
-        case Answer(status) as answer if status < 400 or status in (401, 409):
+        case Answer(status) as answer if (
+            status < 400 or status in (401, 409) or _says(answer, COLLISION)
+        ):
             return Later(_reason(answer), at, soon, uncertain=False)
         case Answer(status, headers) as answer:
             return Denied(status, _reason(answer), at, headers.get("x-github-request-id"))
@@ -125,7 +131,7 @@ def refusal(outcome: Outcome) -> str | None:
             return "no-answer"
         case NoToken():
             return "no-token"
-        case Answer() if is_limit(outcome):
+        case Answer() if is_limit(outcome) or _says(outcome, TOO_QUICK):
             return "rate-limit"
         case Answer(status) if status < 400:
             return None
@@ -153,7 +159,30 @@ def failure(task: Task, meaning: Denied | Later) -> Postponed | GivenUp:
 
 def _reason(answer: Answer) -> str:
     """Status, GitHub's own message, and the permission that it requires: what an operator needs to fix it."""
-    message = answer.body.get("message") if isinstance(answer.body, dict) else None
-    words = f"{answer.status} {message or ''}".strip()[:REASON_LENGTH]
+    words = f"{answer.status} {_message(answer)}".strip()[:REASON_LENGTH]
     needed = answer.headers.get("x-accepted-github-permissions")
     return f"{words} (needs {needed})" if needed and answer.status in (403, 404) else words
+
+
+def _says(answer: Answer, words: str) -> bool:
+    return answer.status == 422 and words in _message(answer).lower()
+
+
+def _message(answer: Answer) -> str:
+    """GitHub's message and the details in ``errors``, as one line that is safe to print."""
+    body = answer.body if isinstance(answer.body, dict) else {}
+    message, errors = str(body.get("message") or ""), body.get("errors")
+    details = map(_detail, errors if isinstance(errors, list) else ())
+    more = "; ".join(one for one in details if one not in message)
+    said = ": ".join(filter(None, (message, more)))
+    return " ".join("".join(one if one.isprintable() else " " for one in said).split())
+
+
+def _detail(error: object) -> str:
+    match error:
+        case str(words) | {"message": str(words)}:
+            return words
+        case {"field": str(field), "code": str(code)}:
+            return f"{field} {code}"
+        case _:
+            return ""

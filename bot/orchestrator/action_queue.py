@@ -165,7 +165,7 @@ class ActionQueue:
         gates = {place[0] for place, like in self._likes.items() if self._gates(place, like)}
         for place, like in self._likes.items():
             installation, kind = place
-            most = 1 if like.shut else self._most
+            most = 1 if like.shut or writes()[kind].serial else self._most
             behind = installation in gates and writes()[kind].urgency is Urgency.KEPT
             if like.in_hand < most and not behind and not suspended(installation):
                 for repo in [*like.ready]:

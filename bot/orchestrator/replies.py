@@ -10,6 +10,7 @@ from functools import cache, partial
 from typing import Any
 
 from bot.commands.catalogue import catalogue, row_named
+from bot.github.classify import REASON_LENGTH
 from bot.orchestrator import adoption, gates, mermaid
 from bot.orchestrator.audience import Audience, Wording, other_end
 from bot.orchestrator.guesses import guesses
@@ -279,7 +280,8 @@ def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
         grounds.append(say.made_native(login=login, native=native))
     if audience.where is None and record.native.unmirrored:
         # the reason may be hidden from the readers of a thread
-        grounds.append(say.unmirrored(end=record.native.unmirrored.value))
+        said = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)
+        grounds.append(say.unmirrored(end=record.native.unmirrored.value, said=Markdown(said)))
     grounds += [
         _proof(proof, audience) for proof in record.live if audience.readable(proof.origin.item)
     ]

@@ -95,3 +95,5 @@ class WriteKind(Generic[Wanted]):
     """The receipt if no call is needed."""
     grounds: Callable[[Wanted, State], Sequence[Any]] | None = None
     """What a refusal may depend on besides the items, as far as it is in the state."""
+    serial: bool = False
+    """Whether only one of these may run at a time in an installation."""

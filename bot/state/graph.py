@@ -93,11 +93,12 @@ def unrelate(branch: State, link: Link, at: Instant, index: Index) -> None:
     put(branch, link, record, replace(record, native=native), index)
 
 
-def mirrored(branch: State, link: Link, end: MirrorEnd, index: Index) -> None:
+def mirrored(branch: State, link: Link, end: MirrorEnd, index: Index, refusal: str = "") -> None:
     """Store how ecos's own relation ended; nothing for one that is gone."""
     record = branch.links.get(link, NO_RECORD)
     made_at = branch.recorded_at if end is MirrorEnd.MADE else Instant(0)
-    native = replace(record.native, end=None if end is MirrorEnd.GONE else end, made_at=made_at)
+    kept = None if end is MirrorEnd.GONE else end
+    native = replace(record.native, end=kept, made_at=made_at, refusal=refusal)
     put(branch, link, record, replace(record, native=native), index)
 
 

@@ -17,7 +17,8 @@ class Native:
 
     ``end``: how ecos's last attempt to make or remove it ended. ``declined``: the texts that proved the link when a
     person removed the relation, ``None`` if nobody did: ecos makes it again only after another text, or a command, says
-    so. ``made_at``: when ecos made it, while it exists because of that.
+    so. ``made_at``: when ecos made it, while it exists because of that. ``refusal``: GitHub's status and message, if
+    it refused the last attempt.
     """
 
     by: Provenance | None = None
@@ -25,6 +26,7 @@ class Native:
     end: MirrorEnd | None = None
     declined: tuple[TextId, ...] | None = None
     made_at: Instant = Instant(0)
+    refusal: str = ""
 
     @property
     def ours(self) -> bool:

@@ -143,7 +143,7 @@ def fail(branch: State, failed: Failed, index: Index, now: Instant) -> None:
         if failed.refused is not None:
             refusals.keep(branch, pending.action, failed.refused)
             for row in receipts(pending.action):
-                row.refused(branch, pending.action, index)
+                row.refused(branch, pending.action, failed.reason, index)
         _drop(branch, failed.action)
         return
     since = now if pending.since is None else pending.since

@@ -21,11 +21,11 @@ def _nothing(branch: State, *ended: object) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Receipt(Generic[Wanted]):
-    """What else changes in the state when an ``action`` is ``done``, or permanently ``refused``."""
+    """What else changes in the state when an ``action`` is ``done``, or permanently ``refused``, for a reason."""
 
     action: type[Wanted]
     done: Callable[[State, Pending, Done, Index, Instant], None] = _nothing
-    refused: Callable[[State, Wanted, Index], None] = _nothing
+    refused: Callable[[State, Wanted, str, Index], None] = _nothing
 
 
 @cache

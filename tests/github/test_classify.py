@@ -116,3 +116,18 @@ def test_what_was_uncertain_before_stays_so_whatever_comes_after() -> None:
 
     assert failure(task, Later("429", NOW, NOW, uncertain=False)).uncertain
     assert failure(task, Denied(404, "404", NOW, None)).uncertain
+
+
+@pytest.mark.parametrize(
+    ("errors", "reason"),
+    [
+        ([{"message": "is locked"}, "Try\x1b[2J\nlater\ud800"], "422 No: is locked; Try [2J later"),
+        ([{"field": "body", "code": "missing_field"}], "422 No: body missing_field"),
+        ([{"message": "No"}, 7, None], "422 No"),
+        ("none", "422 No"),
+    ],
+)
+def test_a_reason_has_the_details_of_github_as_one_line_of_text(errors: Any, reason: str) -> None:
+    denied = meaning(Answer(422, body={"message": "No", "errors": errors}))
+
+    assert denied == Denied(422, reason, NOW, None)

@@ -3,7 +3,7 @@
 It names only the link: what to do is determined from the state when the action runs.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from bot.features.native import wanted
@@ -23,8 +23,10 @@ from bot.record.inbound import (
     SweepDue,
 )
 from bot.record.link import Link, MirrorEnd
+from bot.record.snapshots import ItemSnapshot
 from bot.state import places, silence, window
 from bot.state.model import State
+from bot.vocabulary import IssueId, ItemState
 
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
@@ -42,9 +44,12 @@ def _due(inbound: Inbound, told: Readers) -> Iterator[Link]:
         or adoption.changed(before, after)
     )
     changed = frozenset(window.changed(before.links, after.links))
-    stirred = _stirred(before, after)
+    turned = _turned(before, after)
+    stirred = _stirred(turned, after)
     lets = _lets(inbound, moved)
     yield from _placed(inbound, told)
+    for item in sorted(one.id for one in turned):
+        yield from _passed_over(item, before, after)
     every = moved or heard or lets
     for link in sorted(changed.union(after.links if every else _met(before, after) | stirred)):
         if wanted.reverses(link, before, after):
@@ -86,23 +91,42 @@ def _met(before: State, after: State) -> set[Link]:
     return {link for item in kinds for link in after.links_of.get(item, ())}
 
 
-def _stirred(before: State, after: State) -> set[Link]:
-    """The links that GitHub refused to show, of items that were closed or reopened since."""
+def _turned(before: State, after: State) -> list[ItemSnapshot]:
+    """The items that were closed or reopened."""
     known = (
         (before.items.get(item), after.items.get(item))
         for item in window.changed(before.items, after.items)
     )
-    moved = (
-        now.id
+    return [
+        now
         for was, now in known
         if was is not None and now is not None and was.state is not now.state
-    )
+    ]
+
+
+def _stirred(turned: Iterable[ItemSnapshot], after: State) -> set[Link]:
+    """The links of these items that GitHub refused to show, and of reopened ones those that were left out."""
     return {
         link
-        for item in moved
-        for link in after.links_of.get(item, ())
-        if after.links[link].native.end is MirrorEnd.REFUSED
+        for item in turned
+        for link in after.links_of.get(item.id, ())
+        if (end := after.links[link].native.end) is MirrorEnd.REFUSED
+        or (end is None and item.state is ItemState.OPEN)
     }
+
+
+def _passed_over(item: IssueId, before: State, after: State) -> Iterator[Link]:
+    """The links of ``item`` that did not get a place that became free while both ends were closed."""
+    waiting = (
+        link
+        for link in after.links_of.get(item, ())
+        if after.links[link].native.end is MirrorEnd.FULL
+        and wanted.wanted(link, after)
+        and not wanted.wanted(link, before)
+    )
+    for link in islice(waiting, max(places.MOST.values())):
+        if all(places.free(link, end, after) for end in places.limited(link)):
+            yield link
 
 
 def _lets(inbound: Inbound, moved: bool) -> bool:

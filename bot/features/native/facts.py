@@ -68,7 +68,10 @@ class Mirror(Desired):
 @kind("mirror-ended")
 @dataclass(frozen=True, slots=True)
 class MirrorEnded(Ended):
+    """``refusal``: GitHub's status and message, if it refused."""
+
     end: MirrorEnd
+    refusal: str = ""
 
 
 def _relate(branch: State, fact: NativeObserved, index: Index, now: Instant) -> None:
@@ -89,14 +92,14 @@ FOLDS = (
 def _mirrored(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
     ended = done.details.get(MirrorEnded)
     if isinstance(pending.action, Mirror) and ended is not None:
-        graph.mirrored(branch, pending.action.link, ended.end, index)
+        graph.mirrored(branch, pending.action.link, ended.end, index, ended.refusal)
 
 
-def _unmirrored(branch: State, action: Mirror, index: Index) -> None:
+def _unmirrored(branch: State, action: Mirror, reason: str, index: Index) -> None:
     """A relation that GitHub refuses to make does not exist there; one that it refuses to remove still does."""
     record = branch.links.get(action.link)
     if record is not None and not record.native.ours:
-        graph.mirrored(branch, action.link, MirrorEnd.REFUSED, index)
+        graph.mirrored(branch, action.link, MirrorEnd.REFUSED, index, reason)
 
 
 RECEIPTS = (Receipt(Mirror, _mirrored, _unmirrored),)

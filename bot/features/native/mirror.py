@@ -79,16 +79,18 @@ def _already(task: Task, seen: Seen) -> MirrorEnd | None:
 
 
 async def _refused(task: Task, denied: Denied) -> Result:
-    """GitHub refuses both a relation that exists and one beyond a limit; only the latter is a failure."""
+    """GitHub refuses both a relation that exists and one that it does not allow; only the latter is a failure."""
     seen = await _look(task)
     if not isinstance(seen, Seen):
         return failure(task, seen)
     end = _already(task, seen) or MirrorEnd.REFUSED
+    refusal = denied.reason if end is MirrorEnd.REFUSED else None
     return Performed(
         denied.status,
         as_of=task.as_of,
         already=True,
         request_id=denied.request_id,
-        refused=end is MirrorEnd.REFUSED,
-        details=Details(MirrorEnded(end)),
+        refusal=refusal,
+        refused=refusal is not None,
+        details=Details(MirrorEnded(end, refusal or "")),
     )

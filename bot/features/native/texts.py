@@ -3,13 +3,15 @@
 from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserved, NativeRemoved
 from bot.features.native.wanted import would
 from bot.frozen import dataclass
+from bot.github.classify import REASON_LENGTH
 from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.log_text import Sentence, who
+from bot.orchestrator.log_text import LogText, Sentence, who
 from bot.orchestrator.proposal import Reach
 from bot.orchestrator.wording import native_name, sentence
 from bot.record.kind import kind
 from bot.record.link import Link, MirrorEnd
 from bot.record.message import Message
+from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Relation
 
@@ -29,7 +31,7 @@ _ENDS = {
     MirrorEnd.THEIRS: "somebody had made it on GitHub already",
     MirrorEnd.GONE: "it does not show on GitHub",
     MirrorEnd.OTHER_PARENT: "not mirrored: the issue already has another parent",
-    MirrorEnd.REFUSED: "not mirrored: GitHub refused it; it allows at most 8 levels of sub-issues",
+    MirrorEnd.REFUSED: "not mirrored: GitHub refused it",
     MirrorEnd.FULL: "not mirrored: GitHub allows at most 100 sub-issues, and 50 dependencies each way",
     MirrorEnd.CIRCLE: "not mirrored: it would close a circle",
 }
@@ -52,6 +54,11 @@ def _removed(said: MirrorRemoved, audience: Audience) -> str:
     )
 
 
+def _ended(ended: MirrorEnded, log: LogText) -> str:
+    said = f": {quoted(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
+    return f"{_ENDS[ended.end]}{said}"
+
+
 WORDINGS = (Wording(MirrorRemoved, _removed),)
 
 SENTENCES = (
@@ -69,5 +76,5 @@ SENTENCES = (
             f"{who(fact.provenance)} had ecos remove it on GitHub: {log.link(fact.link)}"
         ),
     ),
-    Sentence(MirrorEnded, lambda ended, _: _ENDS[ended.end]),
+    Sentence(MirrorEnded, _ended),
 )

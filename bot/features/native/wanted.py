@@ -1,7 +1,8 @@
 """Which links GitHub should show as sub-issues and dependencies, and which relations there to remove.
 
 Pure. Only links that people with the right stated in words are mirrored, between two issues of one owner, and only if
-the readers of each end may know of the other. GitHub has no "A or B". ecos removes only what it made itself.
+the readers of each end may know of the other. GitHub has no "A or B". A new relation notifies people, so none is made
+between closed issues. ecos removes only what it made itself.
 """
 
 from collections.abc import Callable
@@ -17,9 +18,9 @@ from bot.record.link import Link, MirrorEnd
 from bot.state import places
 from bot.state.circles import Onward, closes_circle, onward
 from bot.state.model import Repository, State
-from bot.state.native import MIRRORED
+from bot.state.native import MIRRORED, NOT_NATIVE
 from bot.state.visibility import may_name
-from bot.vocabulary import IssueId, ItemKind, Relation
+from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.status import for_readers
 
 _SETTLED = {MirrorEnd.MADE, MirrorEnd.THEIRS}
@@ -81,11 +82,18 @@ def _fit(link: Link, state: State) -> bool:
     return (
         first.owner == second.owner
         and not record.is_alternative
+        and (record.native.ours or not _is_closed(link, state))
         and may_name(first, second, state.policy)
         and may_name(second, first, state.policy)
         and not any(_is_pull_request(end, state) for end in (link.source, link.target))
         and not _waits_for_its_whole(link, state)
     )
+
+
+def _is_closed(link: Link, state: State) -> bool:
+    """Whether both ends are closed. An end that is not known yet counts like the other one."""
+    known = [state.items[end] for end in (link.source, link.target) if end in state.items]
+    return bool(known) and all(one.state is not ItemState.OPEN for one in known)
 
 
 def _waits_for_its_whole(link: Link, state: State) -> bool:
@@ -138,9 +146,16 @@ def _is_full(link: Link, state: State) -> bool:
     )
 
 
-def grounds(action: Mirror, state: State) -> tuple[object, object]:
+def grounds(action: Mirror, state: State) -> tuple[object, ...]:
     """What a refusal may depend on besides both ends."""
-    return _said(action.link, state), _beside(action.link, state)
+    link = action.link
+    return _said(link, state), _beside(link, state), _is_unexplained(link, state)
+
+
+def _is_unexplained(link: Link, state: State) -> bool:
+    """Whether an older ecos stored a refusal without GitHub's message. It may have been a temporary one."""
+    native = state.links[link].native if link in state.links else NOT_NATIVE
+    return native.end is MirrorEnd.REFUSED and not native.refusal
 
 
 def _said(link: Link, state: State) -> object:

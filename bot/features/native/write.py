@@ -29,5 +29,6 @@ WRITES = (
         ),
         idle=wanted.nothing_to_do,
         grounds=wanted.grounds,
+        serial=True,  # GitHub refuses additions to one parent that overlap
     ),
 )

@@ -142,8 +142,9 @@ class Story:
 
     def _done(self, done: Done, actions: Mapping[str, str]) -> str:
         told = f"done: {actions.get(done.action, 'an action')} ({done.action}), in {self._led(done.term)}"
+        needless = done.already and not (done.refused and done.status)
         parts = [
-            "it was so already" if done.already else f"GitHub answered {done.status}",
+            "it was so already" if needless else f"GitHub answered {done.status}",
             *(self.say.detail(one) for one in done.details.every(Ended)),
             f"comment {done.comment}" if done.comment else "",
             f"made from entry {done.as_of}" if done.as_of else "",
