@@ -9,7 +9,7 @@ import signal
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 from bot.crews import crewai_runner
@@ -19,7 +19,7 @@ from bot.crews.port import Job, Step
 from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import EXTRACTIVE, Model
 from bot.crews.wire import Stopped, run_line
-from bot.record.draft import CrewFault
+from bot.record.draft import CrewFault, Spent
 
 _PR_SET_PDEATHSIG = 1
 """The option of Linux's prctl(2) for the signal that a process gets when its parent dies."""
@@ -30,31 +30,42 @@ def live(job: Job, model: Model, home: Path, pipe: int, parent: int) -> None:
     status = 1
     try:
         _settle_in(home, pipe, parent)
-        _write(pipe, _worked(job, model, lambda step: _write(pipe, step)))
+        _write(pipe, _worked(job, model, pipe))
         status = 0
     finally:
         os._exit(status)
 
 
-def _write(pipe: int, said: Step | Stopped) -> None:
+def _write(pipe: int, said: Step | Spent | Stopped) -> None:
     line = run_line(said)
     while line:
         line = line[os.write(pipe, line) :]
 
 
-def _worked(job: Job, model: Model, say: Callable[[Step], None]) -> Stopped:
-    budget = RunBudget(job.allowance, model.price, free=model.name == EXTRACTIVE)
+def _book(pipe: int, spent: Spent) -> None:
+    """Return when the bot has stored it."""
+    _write(pipe, spent)
+    signal.sigwait({signal.SIGUSR1})
+
+
+def _worked(job: Job, model: Model, pipe: int) -> Stopped:
+    free = model.name == EXTRACTIVE
+    budget = RunBudget(job.allowance, model.price, free=free)
     client = ModelClient(model, budget, lambda: time.monotonic_ns() // 1_000_000, time.sleep)
+    if not free:
+        client.book = partial(_book, pipe)
     done = list(job.done)
 
     def stepped(step: Step) -> None:
         done.append(step)
-        say(step)
+        _write(pipe, step)
 
     while stages := due(done):
         try:
             crewai_runner.work(job.brief, tuple(done), stages, client, stepped)
         except Exception as error:  # noqa: BLE001 CrewAI and providers raise errors of any type
+            if client.spent.calls:  # no step says what they really cost
+                client.book(client.spent)
             cause = client.failure or error
             fault = CrewFault.UNPAID if isinstance(cause, Exhausted) else CrewFault.UNANSWERED
             return Stopped(f"{due(done)[0].name}: {one_line(cause, model)}", fault)
@@ -63,6 +74,7 @@ def _worked(job: Job, model: Model, say: Callable[[Step], None]) -> Stopped:
 
 def _settle_in(home: Path, pipe: int, parent: int) -> None:
     """Die with the supervisor, close its pipes, and use ``home`` for all files."""
+    signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGUSR1})  # also in the threads to come
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
         if os.getppid() != parent:

@@ -157,7 +157,7 @@ def _provider(model: Model, *, reasons: bool) -> Any:
         model=model.name,
         base_url=model.base_url,
         api_key=model.key or "none",
-        timeout=(2 if reasons else 1) * model.patience / 1000,
+        timeout=model.timeout(reasons=reasons) / 1000,
         max_retries=0,
         **taken,
     )

@@ -50,6 +50,8 @@ class ModelClient:
     budget: RunBudget
     clock: Callable[[], int]
     sleep: Callable[[float], None]
+    book: Callable[[Spent], None] = lambda _: None
+    """Called before each call, with ``spent`` and the most that this call can cost."""
     spent: Spent = Spent()
     """Since the last call of :meth:`step`."""
     failure: Exception | None = None
@@ -91,6 +93,8 @@ class ModelClient:
             reserved = self.budget.reserve(_tokens(prompt), self._longest())
         except Exhausted as error:
             return error
+        timeout = self.model.timeout(reasons=self.reasons)
+        self.book(self.spent + reserved + self.budget.longest(timeout))
         start = self.clock()
         try:
             answered = self._asked(messages, prompt, ask, start)

@@ -19,6 +19,7 @@ from bot.crews.settings import CrewSettings
 from bot.crews.wire import (
     FOREGROUND,
     LINE_LIMIT,
+    Booked,
     Broken,
     Ended,
     Garbled,
@@ -93,6 +94,10 @@ class Pipe:
         if isinstance(news, Ended):
             del self._runs[run]
         return news
+
+    def booked(self, run: Run) -> None:
+        """Let ``run`` make the call that it asked to book."""
+        self._write(order_line(Booked(run)))
 
     async def bury(self, run: Run) -> None:
         """Kill ``run`` and return when its process is gone; if that takes too long, kill the supervisor too."""

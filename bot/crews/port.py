@@ -3,7 +3,7 @@
 Every job returns pairs: if a crew fails, they are found by comparing titles, and the result says why.
 """
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from typing import Protocol
 
@@ -32,11 +32,17 @@ class Reservation:
     renew: Callable[[], Spent | None]
 
 
+async def _unrecorded(spent: Spent) -> None:
+    """For a run that no budget of a day covers."""
+
+
 @dataclass(frozen=True, slots=True)
 class Job:
     """``done``: the steps that were taken before, oldest first; they are not repeated.
 
     ``allowance``: what all further steps of this run may spend together. ``automatic``: nobody waits for it.
+    ``book``: stores what the run has spent since its last step, with the most that its next call can cost. That call is
+    made only after this has returned.
     """
 
     draft: DraftId
@@ -45,6 +51,7 @@ class Job:
     allowance: Spent = Spent()
     automatic: bool = False
     reservation: Reservation | None = field(default=None, compare=False, repr=False)
+    book: Callable[[Spent], Awaitable[None]] = field(default=_unrecorded, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)

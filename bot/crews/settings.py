@@ -60,6 +60,10 @@ class Model:
         """In tokens. A model that reasons first spends most of them on that."""
         return 4 * self.answer_tokens if reasons else self.answer_tokens
 
+    def timeout(self, *, reasons: bool) -> int:
+        """Of one call, in milliseconds."""
+        return 2 * self.patience if reasons else self.patience
+
     @property
     def unpriced(self) -> bool:
         """Whether a budget in dollars cannot be checked."""

@@ -15,7 +15,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.spelling import Misspelt
 from bot.crews.wire import Ended, Garbled, Line, Run, Stopped, read_run
-from bot.record.draft import CrewFault
+from bot.record.draft import CrewFault, Spent
 
 
 class Failed(Exception):
@@ -124,6 +124,10 @@ class CrewPool:
         try:
             while due(done):
                 step = await _next(pipe, run)
+                if isinstance(step, Spent):
+                    await job.book(step)
+                    pipe.booked(run)
+                    continue
                 try:
                     taken(done, step, job.brief)
                 except Misspelt as error:
@@ -136,15 +140,15 @@ class CrewPool:
             await asyncio.shield(asyncio.create_task(pipe.bury(run)))
 
 
-async def _next(pipe: Pipe, run: Run) -> Step:
-    """The next step of ``run``. Raises :class:`Failed` or :class:`Garbled` if there is none."""
+async def _next(pipe: Pipe, run: Run) -> Step | Spent:
+    """The next step of ``run``, or a cost to book. Raises :class:`Failed` or :class:`Garbled` if there is none."""
     match await pipe.heard(run):
         case Ended(_, how):
             raise Failed(CrewFault.BROKEN, f"the crew's process ended before its course: {how}")
         case Line(_, text):
             said = read_run(text)
     match said:
-        case Step():
+        case Step() | Spent():
             return said
         case Stopped(str(why), CrewFault() as fault):
             raise Failed(fault, why)

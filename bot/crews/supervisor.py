@@ -17,6 +17,7 @@ from bot.crews.settings import Model
 from bot.crews.wire import (
     FOREGROUND,
     LINE_LIMIT,
+    Booked,
     Broken,
     Ended,
     Kill,
@@ -117,6 +118,9 @@ class Supervisor:
             case Kill(run):
                 if run in self._workers:
                     os.kill(self._workers[run].pid, signal.SIGKILL)
+            case Booked(run):
+                if run in self._workers:
+                    os.kill(self._workers[run].pid, signal.SIGUSR1)
             case Start() as order:
                 self._start(model, order)
 

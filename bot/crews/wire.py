@@ -2,7 +2,8 @@
 
 The bot sends the model's settings, then ``run`` and ``kill``. The supervisor sends ``ready`` or ``broken``, passes on
 each ``line`` of a run, and reports how its process ``ended``. A run sends its steps, and at last why it stopped, or
-that it is complete. Any other line is :class:`Garbled`, and ends the connection to its sender.
+that it is complete. Before each call to a model it sends ``book``, and waits for the bot's ``booked``. Any other
+line is :class:`Garbled`, and ends the connection to its sender.
 """
 
 import json
@@ -11,7 +12,7 @@ from typing import Any, NewType
 
 from bot.crews.port import Job, Step
 from bot.crews.settings import Model, Price
-from bot.crews.spelling import Misspelt, brief_of, brief_text, step_of, step_text
+from bot.crews.spelling import Misspelt, brief_of, brief_text, noun_of, step_of, step_text
 from bot.record.draft import CrewFault, Spent
 from bot.vocabulary import DraftId
 
@@ -37,6 +38,13 @@ class Start:
 
 @dataclass(frozen=True, slots=True)
 class Kill:
+    run: Run
+
+
+@dataclass(frozen=True, slots=True)
+class Booked:
+    """What ``run`` asked to book is stored, so it may go on. The supervisor tells it so with SIGUSR1."""
+
     run: Run
 
 
@@ -86,10 +94,12 @@ def read_model(line: bytes | str) -> Model:
     return Model(**table, price=price)
 
 
-def order_line(order: Start | Kill) -> bytes:
+def order_line(order: Start | Kill | Booked) -> bytes:
     match order:
         case Kill(run):
             return _bytes({"kill": run})
+        case Booked(run):
+            return _bytes({"booked": run})
         case Start(run, job):
             return _bytes(
                 {
@@ -102,11 +112,13 @@ def order_line(order: Start | Kill) -> bytes:
             )
 
 
-def read_order(line: bytes | str) -> Start | Kill:
+def read_order(line: bytes | str) -> Start | Kill | Booked:
     """Parse a message of the bot. It is trusted, so it is not checked."""
     table = _table(line)
     if "kill" in table:
         return Kill(Run(table["kill"]))
+    if "booked" in table:
+        return Booked(Run(table["booked"]))
     job = Job(
         DraftId(table["draft"]),
         brief_of(table["brief"]),
@@ -143,15 +155,17 @@ def read_news(line: bytes) -> Ready | Broken | Line | Ended:
             raise Garbled("the crews' supervisor wrote what is not a message")
 
 
-def run_line(said: Step | Stopped) -> bytes:
+def run_line(said: Step | Spent | Stopped) -> bytes:
     match said:
         case Step():
             return _bytes({"step": step_text(said)})
+        case Spent():
+            return _bytes({"book": asdict(said)})
         case Stopped(why, fault):
             return _bytes({"stopped": why, "fault": fault})
 
 
-def read_run(line: str) -> Step | Stopped:
+def read_run(line: str) -> Step | Spent | Stopped:
     """Parse a message of a run's process. Raises :class:`Garbled`."""
     match _table(line):
         case {"step": str(text)}:
@@ -159,6 +173,11 @@ def read_run(line: str) -> Step | Stopped:
                 return step_of(text)
             except Misspelt as error:
                 raise Garbled(f"the crew's process wrote what is no step: {error}") from None
+        case {"book": dict(table)}:
+            try:
+                return noun_of(Spent, json.dumps(table))
+            except Misspelt as error:
+                raise Garbled(f"the crew's process wrote what is no cost: {error}") from None
         case {"stopped": None}:
             return Stopped()
         case {"stopped": str(why), "fault": fault} if fault in list(CrewFault):

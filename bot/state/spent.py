@@ -11,5 +11,6 @@ def spent_today(state: State, now: Instant) -> Spent:
     return spent if day == now // DAY else Spent()
 
 
-def spend(branch: State, spent: Spent, now: Instant) -> None:
-    branch.spent = (now // DAY, spent_today(branch, now) + spent)
+def spend(branch: State, spent: Spent, booked: Spent, now: Instant) -> None:
+    """Count ``spent`` in place of what was ``booked`` for it today."""
+    branch.spent = (now // DAY, spent_today(branch, now).less(booked) + spent)

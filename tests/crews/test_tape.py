@@ -78,6 +78,23 @@ class Away(Exception):
     status_code = 503
 
 
+def test_each_try_is_booked_before_it_is_made() -> None:
+    here, booked = client(RunBudget(AMPLE, None), Clock()), list[Spent]()
+    here.book = booked.append
+    seen: list[int] = []
+
+    def away(messages: object) -> tuple[str, int, int]:
+        seen.append(booked[-1].calls)
+        raise Away
+
+    with pytest.raises(Unanswered):
+        here.answer(PROMPT, away)
+
+    assert seen == [1, 2, 3]
+    assert booked[-1].tokens == here.spent.tokens
+    assert booked[-1].millis == here.model.patience
+
+
 def test_what_may_pass_is_tried_again_after_growing_pauses_and_stays_paid() -> None:
     clock, budget = Clock(), RunBudget(AMPLE, None)
     here = client(budget, clock)

@@ -13,7 +13,7 @@ from bot.messaging.group import Group
 from bot.messaging.jobs.board import Board, OwnSource
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.spread import Taker
-from bot.messaging.jobs.worker import Assignment, Perform, Report, Stage, Worker
+from bot.messaging.jobs.worker import Assignment, Perform, Progress, Report, Stage, Worker
 from bot.vocabulary import Duration, Instant
 
 pytestmark = pytest.mark.anyio
@@ -167,3 +167,33 @@ async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(desk: Desk
     with pytest.raises(Misconfigured):
         await desk.work(unfit)
     assert await desk.dispatcher.jobs() == [Job("a", "key")]
+
+
+@pytest.mark.parametrize("kept", [True, False])
+async def test_a_worker_waits_until_its_progress_is_kept(
+    desk: Desk, kept: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """If that takes long, it repeats its report. If that fails, it does not go on."""
+    monkeypatch.setattr("bot.messaging.jobs.dispatcher.REPORTS", 1)
+    monkeypatch.setattr("bot.messaging.jobs.worker.PAUSE", 0)
+    keeping: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+    reports: asyncio.Queue[Any] = asyncio.Queue()
+    went_on, ended = list[bool](), asyncio.Event()
+    monkeypatch.setattr(desk, "take", lambda output: reports.put_nowait(output) or keeping)
+
+    async def perform(_: Any, progress: Progress) -> None:
+        try:
+            await progress("cost")
+            went_on.append(keeping.done())
+        finally:
+            ended.set()
+
+    desk.work(perform)
+    assert [await reports.get(), await reports.get()] == ["cost", "cost"]
+    if kept:
+        keeping.set_result(None)
+    else:
+        keeping.cancel()
+    await ended.wait()
+
+    assert went_on == ([True] if kept else [])

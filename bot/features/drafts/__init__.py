@@ -12,6 +12,7 @@ writers, the watchers and ``section_updater.py`` run while a replica leads. ``th
 texts, ``section.py`` writes them.
 """
 
+from bot.features.drafts import booking
 from bot.features.drafts.commands import ROWS
 from bot.features.drafts.due import due, withdrawn
 from bot.features.drafts.events import EVENTS
@@ -35,17 +36,17 @@ from bot.orchestrator.feature import Feature
 DRAFTS = Feature(
     rows=ROWS,
     meanings=MEANINGS,
-    folds=FOLDS,
+    folds=(*FOLDS, booking.FOLD),
     tables=(OPEN, HANDLED, SEEN, *SECTIONS.values()),
     wordings=WORDINGS,
     receipts=RECEIPTS,
     writes=WRITES,
     kept=KEPT,
-    sentences=SENTENCES,
+    sentences=(*SENTENCES, *booking.SENTENCES),
     reasons=(reasons,),
     reversals=REVERSALS,
     traces=(TRACE,),
-    rules=(draft,),
+    rules=(draft, booking.book),
     last_rules=(due, withdrawn),
     needs=(NEEDS,),
     works=(

@@ -12,6 +12,7 @@ from bot.crews.findings import findings
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts import masters, theory
+from bot.features.drafts.booking import CrewBooked
 from bot.features.drafts.briefing import brief
 from bot.features.drafts.draft_writer import DraftWriter, NoDraft
 from bot.features.drafts.inbounds import BRIEF, CrewReported, CrewStepped, MastersSeen
@@ -24,11 +25,14 @@ from bot.record.draft import CrewFault, Engine, Purpose, Spent
 from bot.record.payload import Received
 from bot.record.text import CREW, Place, Text, salted
 from bot.state.spent import spent_today
-from bot.vocabulary import CommentId, DraftId, IssueId
+from bot.vocabulary import DAY, CommentId, DraftId, IssueId
 
 
 class DraftRunner(DraftWriter):
-    """The drafts that are being written. ``_reserved``: what each may use of the day's budget."""
+    """The drafts that are being written. ``_reserved``: what each may use of the day's budget.
+
+    ``_booked``: what its current run has booked since the last step, and on which day.
+    """
 
     purpose = Purpose.LINK_THEORY
     lasting = True
@@ -36,6 +40,7 @@ class DraftRunner(DraftWriter):
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._reserved: dict[DraftId, Spent] = {}
+        self._booked: dict[DraftId, tuple[int, Spent]] = {}
 
     def _writes(self, purpose: Purpose) -> bool:
         """All that need a crew, since they share the day's budget."""
@@ -46,6 +51,7 @@ class DraftRunner(DraftWriter):
             await super()._write(name)
         finally:
             self._reserved.pop(name, None)
+            self._booked.pop(name, None)
 
     async def _draft(self, name: DraftId) -> None:
         """Brief a crew, and make a text from its findings. Each step is in the log before the next one is taken."""
@@ -131,29 +137,48 @@ class DraftRunner(DraftWriter):
         steps: list[Awaitable[None]] = []
 
         def stepped(step: Step) -> None:
-            steps.append(self._context.scheduler.start(self._step(name, step), lasting=True))
+            logged = self._step(name, step, self._rebook(name, Spent()))
+            steps.append(self._context.scheduler.start(logged, lasting=True))
+
+        def book(spent: Spent) -> Awaitable[None]:
+            booking = CrewBooked(name, draft.item, spent, self._rebook(name, spent))
+            return self._context.scheduler.start(self._book(booking), lasting=True)
 
         reservation = Reservation(lambda: self._reserved.pop(name, None), lambda: self._renew(name))
-        job = Job(name, made, done, allowance, draft.anew or draft.unasked, reservation)
+        job = Job(name, made, done, allowance, draft.anew or draft.unasked, reservation, book)
         finished = await self._context.crews.run(job, stepped)
         for step in steps:
             await step
         return finished
 
     def _renew(self, name: DraftId) -> Spent | None:
+        """For a new run of the job. What the one before had booked stays spent."""
         draft = self._open(name)
         self._reserved.pop(name, None)
+        self._booked.pop(name, None)
         if draft is not None and self._brief_of(draft) is not None:
             self._reserved[name] = self._allowance(draft)
         return self._reserved.get(name)
 
-    async def _step(self, name: DraftId, step: Step) -> None:
+    def _rebook(self, name: DraftId, spent: Spent) -> Spent:
+        """Note a new booking, and return the one that it replaces. One of an earlier day stays in that day."""
+        today = self._context.now // DAY
+        day, before = self._booked.get(name, (today, Spent()))
+        self._booked[name] = today, spent
+        return before if day == today else Spent()
+
+    async def _book(self, booking: CrewBooked) -> None:
+        cause = f"crew:{booking.draft}:cost-{self._around.salt().hex()}"
+        await self._context.propose(Received(booking), cause)
+        await self._context.decided(cause)
+
+    async def _step(self, name: DraftId, step: Step, booked: Spent) -> None:
         """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""
         draft = self._open(name)
         if draft is not None:
             stands = self._brief_of(draft) is not None
             answer = self._text(step.answer if stands else "", draft.item, CREW)
-            taken = CrewStepped(name, draft.item, step.name, answer.id, step.spent)
+            taken = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
             await self._context.propose(Received(taken), f"crew:{name}:{step.name}", (answer,))
 
     def _briefed(self, name: DraftId) -> tuple[Draft, Brief]:

@@ -100,13 +100,14 @@ class DraftAsked(Fact):
 @kind("crew-answered")
 @dataclass(frozen=True, slots=True)
 class CrewAnswered(Fact):
-    """A step is done and is not repeated."""
+    """A step is done and is not repeated. ``spent`` replaces what was ``booked`` for its calls."""
 
     draft: DraftId
     step: str
     answer: TextId
     spent: Spent = Spent()
     stands: tuple[Cited, ...] = ()
+    booked: Spent = Spent()
 
 
 @kind("drafted")

@@ -74,11 +74,11 @@ def _step(branch: State, fact: CrewAnswered, index: Index, now: Instant) -> None
     stepped = replace(
         known,
         steps=(*known.steps, (fact.step, fact.answer)),
-        spent=known.spent + fact.spent,
+        spent=known.spent.less(fact.booked) + fact.spent,
         stands=fact.stands or known.stands,
     )
     OPEN.put(branch, fact.draft, stepped, index)
-    spend(branch, fact.spent, now)
+    spend(branch, fact.spent, fact.booked, now)
 
 
 def _quote(branch: State, fact: NotesQuoted, index: Index, now: Instant) -> None:

@@ -16,7 +16,7 @@ BRIEF = "brief"
 @dataclass(frozen=True, slots=True)
 class CrewStepped(CrewInbound):
     """An agent answered: ``step`` is its name, ``answer`` its words. The first step is the brief itself, and ``stands``
-    contains the items that it is made from, with their state then.
+    contains the items that it is made from, with their state then. ``spent`` replaces what was ``booked`` for it.
     """
 
     draft: DraftId
@@ -25,6 +25,7 @@ class CrewStepped(CrewInbound):
     answer: TextId
     spent: Spent = Spent()
     stands: tuple[Cited, ...] = ()
+    booked: Spent = Spent()
 
     @property
     def told(self) -> tuple[IssueId, ...] | None:

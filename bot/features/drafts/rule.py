@@ -76,10 +76,10 @@ def draft(inbound: Inbound, situation: Situation) -> Decision:
 
 def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
     match inbound:
-        case CrewStepped(name, _, step, answer, spent, stands):
+        case CrewStepped(name, _, step, answer, spent, stands, booked):
             if known.body is not None or step in {taken for taken, _ in known.steps}:
                 return NOTHING
-            return Decision((CrewAnswered(name, step, answer, spent, stands),))
+            return Decision((CrewAnswered(name, step, answer, spent, stands, booked),))
         case CrewReported():
             return NOTHING if known.body is not None else _reported(inbound, known, situation)
         case NotesRead():

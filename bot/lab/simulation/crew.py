@@ -35,6 +35,7 @@ class Crew:
         done = {step.name for step in job.done}
         agents = [one for one in _AGENTS if one not in done]
         for name in agents if self._dice.chance(_STEPWISE) else ():
+            await job.book(_SPENT)
             await self._work()
             stepped(Step(name, f"{name} has looked at it.", _SPENT))
         await self._work()

@@ -1,5 +1,6 @@
 """Runs of crews as jobs. A worker reports steps; the bot checks them, and finds the pairs in them itself."""
 
+import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
@@ -11,8 +12,8 @@ from bot.crews.settings import Model
 from bot.errors import Misconfigured
 from bot.messaging.bus import queue
 from bot.messaging.jobs.dispatcher import Dispatcher
-from bot.messaging.jobs.worker import Perform
-from bot.record.draft import CrewFault
+from bot.messaging.jobs.worker import Perform, Progress
+from bot.record.draft import CrewFault, Spent
 from bot.record.plain import from_plain, to_plain
 from bot.state.model import State
 from bot.state.views import ref_of
@@ -20,22 +21,29 @@ from bot.state.views import ref_of
 
 @dataclass(frozen=True, slots=True)
 class _Output:
+    """``booked``: all that the worker asked to book. It waits for each, so only the last one can be new."""
+
     steps: list[str]
     trouble: str | None = None
     fault: CrewFault | None = None
+    booked: tuple[Spent, ...] = ()
 
 
 @dataclass(slots=True)
 class _Run:
-    """``job``: what is left, so that the next attempt repeats no step."""
+    """``job``: what is left, so that the next attempt repeats no step. ``booking``: the last of this attempt's
+    ``bookings``.
+    """
 
     job: Job
     stepped: Callable[[Step], None]
     trouble: str | None = None
     fault: CrewFault | None = None
+    bookings: int = 0
+    booking: "asyncio.Future[None] | None" = None
 
     async def input(self, *, remote: bool) -> str | None:
-        job = self.job
+        job, self.bookings, self.booking = self.job, 0, None
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
@@ -45,7 +53,7 @@ class _Run:
         if self.job.reservation is not None:
             self.job.reservation.release()
 
-    def take(self, output: Any) -> None:
+    def take(self, output: Any) -> "asyncio.Future[None] | None":
         told = from_plain(_Output, output)
         try:
             for step in map(spelling.step_of, told.steps):
@@ -56,6 +64,12 @@ class _Run:
         ):  # its text may quote the answer, which must not get into the queue
             raise ValueError("a step does not fit the draft") from None
         self.trouble, self.fault = told.trouble, told.fault
+        if len(told.booked) > self.bookings:
+            if told.booked[-1] != told.booked[-1].less(Spent()):
+                raise ValueError("a cost is negative")
+            self.bookings = len(told.booked)
+            self.booking = asyncio.ensure_future(self.job.book(told.booked[-1]))
+        return self.booking
 
     def _step(self, step: Step) -> None:
         job = self.job
@@ -86,8 +100,9 @@ class QueuedCrews:
 
 
 def performer(crews: Crews, model: Model) -> Perform:
-    async def perform(given: str, progress: Callable[[Any], None]) -> Any:
+    async def perform(given: str, progress: Progress) -> Any:
         order, steps = wire.read_order(given), list[str]()
+        booked = list[Spent]()
         assert isinstance(order, wire.Start)
         if model.unpriced and order.job.allowance.micros < AMPLE:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
@@ -96,7 +111,11 @@ def performer(crews: Crews, model: Model) -> Perform:
             steps.append(spelling.step_text(step))
             progress(to_plain(_Output(steps)))
 
-        finished = await crews.run(order.job, stepped)
+        async def book(spent: Spent) -> None:
+            booked.append(spent)
+            await progress(to_plain(_Output(steps, booked=tuple(booked))))
+
+        finished = await crews.run(replace(order.job, book=book), stepped)
         return to_plain(_Output(steps, finished.trouble, finished.fault))
 
     return perform

@@ -39,8 +39,11 @@ class Work(Protocol):
     def waits(self) -> None:
         """No worker has it at present."""
 
-    def take(self, output: Any) -> None:
-        """Keep what a worker has found so far; it may come twice. Raises ValueError if it is not valid."""
+    def take(self, output: Any) -> "asyncio.Future[None] | None":
+        """Keep what a worker has found so far; it may come twice. Raises ValueError if it is not valid.
+
+        Returns what must be done before the worker goes on, if anything.
+        """
 
 
 @dataclass(slots=True)
@@ -139,8 +142,8 @@ class Dispatcher:
             return False
         stage, reason = report.stage, report.reason
         try:
-            if report.output is not None:
-                wanted.work.take(report.output)
+            if report.output is not None and not await _kept(wanted.work.take(report.output)):
+                return False
         except ValueError as error:
             stage, reason = Stage.FAILED, f"the worker's result is not valid: {error}"
         match stage:
@@ -225,3 +228,14 @@ class Dispatcher:
         if self._wanted.get(wanted.job.id) is wanted:
             del self._wanted[wanted.job.id]
             self._changed.ring()
+
+
+async def _kept(keeping: "asyncio.Future[None] | None") -> bool:
+    """Whether it succeeded. Raises Outage while it lasts, so that the worker repeats its report."""
+    if keeping is None:
+        return True
+    if not keeping.done():
+        await asyncio.wait({keeping}, timeout=REPORTS / 1000)
+    if not keeping.done():
+        raise Outage("the job's progress is not in the log yet")
+    return not keeping.cancelled() and keeping.exception() is None

@@ -16,7 +16,7 @@ import structlog
 from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.messaging.bus.queue import Job
 from bot.messaging.jobs.dispatcher import Dispatcher
-from bot.messaging.jobs.worker import Perform
+from bot.messaging.jobs.worker import Perform, Progress
 from bot.messaging.rpc.wire import BODY_LIMIT
 from bot.record import codec
 from bot.record.plain import from_plain
@@ -83,7 +83,7 @@ class QueuedPages:
             )
         return page.outcome or await self._github.send(call)
 
-    async def perform(self, call: Any, progress: Callable[[Any], None]) -> Outcome | None:
+    async def perform(self, call: Any, progress: Progress) -> Outcome | None:
         """For the worker in this process. A call from another member is JSON, and only a page goes back."""
         if isinstance(call, Call):
             return await self._github.send(call)
@@ -108,7 +108,7 @@ class QueuedPages:
 def performer(connect: Callable[[str, str], AbstractAsyncContextManager[GitHub]]) -> Perform:
     """For a worker on another machine. ``connect`` takes the API's address and a token."""
 
-    async def perform(given: Any, progress: Callable[[Any], None]) -> Answer | None:
+    async def perform(given: Any, progress: Progress) -> Answer | None:
         order, why = from_plain(_Order, given), "GitHub gave no token"
         if order.token is not None:
             async with connect(order.api, order.token) as github:

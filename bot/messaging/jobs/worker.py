@@ -54,8 +54,10 @@ class Source(Protocol):
     def report(self, report: Report) -> Awaitable[bool]: ...
 
 
-Perform = Callable[[Any, Callable[[Any], None]], Coroutine[Any, Any, Any]]
-"""Gets the input, and a function to call with the output so far. Returns the whole output."""
+Progress = Callable[[Any], Awaitable[None]]
+"""Reports the output so far. Await its result to wait until the bot has kept that."""
+Perform = Callable[[Any, Progress], Coroutine[Any, Any, Any]]
+"""Gets the input, and returns the whole output."""
 
 
 @dataclass(slots=True)
@@ -83,22 +85,26 @@ class Worker:
 
     async def _work(self, assignment: Assignment) -> str:
         report, news = Report(assignment.lease), Bell()
+        unheard: list[asyncio.Future[None]] = []
 
-        def update(**changes: Any) -> None:
+        def update(**changes: Any) -> Awaitable[None]:
             nonlocal report
             report = replace(report, **changes)
             news.ring()
+            unheard.append(asyncio.get_running_loop().create_future())
+            return unheard[-1]
 
         task, seen = asyncio.create_task(self._perform(assignment, update)), news.rung
         try:
             while True:
                 await news.wait(seen, assignment.interval / 1000)
-                sent, rung = report, news.rung
+                sent, rung, count = report, news.rung, len(unheard)
                 try:
                     if not await self.source.report(sent):
                         taken = sent.stage is Stage.WORKING
                         return "taken back" if taken else f"{sent.stage} {sent.reason}".strip()
                     seen = rung
+                    _heard(unheard, count)
                 except Outage as outage:
                     await pause(outage, self.tell)
                 except UserMistake as refused:
@@ -115,7 +121,9 @@ class Worker:
             if not task.cancelled():
                 task.result()
 
-    async def _perform(self, assignment: Assignment, update: Callable[..., None]) -> None:
+    async def _perform(
+        self, assignment: Assignment, update: Callable[..., Awaitable[None]]
+    ) -> None:
         try:
             output = await self.perform(assignment.input, lambda part: update(output=part))
         except Misconfigured:  # not the fault of the job
@@ -126,6 +134,14 @@ class Worker:
             update(stage=Stage.FAILED, reason=reason)
         else:
             update(stage=Stage.DONE, output=output)
+
+
+def _heard(updates: list["asyncio.Future[None]"], count: int) -> None:
+    """The first ``count`` of them have reached the bot."""
+    for update in updates[:count]:
+        if not update.cancelled():
+            update.set_result(None)
+    del updates[:count]
 
 
 async def pause(outage: Outage, tell: Callable[[str], None]) -> None:

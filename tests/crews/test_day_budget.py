@@ -1,0 +1,91 @@
+"""Each call to a model is in the log before it is made, so neither a failure nor a crash escapes the day's budget."""
+
+import asyncio
+import os
+import signal
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from pathlib import Path
+
+import pytest
+
+from bot.config.clock import wall_clock
+from bot.crews.shell import CrewPool
+from bot.lab.sandbox import acts
+from bot.record.draft import Spent
+from bot.running import Running
+from bot.state.spent import spent_today
+from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
+from tests.crews.provider import Messages, Provider, Reply
+from tests.crews.test_house import children
+from tests.end_to_end.process import until
+from tests.end_to_end.test_operator_of_drafts import PLAN
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long, pytest.mark.usefixtures("python")]
+
+DOCS = "/ecos docs --link-theory"
+
+
+@asynccontextmanager
+async def planned(folder: Path, provider: Provider, calls: int) -> AsyncIterator[Life]:
+    async with sandbox(folder) as life:
+        life.environment.update(
+            ECOS_LLM="openai/fake",
+            ECOS_LLM_BASE_URL=provider.url,
+            ECOS_LLM_DAY_BUDGET=f"calls={calls} tokens=1000000 seconds=7200",
+        )
+        life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
+        yield life
+
+
+async def draft(life: Life, replica: Running) -> None:
+    await settled(life, replica)
+    life.say("anna", DOCS)
+    await until(lambda: not replica.bot.shell.idle)
+    await settled(life, replica)
+    life.say("anna", "/ecos reject")
+    await settled(life, replica)
+
+
+def spent(replica: Running) -> Spent:
+    return spent_today(replica.bot.state, wall_clock())
+
+
+async def test_failed_calls_count_and_killed_crews_too(tmp_path: Path, provider: Provider) -> None:
+    async with planned(tmp_path, provider, calls=7) as life, lived_in(life) as replica:
+        await draft(life, replica)
+        assert (spent(replica).calls, spent(replica).tokens) == (1, 1_100), "as the model said"
+
+        def kill(messages: Messages) -> Reply:
+            crews = replica.bot.crews
+            assert isinstance(crews, CrewPool)
+            assert crews._pipe is not None
+            assert crews._pipe._process is not None
+            os.kill(children(crews._pipe._process.pid)[0], signal.SIGKILL)
+            return Reply(503)
+
+        provider.behaviour = kill
+        await draft(life, replica)
+        assert spent(replica).calls == len(provider.asked) == 2
+
+        provider.behaviour = lambda _: Reply(503)
+        for _ in range(3):
+            await draft(life, replica)
+        assert spent(replica).calls == len(provider.asked) == 7
+
+
+async def test_a_call_counts_if_the_bot_stops_before_its_answer(
+    tmp_path: Path, provider: Provider
+) -> None:
+    async with planned(tmp_path, provider, calls=2) as life:
+        provider.behaviour = provider.hang
+        async with lived_in(life) as replica:
+            await settled(life, replica)
+            life.say("anna", DOCS)
+            while not provider.asked:  # noqa: ASYNC110 a thread fills it
+                await asyncio.sleep(0.01)
+            assert spent(replica).calls == 1
+        provider.behaviour = lambda _: Reply(503)
+        async with lived_in(life) as replica:
+            await settled(life, replica)
+            assert spent(replica).calls == len(provider.asked) == 2
