@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.lab.sandbox.faults import Collision, FaultPlan, Rule, Status, TooQuick
-from bot.lab.sandbox.journal import Requested
+from bot.lab.sandbox.faults import API_END, Collision, FaultPlan, Rates, Rule, Status, TooQuick
+from bot.lab.sandbox.journal import Happened, Requested
 from bot.record.payload import Failed
 from bot.vocabulary import Duration
 from tests.replica.test_full_issues import parts, related, stated
@@ -57,3 +57,19 @@ def test_why_quotes_what_github_said_about_a_relation(status: int) -> None:
 
     assert f"which refused it: `{status} Server Error`" in why(village, CHORE)
     assert "levels" not in why(village, CHORE)
+
+
+def test_nothing_shows_of_sunset_dependabot_and_422s_that_come_by_chance() -> None:
+    rates = Rates(collision=0.5, too_quick=0.5)
+    village = settled(plan=FaultPlan(rates=rates, sunset=API_END, dependabot=1, seed=3))
+    for child in (CHORE, ECO):
+        says(village, child, f"/ecos link {PLAN} as part-of")
+    journal = village.world.journal
+    refused = {one.path for one in journal if isinstance(one, Requested) and one.status == 422}
+
+    assert {path.rpartition("/")[2] for path in refused} == {"sub_issues", "comments"}
+    assert any(isinstance(one, Happened) and one.event == "workflow_run" for one in journal)
+    assert native(village) == {(CHORE, PART, PLAN), (ECO, PART, PLAN)}
+    assert (len(village.said(CHORE)), len(village.said(ECO))) == (1, 1)
+    assert "Failing" not in village.shown(PLAN)[0]
+    assert not [one for one in village.warnings if "update ecos" in one]
