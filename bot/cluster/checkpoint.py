@@ -6,11 +6,11 @@ writer is told and stops: after a failed sync the disk cannot be trusted.
 
 import threading
 from collections.abc import Callable
-from pathlib import Path
 
 import apsw
 
-from bot.cluster.schema import close, open_checkpointer
+from bot.cluster.file_guard import FileGuard
+from bot.cluster.schema import close
 
 _TRUNCATE = apsw.SQLITE_CHECKPOINT_TRUNCATE
 STEP = 1_000
@@ -27,9 +27,11 @@ class Checkpointer:
     """One thread, woken by :meth:`grown`. It calls ``failed`` at most once, with the error, and then ends."""
 
     def __init__(
-        self, path: Path, vfs: str | None, synchronous: str, failed: Callable[[Exception], None]
+        self, db: apsw.Connection, guard: FileGuard, failed: Callable[[Exception], None]
     ) -> None:
-        self._db = open_checkpointer(path, vfs, synchronous)
+        """It closes ``db``."""
+        self._db = db
+        self._guard = guard
         self._failed = failed
         self._lock = threading.Lock()
         self._wake = threading.Event()
@@ -69,7 +71,7 @@ class Checkpointer:
 
     def _checkpoint(self, mode: int) -> bool:
         """Return False if a reader or the writer was in the way."""
-        with self._lock:
+        with self._lock, self._guard.checkpointing():
             try:
                 self._db.wal_checkpoint(mode=mode)
             except apsw.BusyError:
@@ -91,6 +93,6 @@ class Checkpointer:
                 return
             try:
                 self._checkpoint(_TRUNCATE if self._emptying else apsw.SQLITE_CHECKPOINT_PASSIVE)
-            except apsw.Error as error:
+            except Exception as error:  # noqa: BLE001 - the thread ends here; the ledger reports the error
                 self._failed(error)
                 return

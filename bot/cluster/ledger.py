@@ -1,12 +1,12 @@
 """The log on disk: one SQLite file, written by one thread of one process.
 
 A change is one transaction and at most one sync. After a failed write the ledger accepts no further change:
-only a restart shows what is on the disk.
+only a restart shows what is on the disk. A commit counts only if the file is still at its path afterwards.
 """
 
 import threading
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict, fields
 from pathlib import Path
 from typing import Any, NoReturn
@@ -16,6 +16,7 @@ import apsw
 from bot.cluster import tables
 from bot.cluster.chain import settle
 from bot.cluster.checkpoint import Checkpointer
+from bot.cluster.file_guard import FileGuard, LedgerLost, refuse_lost
 from bot.cluster.history import (
     PAGE,
     SNAPSHOTS_KEPT,
@@ -32,11 +33,12 @@ from bot.cluster.history import (
 from bot.cluster.outcome import NotCommitted, OutcomeUnknown, Stopped
 from bot.cluster.port import MEMBERSHIP_CHANGED
 from bot.cluster.reader import LedgerReader
-from bot.cluster.schema import WriterLock, close, damage, open_writer
+from bot.cluster.schema import WriterLock, close, damage, open_checkpointer, open_writer
 from bot.errors import Misconfigured
 from bot.record.entry import Committed
 from bot.vocabulary import Index, TextId
 
+_UNUSABLE = (apsw.Error, LedgerLost, OSError)
 _FORGET_SNAPSHOTS = """DELETE FROM snapshots WHERE rowid NOT IN
     (SELECT rowid FROM snapshots ORDER BY idx DESC, fold_version DESC LIMIT ?)"""
 
@@ -56,12 +58,13 @@ class Ledger(LedgerReader):
     ) -> None:
         """Open or create the ledger at ``path``. ``vfs`` and ``synchronous`` are for tests only.
 
-        Raises ``Misconfigured`` if another process is writing it, a newer ecos wrote it, or the disk
-        does not support it.
+        Raises ``Misconfigured`` if another process is writing it, a newer ecos wrote it, the disk
+        does not support it, or it was lost in the last run.
         """
         with ExitStack() as opened:
             lock = WriterLock(path)
             opened.callback(lock.release)
+            refuse_lost(path)
             self._db = open_writer(path, vfs, synchronous)
             opened.callback(close, self._db)
             super().__init__(path, vfs)
@@ -70,7 +73,7 @@ class Ledger(LedgerReader):
             self._erases = erases
             self._writing = threading.Lock()
             self._synchronous = synchronous
-            self._syncing = True
+            self._syncing, self._closed = True, False
             self._fault: Exception | None = None
             try:
                 self._head = super().head()
@@ -79,7 +82,9 @@ class Ledger(LedgerReader):
                 self._open = self._read_open()  # the slots after the head
             except apsw.Error as error:
                 raise Misconfigured(f"{path}: {damage(error)}") from error
-            self._checkpoints = Checkpointer(path, vfs, synchronous, self._fail)
+            self._guard = FileGuard(path, vfs, self.head)
+            checkpoints = open_checkpointer(path, vfs, synchronous)
+            self._checkpoints = Checkpointer(checkpoints, self._guard, self._fail)
             opened.callback(self._checkpoints.close)
             self._db.set_wal_hook(self._committed_pages)
             self.checkpoint()  # a crash may have left erased texts in the write-ahead log
@@ -88,11 +93,26 @@ class Ledger(LedgerReader):
     def close(self) -> None:
         """Close the file. The write-ahead log is merged into it, unless a write failed."""
         with self._writing:
-            if self._fault is not None:
+            if self._fault is None:
+                with suppress(Stopped):
+                    self.check()
+            if isinstance(self._fault, LedgerLost) and not self._closed:
+                self._guard.rescue(self._db)
+            if self._fault is not None and not self._closed:
                 # It is unknown what is on the disk: leave the write-ahead log to the next start.
                 self._db.config(apsw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1)
             self._fault = self._fault or Stopped(f"{self.path}: closed")
+            self._closed = True
             self._opened.close()
+
+    def check(self) -> None:
+        """Raise Stopped if the ledger accepts no change any more, or is not the file at its path."""
+        self._refuse_when_stopped()
+        try:
+            self._guard.check()
+        except _UNUSABLE as error:
+            self._fail(error)
+        self._refuse_when_stopped()
 
     def head(self) -> Head:
         return self._head
@@ -140,7 +160,7 @@ class Ledger(LedgerReader):
         """Empty the write-ahead log, so that erased texts are in no file of the ledger."""
         try:
             self._checkpoints.empty()
-        except apsw.Error as error:
+        except _UNUSABLE as error:
             self._fail(error)
             raise OutcomeUnknown(f"{self.path}: checkpoint failed: {error}") from error
 
@@ -191,10 +211,11 @@ class Ledger(LedgerReader):
     def _commit(self) -> None:
         try:
             self._db.execute("COMMIT")
+            self._guard.check()
         except apsw.FullError as error:
             # Pages are written in order and the commit mark with the last one, so the mark cannot be on the disk.
             self._roll_back(error)
-        except apsw.Error as error:
+        except _UNUSABLE as error:
             self._fail(error)
             raise OutcomeUnknown(f"{self.path}: commit failed: {error}") from error
 
@@ -214,7 +235,7 @@ class Ledger(LedgerReader):
     def _bound_wal(self) -> None:
         try:
             self._checkpoints.bound()
-        except apsw.Error as error:
+        except _UNUSABLE as error:
             self._fail(error)
             raise NotCommitted(f"{self.path}: checkpoint failed: {error}") from error
 

@@ -1,0 +1,104 @@
+"""A ledger whose files are deleted, replaced or overwritten while it is open."""
+
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from bot.cluster.ledger import Ledger
+from bot.cluster.outcome import OutcomeUnknown, Stopped
+from bot.cluster.reader import LedgerReader
+from bot.errors import Misconfigured
+from tests.cluster.test_ledger import fill
+
+
+@pytest.fixture
+def ledger(tmp_path: Path) -> Iterator[Ledger]:
+    """40 entries, the last in the write-ahead log; ``backup`` has the first two."""
+    (path := tmp_path / "data" / "ledger").parent.mkdir()
+    with closing(Ledger(path, synchronous="OFF")) as first:
+        fill(first, 1, 2)
+    shutil.copy(path, tmp_path / "backup")
+    with closing(Ledger(path, synchronous="OFF")) as opened:
+        fill(opened, 3, 39)
+        opened.checkpoint()
+        fill(opened, 40, 40)
+        yield opened
+
+
+def entries(path: Path) -> int:
+    with LedgerReader(path) as reader:
+        assert reader.verify().holds
+        return reader.head().index
+
+
+def backup(path: Path) -> Path:
+    return path.parent.parent / "backup"
+
+
+HARMS: dict[str, Callable[[Path], object]] = {
+    "deleted": Path.unlink,
+    "replaced": lambda path: backup(path).replace(path),
+    "overwritten": lambda path: shutil.copyfile(backup(path), path),
+    "emptied": lambda path: os.truncate(path, 0),
+    "wal deleted": lambda path: path.with_name("ledger-wal").unlink(),
+    "folder deleted": lambda path: shutil.rmtree(path.parent),
+    "folder moved": lambda path: path.parent.rename(path.parent.with_name("old")),
+}
+
+
+@pytest.mark.parametrize("harm", HARMS)
+def test_no_write_succeeds_after_it(ledger: Ledger, harm: str) -> None:
+    HARMS[harm](ledger.path)
+    with pytest.raises(OutcomeUnknown, match="while ecos ran"):
+        fill(ledger, 41, 41)
+    with pytest.raises(Stopped):
+        fill(ledger, 41, 41)
+
+
+@pytest.mark.parametrize("harm", ["deleted", "replaced", "overwritten", "wal deleted"])
+def test_it_is_noticed_without_a_write_and_no_start_goes_on_unasked(
+    ledger: Ledger, harm: str
+) -> None:
+    HARMS[harm](ledger.path)
+    with pytest.raises(Stopped, match="while ecos ran"):
+        ledger.check()
+    ledger.close()
+    with pytest.raises(Misconfigured, match=r"while ecos ran.*remove \S+ledger\.lost and start"):
+        Ledger(ledger.path)
+
+
+def test_the_log_is_rescued_and_the_file_that_replaced_it_stays_intact(ledger: Ledger) -> None:
+    HARMS["replaced"](path := ledger.path)
+    ledger.close()
+    rescued = path.with_name("ledger.rescued")
+    assert rescued.stat().st_mode & 0o077 == 0
+    assert (entries(path), entries(rescued)) == (2, 40)
+
+    rescued.replace(path)
+    path.with_name("ledger.lost").unlink()
+    with closing(Ledger(path)) as again:
+        fill(again, 41, 41)
+    assert entries(path) == 41
+
+
+def test_what_was_in_a_deleted_write_ahead_log_is_kept(ledger: Ledger) -> None:
+    HARMS["wal deleted"](ledger.path)
+    ledger.close()
+    assert entries(ledger.path) == 40
+
+
+def test_a_touch_or_a_checkpoint_by_another_program_stops_nothing(ledger: Ledger) -> None:
+    os.utime(ledger.path, (1, 1))
+    fill(ledger, 41, 41)
+    code = "import apsw, sys; apsw.Connection(sys.argv[1]).pragma('wal_checkpoint', 'TRUNCATE')"
+    subprocess.run([sys.executable, "-c", code, ledger.path], check=True)
+    assert ledger.path.stat().st_mtime > 1
+    fill(ledger, 42, 42)
+    ledger.close()
+    assert entries(ledger.path) == 42
