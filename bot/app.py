@@ -23,13 +23,14 @@ from bot.agents.registry import Registry
 from bot.agents.roster import Roster
 from bot.agents.session_route import SessionEndpoint
 from bot.agents.staffing import Staffing
+from bot.clock import CheckedClock
 from bot.cluster.collector import resting_collector
 from bot.cluster.history import Snapshot
 from bot.cluster.ledger import Ledger
 from bot.cluster.port import Agreement, Log, Role
 from bot.cluster.schema import damage
 from bot.cluster.solo import Solo
-from bot.config.clock import wall_clock
+from bot.config.clock import steady_clock, wall_clock
 from bot.config.folder import replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.salts import salt
@@ -70,6 +71,7 @@ from bot.research.shell import Services
 from bot.sessions.service import Sessions
 from bot.sessions.store import Store
 from bot.state.model import State
+from bot.supervisor import Supervisor
 from bot.untrusted.service import PbftService
 from bot.untrusted.status import DropMeters
 from bot.untrusted.times import Times
@@ -111,6 +113,22 @@ class Ground:
     github: Callable[[GitHub], GitHub] = lambda real: real
     dashboard: socket | None = None
     """Listens already, for all members on this machine."""
+    steady: Callable[[], int] | None = steady_clock
+    """None if GitHub runs on ``now`` too, as in the demo: that clock jumps by intention, and is not checked."""
+
+    def checked(self, ledger: Ledger) -> CheckedClock | None:
+        if self.steady is None:
+            return None
+        return CheckedClock(self.now, self.steady, lambda: ledger.head().recorded_at)
+
+
+@dataclass(frozen=True, slots=True)
+class Opened:
+    """What is made before the other parts of a replica."""
+
+    ledger: Ledger
+    bus: Bus
+    clock: CheckedClock | None
 
 
 def _bounded(limits: LoopLimits, settings: Settings) -> LoopLimits:
@@ -137,23 +155,24 @@ def _agreement(
 class Bot:
     """The parts of one replica, connected. In a group it has a ``member`` (Raft, etcd) or ``pbft``."""
 
-    def __init__(
-        self, settings: Settings, ledger: Ledger, bus: Bus, tempo: Tempo, ground: Ground
-    ) -> None:
+    def __init__(self, settings: Settings, opened: Opened, tempo: Tempo, ground: Ground) -> None:
+        ledger, machine, self.clock = opened.ledger, ground.now, opened.clock
+        ground = replace(ground, now=self.clock or machine)
         self.settings, self.ledger, self._hook = settings, ledger, tempo.hook
+        self.supervisor = Supervisor()
         self.group, self.agreement = _agreement(settings, ledger, tempo, ground)
         self.member = self.group.member if isinstance(self.group, GroupService) else None
         self.pbft = pbft = self.group if isinstance(self.group, PbftService) else None
         self.duty = pbft.duty if pbft else Duty.ALL
         key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
-        auth = AppAuth(str(settings.app_id), key, ground.now)
+        auth = AppAuth(str(settings.app_id), key, machine)  # it learns GitHub's time by itself
         self.github = GithubkitClient(settings.github_api_url, auth, timeout=tempo.client_timeout)
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
-        access = Access(lambda: self.state, self.github, wall_clock)
-        basis = Basis(ledger, log)
-        self.messaging = Messaging(settings.data_dir, bus, basis, access, tempo.jobs)
+        basis = Basis(ledger, log, self.clock or wall_clock, self.supervisor)
+        access = Access(lambda: self.state, self.github, basis.now)
+        self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, tempo.jobs)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
         pages = QueuedPages(self.github, settings.github_api_url, queues[IMPORTS], ground.now)
@@ -168,6 +187,7 @@ class Bot:
         self._ports = Ports(
             ground.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
         )
+        self._ports = replace(self._ports, machine=machine)
         if (research := settings.research) is not None:
             self._ports = replace(self._ports, library=Library(Services(research).ask, research))
         self.planner = Planner(SolverProcess(settings.crews) if settings.crews else None)
@@ -185,6 +205,12 @@ class Bot:
         self._agents = Registry(calls, access, self.messaging.tokens)
         self.staffing = Staffing(Roster(calls, access, self.desk.released), self.planner)
         self._measure()
+        self._connect_clock()
+
+    def _connect_clock(self) -> None:
+        if (clock := self.clock) is not None:
+            self.github.dated = clock.hear
+            clock.ask, clock.corrected = self.github.ask_date, self.shell.clock_corrected
 
     def _measure(self) -> None:
         self.registry = CollectorRegistry()
@@ -258,7 +284,8 @@ class Bot:
         if self.pbft is not None:
             door = self.pbft.connect(self.replica, self.agreement, self._ports.github, door)
         leader = group.check if group else self._leader_check
-        health = Health({"log": self._log_check, "leader": leader}, self.registry)
+        checks = {"log": self._log_check, "leader": leader, "tasks": self._tasks_check}
+        health = Health(checks, self.registry)
         acts = OperatorActs(self.replica, self._ports, self.settings.pages, self._report)
         operator = Operator(
             token, group.speaking(self.replica, acts.speak) if group else acts.speak
@@ -275,11 +302,22 @@ class Bot:
 
     def _report(self) -> Mapping[str, Any]:
         more = {"signatures": asdict(self.meters.signatures), "messaging": self.messaging.report()}
+        more["background"] = self.supervisor.report()
+        if self.clock is not None:
+            more["clock"] = self.clock.report()
         return {"running": True, **more, **self.replica.report()}
 
     def _log_check(self) -> Check:
         status = self.agreement.status()
         return Check(status.role is not Role.STOPPED, status.fault or f"index {status.committed}")
+
+    def _tasks_check(self) -> Check:
+        """A part that is being restarted does not hold up webhooks. After a colon, its name has that of a token."""
+        if ended := self.supervisor.ended:
+            return Check(ok=False, detail=f"ended: {', '.join(ended)}")
+        failing = ", ".join(dict.fromkeys(one.partition(":")[0] for one in self.supervisor.faults))
+        detail = f"those for webhooks run; being restarted: {failing}" if failing else "all run"
+        return Check(ok=True, detail=detail)
 
     def _leader_check(self) -> Check:
         return Check(self.shell.leading, f"term {self.agreement.status().term}")

@@ -38,7 +38,10 @@ class OperatorActs:
             case {"words": [*words]} if all(isinstance(word, str) for word in words):
                 return await self._command(operator, tuple(words))
             case {"ask": str(path), "installation": int() | None as installation} if may_ask(path):
-                return {"at": self.ports.now(), **await ask(self.ports.github, path, installation)}
+                return {
+                    "at": (self.ports.machine or self.ports.now)(),
+                    **await ask(self.ports.github, path, installation),
+                }
             case {"report": True}:
                 return self.report()
             case {"unpark": str(cause), "verdict": "retry" | "drop" as verdict}:

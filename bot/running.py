@@ -6,21 +6,21 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
-
-from bot.app import Bot, Ground, Tempo
+from bot.app import Bot, Ground, Opened, Tempo
 from bot.cluster.private import write_private
-from bot.cluster.snapshots import keep_snapshots
+from bot.cluster.snapshots import Snapshots
+from bot.config.clock import wall_clock
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
 from bot.config.settings import Settings
 from bot.group import policy
 from bot.group.local import Shared
 from bot.messaging.bus.choice import open_bus
 from bot.replica import Duty
+from bot.supervisor import Task, attempt
 from bot.webhooks.server import Server, listen, url_of
 
-log = structlog.get_logger()
-Task = asyncio.Task[None]
+LEDGER_INTERVAL = 1.0
+"""Seconds between two checks of the ledger. Each commit checks it, too."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,19 +32,15 @@ class Running:
 
     bot: Bot
     url: str
-    tasks: tuple[Task, ...]
     kill: Callable[[], None]
     dashboard: str | None = None
 
     @property
     def ended(self) -> bool:
-        return any(task.done() for task in self.tasks)
+        return bool(self.bot.supervisor.ended)
 
     async def broken(self) -> None:
-        await asyncio.wait(self.tasks, return_when=asyncio.FIRST_COMPLETED)
-        for task in self.tasks:
-            if task.done() and not task.cancelled():
-                task.result()
+        await self.bot.supervisor.broken()
 
 
 @asynccontextmanager
@@ -60,19 +56,26 @@ async def running(
     """
     make_folder(settings.data_dir)
     refuse_emptied(settings.data_dir)
+    ground = ground or Ground()
     async with AsyncExitStack() as stack:
-        ledger = (ground or Ground()).ledger(settings.ledger)
+        ledger = ground.ledger(settings.ledger)
         stack.callback(ledger.close)
         listening = stack.enter_context(listen(settings.host, settings.port))
-        bus = await open_bus(settings.redis_url, settings.data_dir)
+        clock = ground.checked(ledger)
+        bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
-        bot = Bot(settings, ledger, bus, tempo or Tempo(), ground or Ground())
-        group, of_group = bot.group, list[Task]()
+        bot = Bot(settings, Opened(ledger, bus, clock), tempo or Tempo(), ground)
+        group, supervisor, tasks = bot.group, bot.supervisor, list[Task]()
         if group is not None:
-            of_group.append(_started(stack, group.mesh.run(stack.enter_context(group.listening))))
+            mesh = group.mesh.run(stack.enter_context(group.listening))
+            tasks.append(_started(stack, bot, "mesh", mesh))
         stack.push_async_callback(bot.agreement.close)
         bot.recover()
         await stack.enter_async_context(bot.github)
+        if clock is not None:
+            await clock.check()
+            supervisor.keep("clock", clock)
+            stack.push_async_callback(supervisor.stop, "clock")
         stack.push_async_callback(bot.crews.close)
         stack.push_async_callback(bot.planner.close)
         if group is None:
@@ -80,31 +83,26 @@ async def running(
         stack.callback(bot.sessions.documents.store.close)
         bot.messaging.start(bot.performers, settings.local_queues, sessions=bot.sessions)
         stack.push_async_callback(bot.messaging.close)
-        following = asyncio.create_task(bot.shell.run(bot.state.applied))
-        ending = asyncio.Event()
-        keep = keep_snapshots(bot.ledger, lambda: bot.state, bot.snapshot, ending)
-        keeping = asyncio.create_task(keep)
-        stack.push_async_callback(_ended, bot, following, ending, keeping)
+        killed = _follow(stack, bot)
         front, end_requests = bot.web(
             operator_token(settings.data_dir, shared.token if shared else None)
         )
-        of_group += (_started(stack, work) for work in _as_member(bot))
-        acts = bot.duty is not Duty.DECIDE
-        offering = _started(stack, bot.staffing.run(lambda: acts and bot.shell.leading))
+        tasks += (_started(stack, bot, name, work) for name, work in _essential(bot))
         server = Server(front, bot.meters.connection)
-        serving = asyncio.create_task(server.serve(sockets=[listening]))
+        serving = supervisor.start("server", server.serve(sockets=[listening]))
         stack.push_async_callback(_stopped, server, serving)
         if shared is not None and group is not None:
             second = Server(front, bot.meters.connection)
-            sharing = asyncio.create_task(shared.serve(second, bot.pbft or bot.member))
+            sharing = supervisor.start(
+                "shared server", shared.serve(second, bot.pbft or bot.member)
+            )
             stack.push_async_callback(_stopped, second, sharing)
         stack.callback(end_requests)
-        dashboard = await _dashboard(stack, bot, ground or Ground()) if settings.dashboard else None
+        dashboard = await _dashboard(stack, bot, ground) if settings.dashboard else None
         url, address = url_of(listening), address_in(settings.data_dir)
         write_private(address, f"{url}\n")
         stack.callback(address.unlink, missing_ok=True)
-        kill = partial(_kill, bot, server, keeping, offering, *of_group)
-        yield Running(bot, url, (following, serving, offering, *of_group), kill, dashboard)
+        yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard)
 
 
 async def _dashboard(stack: AsyncExitStack, bot: Bot, ground: Ground) -> str:
@@ -114,44 +112,65 @@ async def _dashboard(stack: AsyncExitStack, bot: Bot, ground: Ground) -> str:
     parts = page.Parts(
         bot.calls, messaging.feed, bot.sessions, settings.pages, messaging, bot.group
     )
-    serving = service.serving(settings, parts, bot.meters.connection, ground.dashboard)
+    serving = service.serving(
+        settings, parts, bot.meters.connection, bot.supervisor, ground.dashboard
+    )
     return await stack.enter_async_context(serving)
 
 
-def _as_member(bot: Bot) -> Iterator[Coroutine[None, None, None]]:
+def _follow(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
+    """Follow the log and keep snapshots. The last one is saved at the end, unless the returned event is set."""
+
+    async def end() -> None:
+        await bot.shell.stop()
+        await asyncio.wait({following})
+        await bot.supervisor.stop("snapshots")
+        if not killed.is_set():
+            await attempt("snapshots", snapshots, snapshots.save)
+
+    following = bot.supervisor.start("log", bot.shell.run(bot.state.applied))
+    snapshots, killed = Snapshots(bot.ledger, lambda: bot.state, bot.snapshot), asyncio.Event()
+    bot.supervisor.keep("snapshots", snapshots)
+    stack.push_async_callback(end)
+    return killed
+
+
+def _essential(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:
+    yield "ledger", _watch_ledger(bot)
     if bot.pbft is not None:
-        yield bot.pbft.run(bot.claim)
+        yield "member", bot.pbft.run(bot.claim)
     if bot.member is not None:
-        yield bot.member.run(bot.replica, bot.prepare)
-        yield policy.keep(bot.member, bot.replica, bot.settings.policy)
+        yield "member", bot.member.run(bot.replica, bot.prepare)
+        yield "policy", policy.keep(bot.member, bot.replica, bot.settings.policy)
     if bot.sessions.gossip is not None:
-        yield bot.sessions.gossip.run()
+        yield "gossip", bot.sessions.gossip.run()
+    acts = bot.duty is not Duty.DECIDE
+    yield "offers", bot.staffing.run(lambda: acts and bot.shell.leading)
 
 
-def _started(stack: AsyncExitStack, work: Coroutine[None, None, None]) -> Task:
+async def _watch_ledger(bot: Bot) -> None:
+    """Raises Stopped, also while nothing is written."""
+    while True:
+        await asyncio.sleep(LEDGER_INTERVAL)
+        await asyncio.to_thread(bot.ledger.check)
+
+
+def _started(stack: AsyncExitStack, bot: Bot, name: str, work: Coroutine[None, None, None]) -> Task:
     async def end() -> None:
         task.cancel()
         await asyncio.gather(task, return_exceptions=True)
 
-    task = asyncio.create_task(work)
+    task = bot.supervisor.start(name, work)
     stack.push_async_callback(end)
     return task
 
 
-def _kill(bot: Bot, server: Server, *tasks: Task) -> None:
+def _kill(bot: Bot, server: Server, killed: asyncio.Event, *tasks: Task) -> None:
     bot.shell.halt()
     server.force_exit = True
+    killed.set()
     for task in tasks:
         task.cancel()
-
-
-async def _ended(bot: Bot, following: Task, ending: asyncio.Event, keeping: Task) -> None:
-    await bot.shell.stop()
-    await asyncio.wait({following})
-    ending.set()
-    await asyncio.wait({keeping})
-    if not following.cancelled() and following.exception() is not None:
-        log.error("stopped by an error", error=repr(following.exception()))
 
 
 async def _stopped(server: Server, serving: Task) -> None:

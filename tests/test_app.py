@@ -3,14 +3,21 @@
 import asyncio
 from pathlib import Path
 
+import httpx
 import pytest
 
+from bot.app import Bot
 from bot.cluster import snapshots
+from bot.cluster.history import Snapshot
 from bot.cluster.reader import LedgerReader
+from bot.config.clock import wall_clock
+from bot.errors import Outage
+from bot.lab.sandbox import acts
 from bot.orchestrator.recovery import recover
 from bot.state.evolve import FOLD_VERSION
+from bot.state.model import State
 from bot.state.snapshot import state_hash
-from tests.cli.living import lived_in, sandbox, settled
+from tests.cli.living import WAZAA, lived_in, sandbox, settled
 from tests.sandbox.conftest import anyio_backend as anyio_backend
 from tests.sandbox.conftest import conformance as conformance
 from tests.sandbox.conftest import observer as observer
@@ -34,3 +41,57 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
 
     assert kept.index >= 3
     assert state_hash(folded) == state_hash(replica.bot.state)
+
+
+@pytest.mark.long
+async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    real, failed, mended = Bot.snapshot, list[State](), list[bool]()
+
+    def snapshot(bot: Bot, state: State) -> Snapshot | None:
+        if mended:
+            return real(bot, state)
+        failed.append(state)
+        raise MemoryError
+
+    monkeypatch.setattr(snapshots, "EVERY", 1)
+    monkeypatch.setattr(snapshots, "PAUSE", 0.01)
+    monkeypatch.setattr("bot.supervisor.PAUSE", 0.01)
+    monkeypatch.setattr(Bot, "snapshot", snapshot)
+    async with (
+        sandbox(tmp_path) as life,
+        lived_in(life) as replica,
+        httpx.AsyncClient(base_url=replica.url, trust_env=False) as web,
+    ):
+        while len(failed) < 2:
+            assert not replica.ended
+            await asyncio.sleep(0.01)
+        answer = await web.get("/readyz")
+        assert answer.status_code == 200
+        assert answer.json()["checks"]["tasks"]["detail"].endswith("restarted: snapshots")
+        mended.append(True)
+        while (await web.get("/readyz")).json()["checks"]["tasks"]["detail"] != "all run":
+            assert not replica.ended
+            await asyncio.sleep(0.01)
+        assert replica.bot.ledger.latest_snapshot(FOLD_VERSION) is not None
+
+
+async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
+    tmp_path: Path,
+) -> None:
+    async with (
+        sandbox(tmp_path) as life,
+        lived_in(life) as replica,
+        httpx.AsyncClient(base_url=replica.url, trust_env=False) as web,
+    ):
+        await settled(life, replica)
+        life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
+        (hook,) = life.world.due_webhooks(wall_clock())
+        life.settings().ledger.unlink()
+        answer = await web.post("/webhooks", content=hook.body, headers=dict(hook.headers))
+        assert answer.status_code == 503
+        with pytest.raises(Outage, match="was deleted or replaced while ecos ran"):
+            await replica.broken()
+        ready = await web.get("/readyz")
+        assert (ready.status_code, ready.json()["checks"]["tasks"]["ok"]) == (503, False)

@@ -85,8 +85,11 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
     except (Outage, OSError) as error:
         if not started:
             raise
-        if isinstance(error.__cause__, Misconfigured):  # a restart does not help
-            raise error.__cause__ from None
+        cause = error.__cause__
+        while isinstance(cause, Outage):
+            cause = cause.__cause__
+        if isinstance(cause, Misconfigured):  # a restart does not help
+            raise cause from None
         raise BrokenInvariant(f"the bot stopped: {error}") from error
 
 

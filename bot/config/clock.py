@@ -7,3 +7,8 @@ from bot.vocabulary import Instant
 
 def wall_clock() -> Instant:
     return Instant(time.time_ns() // 1_000_000)
+
+
+def steady_clock() -> int:
+    """Milliseconds of a clock that nobody can set."""
+    return time.monotonic_ns() // 1_000_000

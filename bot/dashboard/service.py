@@ -15,13 +15,18 @@ from bot.dashboard.sign_in import Provider
 from bot.dashboard.web import Dashboard
 from bot.group.local import Shared
 from bot.group.service import GroupService
+from bot.supervisor import Supervisor
 from bot.webhooks.connection import Limits, usual_limits
 from bot.webhooks.server import Server, listen, url_of
 
 
 @asynccontextmanager
 async def serving(
-    settings: Settings, parts: Parts, count: Callable[[str], None], shared: socket | None = None
+    settings: Settings,
+    parts: Parts,
+    count: Callable[[str], None],
+    supervisor: Supervisor,
+    shared: socket | None = None,
 ) -> AsyncIterator[str]:
     """Yields its address. ``count`` gets the reason of each refused connection. Raises Misconfigured."""
     own, api = settings.dashboard, settings.github_api_url
@@ -32,10 +37,11 @@ async def serving(
     share = usual_limits().connections  # webhooks must still find files to open
     server = Server(dashboard, count, Limits(replace(share, in_all=share.in_all // 4)))
     with shared.dup() if shared else listen(own.host, own.port, f"{HOST}, {PORT}") as listening:
-        answering = asyncio.create_task(
+        answering = supervisor.start(
+            "dashboard",
             Shared(listening, "").serve(server, parts.group.member)
             if shared and isinstance(parts.group, GroupService)
-            else server.serve(sockets=[listening])
+            else server.serve(sockets=[listening]),
         )
         try:
             yield own.url or url_of(listening).replace("//0.0.0.0", "//127.0.0.1")

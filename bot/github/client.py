@@ -8,8 +8,8 @@ message of an exception is never quoted: it may contain a header.
 import asyncio
 import json
 import ssl
-from collections.abc import AsyncGenerator, Mapping
-from contextlib import AsyncExitStack, asynccontextmanager
+from collections.abc import AsyncGenerator, Callable, Mapping
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Any, Self, TypeGuard
@@ -19,7 +19,7 @@ from githubkit.auth import UnauthAuthStrategy
 from githubkit.core import GitHubCore
 from githubkit.exception import RequestError
 
-from bot.github.app_auth import AppAuth, Token, out_of_reach, suspended
+from bot.github.app_auth import ANONYMOUS, AppAuth, Token, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
 from bot.github.veto import SENDING, Vetoed, watch
@@ -93,7 +93,7 @@ class GithubkitClient:
     """GitHub over HTTP. Open it once for the whole process: ``async with client``.
 
     ``auth``: the App, or a token that somebody gave, which then serves for every call. ``timeout`` (seconds) limits one
-    :meth:`send` as a whole, including the request for a token.
+    :meth:`send` as a whole, including the request for a token. ``dated`` gets the ``Date`` header of each answer.
     """
 
     def __init__(
@@ -109,6 +109,7 @@ class GithubkitClient:
         self._auth = auth
         self._timeout = timeout
         self._user_agent = user_agent
+        self.dated: Callable[[str | None], None] = lambda _: None
         self._etags = Etags()
         self._large = asyncio.Lock()
         self._kit: _Kit | None = None
@@ -149,6 +150,13 @@ class GithubkitClient:
                 return await self._as_whom(call, progress)
         except TimeoutError:
             return NoAnswer(f"no answer within {self._timeout:g} s", sent=progress.sent)
+
+    async def ask_date(self) -> None:
+        """Make a request only for the ``Date`` of its answer. It needs no token, and no rate limit counts it."""
+        progress = _Progress(asyncio.timeout(self._timeout))
+        with suppress(TimeoutError):
+            async with progress.timeout:
+                await self._follow(Call(None, "GET", "/rate_limit"), ANONYMOUS, progress)
 
     async def _as_whom(self, call: Call, progress: _Progress) -> Outcome:
         auth = self._auth
@@ -252,6 +260,7 @@ class GithubkitClient:
     async def _read(self, response: httpx.Response, progress: _Progress) -> _Raw:
         """Read the whole body, or none of it if it is longer than any answer that ecos asks for."""
         headers = {name.lower(): value for name, value in response.headers.items()}
+        self.dated(headers.get("date"))
         content, large = bytearray(), False
         async with AsyncExitStack() as stack:
             stack.push_async_callback(response.aclose)

@@ -78,7 +78,8 @@ async def found(
     founder = new_replica()
     try:
         first = folder.fill(seats, founder, history.tip().index + len(tokens) + 2, etcd)
-        history.write(opening(history, first, str(uuid.uuid4()), wall_clock(), tokens))
+        at = history.head().recorded_at or wall_clock()  # GitHub is not asked for the time here
+        history.write(opening(history, first, str(uuid.uuid4()), at, tokens))
         if address := read_group_file(folder.file(seats[0].name)).etcd:
             await upload(history, address)
         assign(history, first.group, seats[0].name, founder)

@@ -1,11 +1,11 @@
 """Connects the parts of messaging in a running bot. If one fails it is started again; webhooks go on meanwhile."""
 
 import asyncio
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any
 
 import structlog
 from prometheus_client.core import GaugeMetricFamily, Metric
@@ -14,7 +14,6 @@ from prometheus_client.registry import Collector
 from bot.cluster.history import Reading
 from bot.cluster.peers import GroupView
 from bot.cluster.port import Log
-from bot.config.clock import wall_clock
 from bot.config.folder import events_in
 from bot.config.messaging import QUEUES
 from bot.errors import Outage
@@ -35,17 +34,8 @@ from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant, TokenChanged
 from bot.record.payload import Payload
 from bot.state.model import State
-from bot.tasks import cancel
-
-PAUSE = 1.0
-"""Seconds before a part that failed is started again."""
-
-
-class Part(Protocol):
-    fault: str | None
-    """Why it does not work. It clears this itself."""
-
-    async def run(self) -> None: ...
+from bot.supervisor import Part, Supervisor
+from bot.vocabulary import Instant
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +44,8 @@ class Basis:
 
     history: Reading
     log: Log
+    now: Callable[[], Instant]
+    supervisor: Supervisor
 
 
 class Messaging(Collector):
@@ -66,13 +58,14 @@ class Messaging(Collector):
         self.group = group = Group(self.feed.news)
         self.tokens = Tokens(basis.history, basis.log, group)
         self.dispatchers = {
-            one: Dispatcher(Queue(bus, one, wall_clock, terms), group) for one in QUEUES
+            one: Dispatcher(Queue(bus, one, basis.now, terms), group) for one in QUEUES
         }
         self.board = Board(self.dispatchers, group)
         self.unpublish = group.at_leader("topics.delete", str, Nothing, self._unpublish)
         self.fault: str | None = None
         self._shared = not isinstance(bus, SqliteBus)
-        self._parts: dict[str, tuple[Part, asyncio.Task[None]]] = {}
+        self._supervisor = basis.supervisor
+        self._parts: dict[str, Part] = {}
         self._published: set[Grant] = set()
         self._arranging = asyncio.Lock()
 
@@ -162,7 +155,7 @@ class Messaging(Collector):
         """For ``ecos doctor``, as JSON."""
         return {
             "bus": "Redis" if self._shared else "SQLite",
-            "faults": {name: part.fault for name, (part, _) in self._parts.items() if part.fault},
+            "faults": {name: part.fault for name, part in self._parts.items() if part.fault},
             "jobs": {
                 name: {state: sum(job.state is state for job in one.listed) for state in JobState}
                 for name, one in self.dispatchers.items()
@@ -181,21 +174,8 @@ class Messaging(Collector):
         )
 
     def _start(self, name: str, part: Part) -> None:
-        self._parts[name] = part, asyncio.create_task(_keep_running(name, part))
+        self._parts[name] = part
+        self._supervisor.keep(name, part)
 
     async def _stop(self, *names: str) -> None:
-        tasks = [self._parts.pop(name)[1] for name in names if name in self._parts]
-        await cancel(*tasks, again=PAUSE)  # a worker needs time to report that its job has stopped
-
-
-async def _keep_running(name: str, part: Part) -> None:
-    while True:
-        try:
-            await part.run()
-        except Exception as error:  # noqa: BLE001 it works on copies: even a bug here must not stop the replica
-            bug = not isinstance(error, Outage)
-            fault = f"a bug in ecos: {type(error).__name__}, see its log" if bug else str(error)
-            if fault != part.fault:
-                structlog.get_logger().warning(f"{name}: {fault}", exc_info=bug)
-            part.fault = fault
-        await asyncio.sleep(PAUSE)
+        await self._supervisor.stop(*[name for name in names if self._parts.pop(name, None)])

@@ -66,7 +66,7 @@ class _Watch:
 
 class Context:
     """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, or when its clock was
-    set back after that. ``inbounds``: what each waiting cause received; ``leaving``: those of them after which texts
+    corrected after that. ``inbounds``: what each waiting cause received; ``leaving``: those of them after which texts
     may be erased. ``surveyed``: whether GitHub has said where the App is installed since the start. ``upgrading``: see
     ``earlier_entries.py``. ``shut_out`` is
     called with an installation that gives no token, ``clock_set_back`` when all waits must start again. ``broken`` is
@@ -95,6 +95,7 @@ class Context:
         self.broken: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.scheduler = Scheduler(lambda: self.now, self.broke)
         self._ports = ports
+        self._machine = ports.machine or ports.now
         self._pacer = pacer
         self._latest = Instant(0)
         self._reader = ThreadPoolExecutor(1, thread_name_prefix="reader")
@@ -243,7 +244,7 @@ class Context:
         if self.stopping:
             await self.scheduler.for_ever()
         if call.writes:
-            call = replace(call, veto=partial(self._lapsed, self._ports.now()))
+            call = replace(call, veto=partial(self._lapsed, self._machine()))
             if (refusal := await self._unconfirmed()) is not None:
                 return NoAnswer(refusal, sent=False)
         outcome = await self._ports.github.send(call)
@@ -279,7 +280,7 @@ class Context:
         return None
 
     async def _lapsed(self, asked: Instant) -> str | None:
-        return None if 0 <= self._ports.now() - asked < CONFIRMED else await self._unconfirmed()
+        return None if 0 <= self._machine() - asked < CONFIRMED else await self._unconfirmed()
 
     async def _found(self, proposal: Proposal) -> Index:
         """The index of ``proposal`` in the log. A leader's entry is lost only with its lead or its disk."""

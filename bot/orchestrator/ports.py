@@ -34,6 +34,7 @@ class Ports:
     """``history``: what ``log`` committed, on this replica's disk. ``folded`` gets the states around each entry.
 
     ``session`` reads a session with its document, and may raise Outage. Without it, only the log has notes.
+    ``machine``: the machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept.
     """
 
     now: Callable[[], Instant]
@@ -45,3 +46,4 @@ class Ports:
     folded: Callable[[State, State, Payload | None], None] = lambda *_: None
     session: SessionReader | None = None
     library: Library = Library()
+    machine: Callable[[], Instant] | None = None

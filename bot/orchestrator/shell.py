@@ -99,6 +99,11 @@ class Shell:
         """Do what is due now, since the clock may have jumped."""
         self._context.scheduler.tick()
 
+    def clock_corrected(self) -> None:
+        """As after a start, holders of claims get time to show up: they could not reach a machine that slept."""
+        self._context.since = self._context.now
+        self.roused()
+
     async def answer(self, cause: str) -> tuple[Message, ...]:
         """The reply to the terminal's command ``cause``. Await it before the command is proposed."""
         future = self._answers.setdefault(cause, asyncio.get_running_loop().create_future())

@@ -169,10 +169,11 @@ async def an_answer_from_before_a_freeze_confirms_nothing(group: EtcdGroup) -> N
     def freeze_once(request: bytes) -> None:
         if request.count(b"request_range") == 1:
             answered.append(request)
-            group.now = Instant(2000 * int(PATIENT.fresh))
 
     relay.answering = freeze_once
-    await leader.confirm(fence)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("bot.cluster.etcd.election.time", lambda: 2 * PATIENT.fresh * bool(answered))
+        await leader.confirm(fence)
     assert len(answered) >= 2
 
 

@@ -195,3 +195,19 @@ async def test_a_log_that_cannot_be_read_stops_it_loudly(tmp_path: Path) -> None
     assert process.returncode == 2
     assert b"written by a newer ecos: start that version, or restore the backup" in err
     assert b"Traceback" not in err
+
+
+@pytest.mark.long
+async def test_an_idle_bot_whose_ledger_is_deleted_ends_and_does_not_begin_anew(
+    tmp_path: Path,
+) -> None:
+    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    async with serving(given) as served:
+        (tmp_path / "data" / "ledger.sqlite").unlink()
+        assert await served.ends() == 2
+    code, _, err = await ecos(given, "serve")
+
+    assert code == 2
+    assert "ledger.sqlite.rescued: rename that to ledger.sqlite" in err
+    assert err.strip() in served.err
+    assert "Traceback" not in served.err

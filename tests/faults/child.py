@@ -180,8 +180,9 @@ class Orders:
 async def _running(real: Real, settings: Settings, **more: object) -> AsyncIterator[Running]:
     async with real(settings, TEMPO, **more) as run:
         orders = Orders(run.bot)
-        tasks = [*map(asyncio.create_task, (orders._obey(), orders._report()))]
-        yield replace(run, tasks=(*run.tasks, *tasks))
+        run.bot.supervisor.start("orders", orders._obey())
+        run.bot.supervisor.start("reports", orders._report())
+        yield run
 
 
 def _start(arguments: list[str]) -> int:

@@ -34,7 +34,7 @@ class NoRights:
 @pytest.mark.long
 async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: Path) -> None:
     passed = [0]
-    ground = Ground(lambda: Instant(wall_clock() + passed[0]), github=NoRights)
+    ground = Ground(lambda: Instant(wall_clock() + passed[0]), github=NoRights, steady=None)
     async with parties(tmp_path, RESTARTING) as group:
         loop = replace(group.tempo.loop, first_retry=Duration(10), longest_retry=Duration(10))
         group.tempo = replace(group.tempo, loop=loop)

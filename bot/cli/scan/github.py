@@ -49,7 +49,7 @@ def token_for(host: str, environment: Mapping[str, str]) -> tuple[Token | None, 
 class ReadOnly:
     """Implements ``GitHub``, except that it raises Interrupted. ``source``: of the token; empty without one.
 
-    ``resume``: until when GitHub asked it to wait.
+    ``resume``: until when GitHub asked it to wait. ``date``: the header of its last answer.
     """
 
     def __init__(self, client: GitHub, api: str, source: str) -> None:
@@ -59,6 +59,7 @@ class ReadOnly:
         self._host = urlsplit(api).netloc
         self._room = asyncio.Semaphore(AT_ONCE)
         self.resume = Instant(0)
+        self.date: str | None = None
         self._failure: Interrupted | None = None
 
     async def send(self, call: Call) -> Answer:
@@ -72,6 +73,7 @@ class ReadOnly:
             except Interrupted as failure:
                 self._failure = self._failure or failure
                 raise
+        self.date = answer.headers.get("date")
         # The limits are obeyed here, so the pacer of the decisions must not wait for them.
         headers = {name: one for name, one in answer.headers.items() if "ratelimit" not in name}
         return replace(answer, headers=headers)

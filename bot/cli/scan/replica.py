@@ -6,11 +6,12 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
 from bot.cli.scan.github import Interrupted, ReadOnly
+from bot.clock import CheckedClock
 from bot.cluster.collector import resting_collector
 from bot.cluster.ledger import Ledger
 from bot.cluster.private import write_private
 from bot.cluster.solo import Solo
-from bot.config.clock import wall_clock
+from bot.config.clock import steady_clock, wall_clock
 from bot.config.folder import (
     key_in,
     ledger_in,
@@ -111,11 +112,11 @@ async def scanning(
             raise Misconfigured(
                 f"{folder} has a scan of {state.app.host}: name another folder in ECOS_DATA_DIR"
             )
-        log = Solo(ledger, replica_id(folder), wall_clock)
+        clock = CheckedClock(wall_clock, steady_clock, lambda: ledger.head().recorded_at)
+        clock.hear(github.date)
+        log = Solo(ledger, replica_id(folder), clock)
         stack.push_async_callback(log.close)
-        ports = Ports(
-            wall_clock, ledger, log, _Ending(github, lambda: context), warn=lambda _: None
-        )
+        ports = Ports(clock, ledger, log, _Ending(github, lambda: context), warn=lambda _: None)
         context: Context = Context(ports, Pacer(UNPACED), "", LIMITS)
         context.resume(state, waiting_inbounds(ledger, state))
         around = GatherDependencies(

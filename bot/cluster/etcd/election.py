@@ -8,7 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from secrets import token_hex
-from time import monotonic
+from time import monotonic, time
 
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TXN, Gateway, LeaseGone
@@ -96,16 +96,16 @@ class Election:
     async def confirm(self, fence: Fence) -> None:
         """An answer may have waited in the socket while this process was frozen, so a late one does not count.
 
-        Both clocks are read, since the monotonic one stands still while the machine sleeps.
+        The machine's own clock is read too: the others stand still while it sleeps.
         """
         deadline = monotonic() + self._pace.patience
         read = transaction([self._keys.get(LEADER)])
         while fence == self.fence:
-            began, asked_at = monotonic(), self._now()
+            began, asked_at = monotonic(), time()
             (leader,) = self._keys.found(await self._gateway.call(TXN, read, deadline - began))
             if fence != self.fence or only(leader).revision != self._mirror.opened:
                 break
-            if max(monotonic() - began, (self._now() - asked_at) / 1000) <= self._pace.fresh:
+            if max(monotonic() - began, time() - asked_at) <= self._pace.fresh:
                 return
         raise NotCommitted(f"term {fence.term} does not lead any more")
 

@@ -103,7 +103,7 @@ class CrashableBot:
                 await asyncio.wait({self._rising})
                 await self.mind()
             run = self.run
-            await asyncio.wait(run.tasks, return_when=asyncio.FIRST_COMPLETED)
+            await run.bot.supervisor.wait()
             if self.up and run is self.run:
                 await run.broken()
                 return

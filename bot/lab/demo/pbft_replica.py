@@ -26,7 +26,9 @@ async def main(path: str, folder: str, api: str, clock: str, character: str) -> 
     assert isinstance(file, PbftFile)
     settings = Settings(APP_ID, "", (SECRET,), api, Path(folder), "127.0.0.1", 0, pbft=file)
     now = Clock.shared_in(Path(clock))
-    ground = Ground(now, agreement=Liar) if character == "lying" else Ground(now)
+    ground = Ground(now, steady=None)
+    if character == "lying":
+        ground = Ground(now, agreement=Liar, steady=None)
     async with running(settings, TEMPO, ground) as run:
         if isinstance(run.bot.agreement, Liar):
             run.bot.agreement.corrupt(run.bot)

@@ -193,7 +193,7 @@ async def theatre(
             crews=crews_at_hand(),
             research=stand_ins_at(box.url),
         )
-        ground = app.Ground(clock)
+        ground = app.Ground(clock, steady=None)
         if variant.dashboard:
             settings, ground = with_dashboard(stack, settings, ground, world.store, port)
         if sabotage is not None:

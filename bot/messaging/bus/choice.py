@@ -1,25 +1,30 @@
 """Opens the bus that the settings name."""
 
+from collections.abc import Callable
 from importlib.util import find_spec
 from pathlib import Path
 
+from bot.config.clock import wall_clock
 from bot.config.folder import bus_in
 from bot.errors import Misconfigured, Outage
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.sqlite import SqliteBus
+from bot.vocabulary import Instant
 
 
-async def open_bus(redis_url: str | None, folder: Path) -> Bus:
+async def open_bus(
+    redis_url: str | None, folder: Path, now: Callable[[], Instant] = wall_clock
+) -> Bus:
     """Raises Misconfigured for what waiting does not repair. A Redis that is down is reported when it is used."""
     if redis_url is None:
-        return SqliteBus(bus_in(folder))
+        return SqliteBus(bus_in(folder), now)
     if find_spec("redis") is None:
         raise Misconfigured(
             "ECOS_REDIS_URL is set, but the package redis is missing: install requirements/base.txt"
         )
     from bot.messaging.bus.redis import RedisBus  # noqa: PLC0415 the package is optional
 
-    bus = RedisBus(redis_url)
+    bus = RedisBus(redis_url, now)
     try:
         await bus.check()
     except Outage:

@@ -7,14 +7,16 @@ Even reads are scripts that may write: a replica refuses those, so ecos never re
 """
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from math import ceil
 from time import monotonic
 from typing import Any
 
+from bot.config.clock import wall_clock
 from bot.messaging.bus.port import BATCH, KEPT, MESSAGE_LIMIT, Delivery, Message
 from bot.messaging.bus.redis_nodes import Nodes
-from bot.vocabulary import Duration
+from bot.state.clock import CLOCKS_DIFFER
+from bot.vocabulary import Duration, Instant
 
 CONSUMER = "ecos"
 
@@ -72,7 +74,8 @@ return deliveries
 _TRIM = f"""{_EVEN_IF_FULL}{_FIELDS}
 if redis.call('EXISTS', KEYS[1]) == 0 then return end
 local now = redis.call('TIME')
-local time, number = math.max(0, now[1] * 1000 + math.floor(now[2] / 1000) - ARGV[1]), 0
+now = now[1] * 1000 + math.floor(now[2] / 1000)
+local time, number = math.max(0, math.min(now, tonumber(ARGV[2])) - ARGV[1]), 0
 local function keep(id, offset)
   local t, n = id:match('(%d+)-(%d+)')
   t, n = tonumber(t), n + offset
@@ -96,7 +99,8 @@ return 1
 class RedisBus:
     """See ``Bus`` for what the methods promise. It connects at its first use, and again after a failure."""
 
-    def __init__(self, url: str) -> None:
+    def __init__(self, url: str, now: Callable[[], Instant] = wall_clock) -> None:
+        self._now = now
         self._nodes = Nodes(url)
 
     async def check(self) -> str:
@@ -131,7 +135,8 @@ class RedisBus:
             await self._nodes.run([topic], ("XACK", topic, group, *positions))
 
     async def trim(self, topic: str, kept: Duration = KEPT) -> None:
-        await self._script(_TRIM, [topic], kept)
+        """By the earlier of two clocks: that of Redis may have jumped ahead."""
+        await self._script(_TRIM, [topic], kept, self._now() + CLOCKS_DIFFER)
 
     async def delete(self, topic: str) -> None:
         keys = _topic_keys(topic)

@@ -1,7 +1,7 @@
 """The bus in a SQLite file, which the processes of one machine share, or in the memory of this process."""
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from pathlib import Path
 from time import monotonic
@@ -54,7 +54,8 @@ def unread_in(path: Path, now: Instant) -> dict[str, Duration]:
 class SqliteBus:
     """See ``Bus`` for what the methods promise. Without a ``path`` it is in this process alone."""
 
-    def __init__(self, path: Path | None = None) -> None:
+    def __init__(self, path: Path | None = None, now: Callable[[], Instant] = wall_clock) -> None:
+        self._now = now
         self._db = Database(path, _SCHEMA)
         self._shared = path is not None
         self._published = Bell()
@@ -72,7 +73,7 @@ class SqliteBus:
         with self._db.transaction():
             if await self.last(topic) != after:
                 return False
-            now = wall_clock()
+            now = self._now()
             for one in messages:
                 self._db.run("INSERT INTO messages VALUES (NULL, ?, ?, ?)", topic, now, one.body)
             self._db.run("REPLACE INTO topics VALUES (?, ?)", topic, messages[-1].id)
@@ -99,7 +100,7 @@ class SqliteBus:
             self._db.run(_CONFIRM, int(deliveries[-1].position), topic, group)
 
     async def trim(self, topic: str, kept: Duration = KEPT) -> None:
-        self._db.run(_TRIM, topic, wall_clock() - kept)
+        self._db.run(_TRIM, topic, self._now() - kept)
 
     async def delete(self, topic: str) -> None:
         with self._db.transaction():

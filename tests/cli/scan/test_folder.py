@@ -5,7 +5,10 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.cluster.reader import LedgerReader
+from bot.config.clock import wall_clock
 from bot.errors import Outage
+from bot.vocabulary import DAY, Instant
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import Hub
 
@@ -39,6 +42,17 @@ def test_a_folder_that_git_tracks_is_refused(run: Shell, hub: Hub, named: str) -
     for command in (("scan", "octo/lib"), ("status",), ("ready",), ("brief",), ("serve",)):
         assert "git tracks" in complaint(run(*command, ECOS_DATA_DIR=named), 2), command
     assert hub.requests == []
+
+
+def test_a_clock_that_is_ahead_does_not_date_the_log(
+    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.cli.scan.replica.wall_clock", lambda: wall_clock() + 365 * DAY)
+
+    run.scan("octo/lib")
+
+    with LedgerReader(Path(".ecos/ledger.sqlite")) as history:
+        assert history.at(Instant(wall_clock() + DAY)) == history.head().index
 
 
 def test_the_folder_of_an_app_is_refused(folder: Path, run: Shell, hub: Hub) -> None:

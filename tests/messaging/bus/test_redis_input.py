@@ -11,6 +11,7 @@ import pytest
 from bot.errors import Misconfigured, Outage
 from bot.messaging.bus.port import MESSAGE_LIMIT
 from bot.messaging.bus.redis import RedisBus
+from bot.vocabulary import Instant
 from tests.messaging.bus.numbered import (
     NOTHING_KEPT,
     TOPIC,
@@ -95,6 +96,16 @@ async def test_trimming_respects_the_groups_of_others(
     await bus.trim(TOPIC, NOTHING_KEPT)
 
     assert await take(bus) == [2, 3, 4]
+
+
+async def test_a_redis_whose_clock_is_ahead_trims_nothing_early(redis_server: RedisServer) -> None:
+    """For ecos it is 1970, so by its clock no message is old."""
+    bus = RedisBus(f"{redis_server.url}?socket_timeout=3600", lambda: Instant(0))
+    await fill(bus, 2)
+    await bus.trim(TOPIC, NOTHING_KEPT)
+    await bus.close()
+
+    assert redis_server.call("XLEN", TOPIC) == 2
 
 
 async def test_a_key_of_another_type_is_named_and_kept(

@@ -1,0 +1,131 @@
+"""The checked clock: which jumps count, and what a bot with a wrong clock keeps."""
+
+import asyncio
+from dataclasses import dataclass, field
+from email.utils import formatdate
+
+import pytest
+
+from bot import clock as checked
+from bot.clock import CheckedClock
+from bot.vocabulary import DAY, HOUR, Instant
+
+NOW, WEEK, YEAR = 1_800_000_000_000, 7 * DAY, 365 * DAY
+
+
+@dataclass
+class Machine:
+    """``wall``: what its clock shows; ``logged``: the time of the last entry."""
+
+    wall: int = NOW
+    logged: int | None = NOW
+    steady: int = 5
+    corrections: list[int] = field(default_factory=list)
+
+    def start(self, *dates: int) -> CheckedClock:
+        clock = CheckedClock(
+            lambda: Instant(self.wall),
+            lambda: self.steady,
+            lambda: None if self.logged is None else Instant(self.logged),
+        )
+        clock.corrected = lambda: self.corrections.append(clock())
+        for one in dates:
+            clock.hear(date(one))
+        return clock
+
+    def run(self, milliseconds: int) -> None:
+        self.wall += milliseconds
+        self.steady += milliseconds
+
+
+def date(at: int) -> str:
+    return formatdate(at / 1000, usegmt=True)
+
+
+@pytest.mark.parametrize("jump", [YEAR, 60_000, -YEAR])
+def test_a_jump_that_github_does_not_confirm_is_ignored(jump: int) -> None:
+    clock = (machine := Machine()).start(NOW)
+    machine.wall += jump
+    machine.run(HOUR)
+    assert (clock(), clock.ahead) == (NOW + HOUR, jump)
+    clock.hear(date(NOW + HOUR - 2_000))
+    assert clock.report() == {"now": NOW + HOUR, "ahead": jump, "refuted": True}
+    machine.wall -= jump
+    assert (clock(), clock.ahead, machine.corrections) == (NOW + HOUR, 0, [])
+
+
+def test_a_week_of_sleep_counts_when_github_confirms_it() -> None:
+    clock = (machine := Machine()).start(NOW)
+    machine.wall += WEEK
+    clock.hear(date(NOW))  # it waited in the socket
+    assert clock() == NOW
+    clock.hear(date(NOW + WEEK))
+    assert (clock(), machine.corrections) == (NOW + WEEK, [NOW + WEEK])
+
+
+def test_a_machine_with_a_wrong_clock_that_slept_gets_the_time_of_github() -> None:
+    clock = (machine := Machine(NOW + YEAR)).start(NOW)
+    machine.wall += WEEK
+    clock.hear(date(NOW + WEEK))
+    assert clock() == NOW + WEEK
+
+
+@pytest.mark.parametrize(
+    "told", [date(NOW + YEAR), date(NOW - YEAR), None, "", "soon", "1 Jan 99999 00:00:00 GMT"]
+)
+def test_a_date_alone_moves_nothing(told: str | None) -> None:
+    clock = Machine().start(NOW)
+    clock.hear(told)
+    assert (clock(), clock.ahead) == (NOW, 0)
+
+
+def test_small_steps_are_followed_but_do_not_add_up_unchecked() -> None:
+    clock = (machine := Machine()).start(NOW)
+    machine.wall += 20_000
+    assert clock() == NOW + 20_000
+    machine.wall += 20_000
+    assert clock() == NOW
+
+
+@pytest.mark.parametrize(
+    ("wall", "logged", "before", "after"),
+    [
+        pytest.param(NOW, NOW - WEEK, NOW - WEEK, NOW, id="stopped for a week"),
+        pytest.param(NOW + YEAR, NOW - WEEK, NOW - WEEK, NOW, id="clock ahead"),
+        pytest.param(NOW + YEAR, None, NOW + YEAR, NOW, id="clock ahead, no log"),
+        pytest.param(NOW, NOW + YEAR, NOW, NOW, id="log ahead"),
+        pytest.param(NOW + YEAR, NOW + YEAR, NOW + YEAR, NOW, id="both ahead"),
+        pytest.param(NOW - YEAR, NOW - WEEK, NOW - YEAR, NOW - WEEK, id="clock behind"),
+    ],
+)
+def test_the_time_at_a_start_before_and_after_github_answers(
+    wall: int, logged: int | None, before: int, after: int
+) -> None:
+    clock = Machine(wall, logged).start()
+    assert clock() == before
+    clock.hear(date(NOW))
+    assert clock() == after
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize("logged", [NOW - WEEK, None])
+async def test_without_github_a_member_counts_on_from_what_it_copies_and_keeps_asking(
+    monkeypatch: pytest.MonkeyPatch, logged: int | None
+) -> None:
+    monkeypatch.setattr(checked, "INTERVAL", 0)
+    clock, seen = (machine := Machine(NOW + YEAR, logged)).start(), []
+    machine.logged = NOW - DAY
+
+    async def ask() -> None:
+        seen.append(clock())
+        machine.logged = NOW - HOUR
+        if len(seen) == 8:
+            clock.hear(date(NOW))
+
+    clock.ask = ask
+    running = asyncio.create_task(clock.run())
+    while len(seen) < 8:
+        assert not running.done()
+        await asyncio.sleep(0)
+    running.cancel()
+    assert (seen, clock()) == ([NOW - DAY, *[NOW - HOUR] * 7], NOW)

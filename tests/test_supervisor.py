@@ -1,0 +1,58 @@
+"""The supervisor alone. ``test_app.py`` shows it in a whole bot."""
+
+import asyncio
+from dataclasses import dataclass, field
+
+import pytest
+from structlog.testing import capture_logs
+
+from bot import supervisor as supervising
+from bot.errors import Outage
+from bot.supervisor import Supervisor
+
+pytestmark = pytest.mark.anyio
+
+
+@dataclass
+class Flaky:
+    errors: list[Exception]
+    fault: str | None = None
+    works: asyncio.Event = field(default_factory=asyncio.Event)
+
+    async def run(self) -> None:
+        if self.errors:
+            raise self.errors.pop(0)
+        self.fault = None
+        self.works.set()
+        await asyncio.Event().wait()
+
+
+async def test_a_part_is_restarted_ever_later_after_a_bug_and_each_fault_is_logged_once(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    supervisor, sleep, seen = Supervisor(), asyncio.sleep, []
+    part = Flaky([KeyError("a text"), KeyError(), KeyError(), Outage("Redis is down")])
+
+    async def pause(seconds: float) -> None:
+        seen.append((seconds, supervisor.faults["part"]))
+        await sleep(0)
+
+    with monkeypatch.context() as patch, capture_logs() as logged:
+        patch.setattr(supervising.asyncio, "sleep", pause)
+        supervisor.keep("part", part)
+        await part.works.wait()
+    bug = "a bug in ecos: KeyError, see its log"
+    assert seen == [(1, bug), (2, bug), (4, bug), (1, "Redis is down")]
+    assert [one["event"] for one in logged] == [f"part: {bug}", "part: Redis is down"]
+    assert supervisor.report() == {"tasks": ["part"], "ended": [], "faults": {}}
+    await supervisor.stop("part")
+    assert supervisor.report()["tasks"] == []
+
+
+async def test_the_error_of_an_essential_task_is_logged_and_raised() -> None:
+    supervisor = Supervisor()
+    with capture_logs() as logged:
+        supervisor.start("server", Flaky([KeyError("x")]).run())
+        with pytest.raises(KeyError):
+            await supervisor.broken()
+    assert (supervisor.ended, logged[0]["task"]) == (["server"], "server")
