@@ -18,6 +18,7 @@ from bot.cli.checkup.group import first_start, group
 from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
 from bot.cli.checkup.registration import Ask, Registered, registered
+from bot.cli.checkup.runtime import runtime
 from bot.cli.formatting import counted, show
 from bot.cli.loopback import speak
 from bot.cli.opened import is_scanned, opened_ledger, pbft_member
@@ -113,6 +114,7 @@ def _findings(
         yield wrong("ledger", str(error))
     yield from files(environment)
     yield from replica
+    yield from runtime(environment)
     yield from _github(environment, ask, state, keyless) if running else before_start(environment)
     if keyless:
         there = "deliveries, webhook, installations, policy and crews"

@@ -1,0 +1,67 @@
+"""What ``ecos doctor`` says about the bot's background tasks, its time, and a ledger that was lost under it."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from typing import Any
+
+from bot.cli.checkup.finding import Finding, warn, wrong
+from bot.cli.opened import opened_ledger
+from bot.cli.service import told_by_the_bot
+from bot.cluster.file_guard import LedgerLost, refuse_lost
+from bot.cluster.history import Reading
+from bot.config.clock import wall_clock
+from bot.config.folder import ledger_to_read
+from bot.config.programs import refuse_tracked
+from bot.config.settings import data_dir
+from bot.errors import Misconfigured, Outage
+from bot.orchestrator.log_text import when
+from bot.state.clock import CLOCKS_DIFFER, is_ahead
+from bot.vocabulary import Instant
+
+
+def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Only problems. That all tasks run is one of the bot's own checks, which have their lines."""
+    told = told_by_the_bot(environment)
+    yield from tasks(told)
+    yield from clock(told)
+    with suppress(Misconfigured, Outage):  # the check of the ledger says why it cannot be read
+        refuse_tracked(data_dir(environment))
+        try:
+            refuse_lost(ledger_to_read(data_dir(environment)))
+        except LedgerLost as lost:
+            yield wrong("ledger", str(lost))
+        with opened_ledger(environment) as history:
+            yield from future(history, told.get("clock", {}).get("now") or wall_clock())
+
+
+def tasks(told: Mapping[str, Any]) -> Iterator[Finding]:
+    """Without the parts of messaging, which have lines of their own."""
+    named = told.get("messaging", {}).get("faults", {})
+    for name, fault in told.get("background", {}).get("faults", {}).items():
+        if name not in named:
+            yield wrong(f"task {name}", f"{fault}; ecos keeps restarting it")
+
+
+def clock(told: Mapping[str, Any]) -> Iterator[Finding]:
+    report = told.get("clock")
+    if not report or not report["ahead"]:
+        return
+    machine, own = when(report["now"] + report["ahead"]), when(report["now"])
+    said = f"the machine's clock says {machine}, and ecos goes by {own}"
+    if report["refuted"]:
+        yield wrong("time", f"{said}, since GitHub disagrees: set the machine's clock")
+    else:
+        yield warn("time", f"{said} until GitHub confirms it: check the clock and the network")
+
+
+def future(history: Reading, now: Instant) -> Iterator[Finding]:
+    last = history.head().recorded_at
+    if last is None or not is_ahead(last, now):
+        return
+    first = history.at(Instant(now + CLOCKS_DIFFER)) + 1
+    yield warn(
+        "log",
+        f"from entry {first} on it is dated in the future, up to {when(last)}. If it is not {when(now)} now, set "
+        "this machine's clock. Else a clock was ahead, and may have closed or deleted sessions: restore a backup "
+        "from before that entry, or go on, and new entries get that date until it has come",
+    )

@@ -1,0 +1,75 @@
+"""What ``ecos doctor`` says about background tasks, the bot's time, and a lost ledger."""
+
+import asyncio
+from contextlib import closing
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.cli.checkup.runtime import clock, runtime, tasks
+from bot.cluster import snapshots
+from bot.cluster.history import Change
+from bot.cluster.ledger import Ledger
+from bot.config.clock import wall_clock
+from bot.config.folder import ledger_in
+from bot.vocabulary import DAY, Index, Instant
+from tests.cli.living import sandbox
+from tests.cluster.test_ledger import fill, slots
+from tests.end_to_end.process import ecos
+from tests.end_to_end.test_wrong_clock import YEAR, Clock, bot
+from tests.sandbox.conftest import anyio_backend as anyio_backend
+
+
+def lines(folder: Path) -> list[str]:
+    return [str(one) for one in runtime({"ECOS_DATA_DIR": str(folder)})]
+
+
+def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) -> None:
+    assert lines(tmp_path) == []
+    with closing(Ledger(ledger_in(tmp_path))) as ledger:
+        fill(ledger, 1, 3)
+        assert lines(tmp_path) == []
+        ahead = [replace(one, stamped_at=Instant(wall_clock() + DAY)) for one in slots(4, 5)]
+        ledger.write(Change(slots=ahead, commit_to=Index(5)))
+    (line,) = lines(tmp_path)
+    assert line.startswith("warn   log: from entry 4 on it is dated in the future")
+    assert "restore a backup" in line
+
+
+def test_a_ledger_that_was_deleted_under_the_bot_is_named(tmp_path: Path) -> None:
+    with closing(Ledger(ledger_in(tmp_path))) as ledger:
+        ledger.path.unlink()
+    (line,) = lines(tmp_path)
+    assert line.startswith("wrong  ledger: ")
+    assert "ledger.sqlite.rescued: rename that" in line
+
+
+def test_a_clock_that_github_has_not_confirmed_is_a_warning() -> None:
+    (found,) = clock({"clock": {"now": 0, "ahead": DAY, "refuted": False}})
+    assert str(found).startswith("warn   time: the machine's clock says 1970-01-02 00:00")
+    assert "goes by 1970-01-01 00:00" in found.words
+
+
+def test_a_fault_of_messaging_is_not_named_twice() -> None:
+    down = {"events": "Redis is down"}
+    told = {"background": {"faults": down | {"snapshots": "full"}}, "messaging": {"faults": down}}
+    assert [one.about for one in tasks(told)] == ["task snapshots"]
+
+
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_doctor_names_the_wrong_clock_and_the_failing_task_of_a_running_bot(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(snapshots, "PAUSE", None)  # a bug
+    async with sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
+        while not run.bot.supervisor.faults:
+            assert not run.ended
+            await asyncio.sleep(0.01)
+        code, out, _ = await ecos(life.environment, "doctor")
+
+    assert code == 1
+    assert "wrong  task snapshots: a bug in ecos: TypeError" in out
+    assert "since GitHub disagrees: set the machine's clock" in out
+    assert "in the future" not in out
