@@ -166,7 +166,8 @@ def _labels(evidence: Evidence, findings: Findings) -> None:
         if place not in places:
             findings.too_many(1, f"nobody decided the label {label} on {evidence.spell(place)}")
     for (place, _), kept in wanted.items():
-        where, gone = evidence.spell(place), place in evidence.moves
+        where = evidence.spell(place)
+        gone = place in evidence.moves or (place, kept) in evidence.journal.unlabelled
         if kept and not evidence.journal.labels.get((place, kept)) and not gone:
             findings.missing(f"the label {kept} on {where} has a receipt and is off")
 

@@ -67,6 +67,7 @@ class Journal:
     ``related``: those that the App has added or removed.
     ``pinned``: the comment that is pinned on an item, whoever wrote or pinned it; ``pins``: what the App has pinned.
     ``relabelled``: the labels that the App has added or removed. ``removed``: comments and items that were deleted.
+    ``unlabelled``: the labels that somebody else removed after the App had added them.
     ``closed``: the items that the App has closed. ``assigned``: whom it has assigned or unassigned, and where.
     ``filed``: the issues that it has opened, each with the action in its marker.
     ``checks``: all texts that the App's checks had.
@@ -81,6 +82,7 @@ class Journal:
     native: set[Native] = field(default_factory=set)
     related: set[Native] = field(default_factory=set)
     relabelled: set[tuple[Place, str]] = field(default_factory=set)
+    unlabelled: set[tuple[Place, str]] = field(default_factory=set)
     pinned: dict[Place, int] = field(default_factory=dict)
     pins: set[int] = field(default_factory=set)
     removed: set[int | Place] = field(default_factory=set)
@@ -168,6 +170,9 @@ class Journal:
                     self.labels[place, name] = kind == "label-added"
                     if by_bot:
                         self.relabelled.add((place, name))
+                        self.unlabelled.discard((place, name))
+                    elif kind == "label-removed" and (place, name) in self.relabelled:
+                        self.unlabelled.add((place, name))
             case _:
                 pass
 
