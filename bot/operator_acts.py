@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from bot.errors import Outage, UserMistake
+from bot.errors import BrokenInvariant, Outage, UserMistake
 from bot.github.registration import ask, may_ask
 from bot.orchestrator import replies
 from bot.orchestrator.audience import Audience
@@ -14,6 +14,7 @@ from bot.orchestrator.ports import Ports
 from bot.orchestrator.quoted_input import with_typed
 from bot.record import codec
 from bot.record.inbound import OperatorSpoke
+from bot.record.leaving import ThreadLeft
 from bot.record.payload import Erased, ParkedChoice, Received, Unparked
 from bot.replica import Replica
 from bot.tasks import wait_for
@@ -32,7 +33,7 @@ class OperatorActs:
     report: Callable[[], Mapping[str, Any]]
 
     async def speak(self, act: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Carry out one request of the terminal: a command, a question, a parked cause, or an erasure."""
+        """Carry out one request of the terminal: a command, a question, a parked cause, an erasure, or leaving."""
         operator = str(act.get("operator", ""))
         match act:
             case {"words": [*words]} if all(isinstance(word, str) for word in words):
@@ -52,6 +53,10 @@ class OperatorActs:
             ):
                 erased = Erased(tuple(texts), f"{operator}: {why}")
                 await self.ports.log.append([codec.encode(erased, f"terminal:{uuid.uuid4()}")])
+                return {"done": True}
+            case {"leave": str(thread)}:
+                left = codec.encode(Received(_left(thread)), f"terminal:{uuid.uuid4()}")
+                await self.ports.log.append([left])
                 return {"done": True}
             case {"group": _}:
                 raise UserMistake("this ecos runs alone: `ecos group init` makes a group")
@@ -82,3 +87,10 @@ class OperatorActs:
         if waiting is None or waiting.parked is None:
             raise UserMistake(f"{cause} is not parked; `ecos parked` lists those that are")
         await self.ports.log.append([codec.encode(Unparked(cause, verdict, operator), cause)])
+
+
+def _left(thread: str) -> ThreadLeft:
+    try:
+        return codec.load(ThreadLeft, thread.encode())
+    except BrokenInvariant as error:
+        raise UserMistake(f"leave needs an item, its replies and its reactions: {error}") from None

@@ -44,6 +44,7 @@ LATE = {
         "crewai",
         "team",
         "wazaa",
+        "leave",
     )
 } | {
     name: f"bot.cli.work:{name}_command"

@@ -31,6 +31,7 @@ class SeenComment:
     author: UserId | None
     body: str
     pinned: bool = False
+    edited: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +104,8 @@ def read_comment(body: Any) -> SeenComment:
     author = UserId(seen.object("user").number("id")) if seen.has("user") else None
     text = seen.text("body") if seen.has("body") else ""
     at = seen.instant("created_at")
-    return SeenComment(CommentId(seen.number("id")), at, author, text, seen.has("pin"))
+    edited = seen.has("updated_at") and seen.instant("updated_at") != at
+    return SeenComment(CommentId(seen.number("id")), at, author, text, seen.has("pin"), edited)
 
 
 def _iso(at: Instant) -> str:

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Audience
 from bot.record.link import Link
+from bot.state.activity import moved_at
 from bot.state.circles import components
 from bot.state.claims import CLAIMS, marked
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
@@ -130,7 +131,7 @@ class OpenWork:
         """The last update of it or of a part, or the last sign of life of who claimed it."""
         around, claim = self.around(item), CLAIMS.of(self.state).get(item)
         parts = self.of_master(item) if item in self.masters else around.parts + around.closed_parts
-        updated = max(self.state.items[one].updated_at for one in (item, *parts))
+        updated = max(moved_at(self.state.items[one], self.state) for one in (item, *parts))
         return max(updated, claim.seen) if claim else updated
 
     def has_worker(self, item: IssueId) -> bool:

@@ -8,6 +8,7 @@ from functools import cache
 
 from bot.record.features import with_features
 from bot.state import repo_settings
+from bot.state.adoption import STOPPED, has_left, stop_in
 from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, IssueId, RepoId
@@ -20,15 +21,17 @@ def adopted(repo: RepoId, state: State) -> bool:
 
 
 def changed(before: State, after: State) -> bool:
-    """Whether ecos was adopted somewhere."""
+    """Whether an adoption began or ended somewhere."""
     if before.tables is after.tables:
         return False
-    return any(table.of(before) is not table.of(after) for table in _allowed())
+    stopped = STOPPED.of(before) is not STOPPED.of(after)
+    return stopped or any(table.of(before) is not table.of(after) for table in _allowed())
 
 
 def last_change(state: State) -> Index | None:
-    """The last entry by which ecos was adopted somewhere."""
-    return max((since for table in _allowed() for since in table.of(state).values()), default=None)
+    """The last entry by which an adoption began or ended somewhere."""
+    began = (since for table in _allowed() for since in table.of(state).values())
+    return max((*began, *(one.since for one in STOPPED.of(state).values())), default=None)
 
 
 def listed(owner: str, state: State) -> bool:
@@ -41,17 +44,19 @@ def listed(owner: str, state: State) -> bool:
 
 
 def proposal(state: State) -> IssueId | None:
-    """Where ecos shows what it would do: the first master issue where it is installed and not adopted."""
+    """Where ecos shows what it would do: the first master issue where it is installed and was never adopted."""
     for item in repo_settings.masters_in_order(state):
         known = state.repositories[item.repo]
-        if known.installation is not None and not _adopted(known, state):
+        observes = known.installation is not None and not _adopted(known, state)
+        if observes and stop_in(item.repo, state) is None:
             return item
     return None
 
 
 def _adopted(known: Repository, state: State) -> bool:
     allowed = any(known.installation in table.of(state) for table in _allowed())
-    return allowed or listed(known.snapshot.name.owner, state)
+    home = known.snapshot
+    return allowed or (listed(home.name.owner, state) and not has_left(home.id, state))
 
 
 @cache

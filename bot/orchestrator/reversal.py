@@ -25,13 +25,15 @@ class Act:
 class Reversal:
     """``acts``: what ecos did at an item and nobody took back yet. ``take_back`` does that for one of them, for people
     with the right ``needed`` to do it by hand on GitHub. ecos does not repeat it until somebody asks for it.
-    ``offered``: whether a reply lists them as what can be taken back.
+    ``offered``: whether a reply lists them as what can be taken back. ``enables``: what ecos does for older links
+    afterwards follows from this act.
     """
 
     acts: Callable[[IssueId, State], Iterable[Act]]
     take_back: Callable[[Act, Speaker, Situation], Answer]
     needed: Permission = Permission.TRIAGE
     offered: bool = True
+    enables: bool = False
 
 
 def stated_at(item: IssueId, link: Link, known: State) -> Instant | None:

@@ -11,6 +11,7 @@ from bot.orchestrator.changes import LastRule, changes
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.incoming_text import has_left, is_late
 from bot.orchestrator.page_parts import is_overtaken, parts
+from bot.orchestrator.rules.activity import activity
 from bot.orchestrator.rules.command import command
 from bot.orchestrator.rules.edit_conflict import crossed
 from bot.orchestrator.rules.link import link
@@ -31,7 +32,7 @@ RULES_VERSION = 8
 
 Rule = Callable[[Inbound, Situation], Decision]
 
-RULES: tuple[Rule, ...] = (crossed, track, partly, link, command)
+RULES: tuple[Rule, ...] = (crossed, activity, track, partly, link, command)
 
 LAST_RULES: tuple[LastRule, ...] = (refresh,)
 

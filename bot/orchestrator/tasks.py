@@ -19,6 +19,7 @@ from bot.record.action import (
     Reply,
 )
 from bot.record.message import Message
+from bot.state.adoption import has_left
 from bot.state.clock import is_ahead
 from bot.state.owed import Pending
 from bot.state.sessions import Contents
@@ -54,11 +55,11 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
 def rested(action: Action, context: Context) -> Instant:
     """The earliest time for ``action``. What ecos keeps up to date also waits while its thread is muted.
 
-    Checks do not: they notify nobody, and merging may depend on them.
+    Checks do not: they notify nobody, and merging may depend on them. Nor does anything after `ecos leave`.
     """
     row = row_of(action)
     waits = isinstance(action, Desired) and row.urgency is not Urgency.GATE
-    silent = action.threads if waits else ()
+    silent = action.threads if waits and not has_left(action.item.repo, context.state) else ()
     return max(
         row.rested(action, context),
         *(silent_until(one, context.state) for one in silent),

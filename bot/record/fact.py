@@ -42,7 +42,7 @@ class InstallationRemoved(Fact):
 
 @dataclass(frozen=True, slots=True)
 class WritingAllowed(Fact):
-    """Any fact that allows ecos to write automatically in ``installation``; what it keeps there is then checked."""
+    """Any fact that says whether ecos may write by itself in ``installation``; what it keeps there is then checked."""
 
     installation: InstallationId
 
@@ -85,6 +85,16 @@ class ItemObserved(Fact):
 
     item: ItemSnapshot
     since: Instant | None = None
+
+
+@kind("idle-observed")
+@dataclass(frozen=True, slots=True)
+class IdleObserved(Fact):
+    """After ``since`` and up to ``until``, only bots updated ``item``. Both are GitHub's times."""
+
+    item: IssueId
+    since: Instant
+    until: Instant
 
 
 @kind("head-observed")

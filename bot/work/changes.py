@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
 from bot.state import keys
+from bot.state.activity import moved_at
 from bot.state.branches import BRANCHES
 from bot.state.claims import CLAIMS, LAPSES, MARKS, marked
 from bot.state.model import State
@@ -58,7 +59,12 @@ def _facts(item: IssueId, state: State) -> object:
 
 def _face(item: IssueId, state: State) -> object:
     known = state.items.get(item)
-    return known and (known.state, known.title, known.updated_at // DAY, state.since.get(item))
+    return known and (
+        known.state,
+        known.title,
+        moved_at(known, state) // DAY,
+        state.since.get(item),
+    )
 
 
 def shown(item: IssueId, work: Work) -> object:

@@ -13,6 +13,7 @@ from bot.frozen import dataclass
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link, Origin
 from bot.state import repo_settings
+from bot.state.activity import moved_at
 from bot.state.branches import has_change_of, is_on_side_branch
 from bot.state.claims import Stage, Taken, marked, taken
 from bot.state.model import State
@@ -274,7 +275,7 @@ class Work(Graph):
 
     def idle_days(self, item: IssueId) -> int:
         known = self.state.items.get(item)
-        return self.today - known.updated_at // DAY if known else 0
+        return self.today - moved_at(known, self.state) // DAY if known else 0
 
     def original(self, item: IssueId) -> IssueId:
         """What stands for an item that was closed as a duplicate; for any other, the item itself."""

@@ -9,7 +9,17 @@ from tests.cli.played import play
 from tests.conftest import CONFORMANCE
 
 STORIES = sorted((Path(__file__).parent.parent / "stories").glob("*.yml"))
-LONGER = ("every-key", "moved-links", "renamed-account", "returning", "sessions")
+LONGER = (
+    *("adopt-cannot-be-undone", "bot-activity-hides-signal", "claim-ends-unannounced"),
+    *(
+        "ended-draft-looks-open",
+        "every-key",
+        "moved-links",
+        "renamed-account",
+        "returning",
+        "sessions",
+    ),
+)
 SHARED = ("adopt-by-edit", "moved-commands", "rename", "reselect")
 
 

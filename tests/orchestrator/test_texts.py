@@ -51,6 +51,8 @@ STRINGS = {
     "AgentRegistered.name": "chosen by the operator",
     "ConsentChanged.name": "that of a registered agent",
     "ConsentNoted.name": "that of a registered agent",
+    "ClaimEnding.login": "an account",
+    "ClaimLost.login": "an account",
     "HolderAddressed.login": "an account",
     "ProfileSet.name": "chosen by the operator",
     "ReadyShown.labels": "digests",

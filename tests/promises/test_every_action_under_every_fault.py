@@ -20,13 +20,14 @@ from bot.features.claims.filing import FileIssue
 from bot.features.claims.writes import CLAIM_LABEL, Assign, Close
 from bot.features.config_files.check import CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ToRead
+from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.drafts.section import Plan
 from bot.features.native.facts import Mirror
 from bot.features.rollup import comment as roll_up
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.pin import Pin, PinEnd
-from bot.github import reply
+from bot.github import marker, reply
 from bot.github.check_run import Annotation, CheckRun, Conclusion
 from bot.github.label import Label
 from bot.github.marker import text_of
@@ -61,12 +62,23 @@ from bot.record.action import (
     Withdraw,
 )
 from bot.record.detail import CheckKept
+from bot.record.draft import Purpose
+from bot.record.leaving import DeleteReplies
 from bot.record.link import Link
 from bot.record.message import HelpShown
 from bot.record.policy import Alias, FileKind
 from bot.state.claims import Holder
 from bot.text.section import digest, with_section
-from bot.vocabulary import CommentId, Duration, Instant, IssueId, Language, Relation, TextId
+from bot.vocabulary import (
+    CommentId,
+    DraftId,
+    Duration,
+    Instant,
+    IssueId,
+    Language,
+    Relation,
+    TextId,
+)
 from tests.conformance.github_schema import Conformance
 from tests.conformance.observer import GitHubObserver
 from tests.github.virtual import NAME, START, Ending, Stage
@@ -127,6 +139,17 @@ def brought_along(stage: Stage) -> Task:
     older_links(stage)
     written(stage, sectioned(OLDER))
     return stage.task(CleanUp(stage.item, until=stage.now, replies=True))
+
+
+def a_closed_proposal(stage: Stage) -> Task:
+    stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
+    action = CloseProposal(stage.item, DraftId("1f0c7a2e"), Purpose.SUMMARY, approved=True)
+    return stage.task(action, text="Approved.")
+
+
+def replies_deleted(stage: Stage) -> Task:
+    stage.do(written := a_reply(stage))
+    return stage.task(DeleteReplies(stage.item, ((written.id, marker.digest(TEXT)),)))
 
 
 def links(stage: Stage, **more: Any) -> Task:
@@ -314,6 +337,14 @@ CASES = {
         (Unreact, None), "DELETE", a_reaction_taken_back, Stage.reactions, []
     ),
     "a withdrawal": Case((Withdraw, None), "DELETE", a_withdrawal, Stage.comments, []),
+    "a closed proposal": Case(
+        (CloseProposal, None),
+        "PATCH",
+        a_closed_proposal,
+        Stage.comments,
+        [f"{TEXT}\n\n<sub>Approved.</sub>"],
+    ),
+    "no replies": Case((DeleteReplies, None), "DELETE", replies_deleted, Stage.comments, []),
     "old comments": Case((CleanUp, None), "DELETE", brought_along, restored, (PLAN, []), anew=True),
     "an old section": Case(
         (CleanUp, None), "PATCH", brought_along, restored, (PLAN, []), anew=True

@@ -35,6 +35,7 @@ PLAN = """The plan of all.
 - [ ] A theory of everything
 """
 DOCS = "/ecos docs --link-theory"
+PROPOSAL = "<!-- ecos:section draft "
 POLICY = parsed()
 
 
@@ -48,7 +49,7 @@ def planned(course: Course | None = None, policy: Policy = POLICY) -> Village:
 
 
 def proposals(village: Village) -> list[str]:
-    return [one for one in village.said("WAZAA#29") if "/ecos approve" in one]
+    return [one for one in village.said("WAZAA#29") if PROPOSAL in one]
 
 
 def section(village: Village) -> str | None:
@@ -70,7 +71,7 @@ def ended(village: Village) -> list[Ending]:
 
 
 def thumb(village: Village, by: str, content: str) -> None:
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if "/ecos approve" in one.body]
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
     village.act(acts.React(by, comment.id, content))
     village.wait(2 * Limits().thumbs)
     village.flow()
@@ -167,13 +168,13 @@ def test_a_thumb_of_who_may_is_a_word() -> None:
     assert section(village) is None, "tom may only triage"
     thumb(village, "anna", "+1")
     assert section(village) is not None
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if "/ecos approve" in one.body]
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
     assert village.reactions(comment.id) == ["rocket"]
 
 
 def test_a_crowd_that_reacts_hides_no_thumb() -> None:
     village = drafted()
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if "/ecos approve" in one.body]
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
     store = village.world.store
     for nth in range(250):
         liked = Reaction(
@@ -197,7 +198,7 @@ def test_a_thumb_down_drops_it() -> None:
 
 def test_a_thumb_from_before_the_last_edit_counts_no_more() -> None:
     village = drafted()
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if "/ecos approve" in one.body]
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
     village.act(acts.React("anna", comment.id, "+1"))
     village.wait(5_000)
     village.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
@@ -282,7 +283,7 @@ def test_what_a_person_made_of_the_section_stays_and_it_is_told() -> None:
 
 def test_auto_update_replaces_no_proposal_that_a_person_edited() -> None:
     village = drafted(f"{DOCS} --auto-update")
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if "/ecos approve" in one.body]
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
     village.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
     village.wait(5_000)
     village.say("anna", "WAZAA#29", "/ecos approve")
@@ -596,7 +597,7 @@ def test_github_away_only_delays_the_look_at_thumbs() -> None:
     village = drafted()
     village.world.faults = replace(village.world.faults, rates=Rates(server_error=1.0))
     thumb_and_wait = 3 * Limits().thumbs
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if "/ecos approve" in one.body]
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
     village.act(acts.React("anna", comment.id, "+1"))
     village.wait(thumb_and_wait)
     assert section(village) is None

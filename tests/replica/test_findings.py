@@ -87,10 +87,10 @@ def test_findings_wait_for_an_open_draft_and_get_their_own_section() -> None:
     assert {one.outcome for one in again} <= {Outcome.SAME, Outcome.VOID}
 
 
-def test_replaced_findings_return_and_rejected_ones_only_on_request() -> None:
+def test_findings_stay_beside_another_draft_and_rejected_ones_return_only_on_request() -> None:
     village = closed(planned(), "cold cache")
     say(village, DOCS, "/ecos reject", "/ecos reject")
-    assert ["cold cache" in one for one in proposals(village)] == [True, False, True]
+    assert ["cold cache" in one for one in proposals(village)] == [True, False]
     say(village, AGAIN, DOCS, APPROVE, APPROVE)
     assert "cold cache" in findings(village)
 

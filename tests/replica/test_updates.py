@@ -128,13 +128,13 @@ def test_an_open_proposal_follows_the_state() -> None:
     assert not proposals(reopen(reopen(village), "DevTools#162"))
 
 
-def test_drafts_of_people_come_first() -> None:
+def test_an_update_stays_beside_another_draft_and_is_replaced_by_one_that_is_asked_for() -> None:
     village = close(linked())
     rest(village)
     say(village, "/ecos docs --summary")
     village.wait(HOUR)
     assert "## Summary" in approved(village, "summary")
-    assert "now **closed**" in proposals(village)[1], "the news has waited"
+    assert "now **closed**" in proposals(village)[0], "it is still open"
     say(village, "/ecos docs --updates")
     assert "now **closed**" in approved(village)
     assert len(proposals(village)) == 2, "replaced updates are deleted"

@@ -56,9 +56,9 @@ def test_only_changes_are_proposed() -> None:
     assert not section_in(village.text(HERE), "bibliography")
 
 
-def test_it_replaces_an_open_proposal_and_an_edit_outdates_it() -> None:
+def test_it_leaves_a_proposal_of_another_purpose_open_and_an_edit_outdates_it() -> None:
     village = Citing()
-    assert village.reply_to("/ecos docs --link-theory", SYNC, "/ecos drafts").count("awaits") == 1
+    assert village.reply_to("/ecos docs --link-theory", SYNC, "/ecos drafts").count("awaits") == 2
     village.rewrite("anna", HERE, "No papers.")
     assert "new one with `/ecos research" in village.reply_to(APPROVE)
     assert "there are no references" in village.reply_to("/ecos research")

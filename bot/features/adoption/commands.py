@@ -1,21 +1,28 @@
-"""The command ``/ecos adopt``."""
+"""The command ``/ecos adopt``, and how ``/ecos undo`` takes it back."""
 
+from collections.abc import Iterator
+
+from bot.commands.arguments import Slot
 from bot.commands.command import Command
 from bot.commands.row import Group, Row
-from bot.features.adoption.facts import ADOPTED, Adopted
-from bot.features.adoption.texts import AdoptionConfirmed
+from bot.features.adoption.facts import ADOPTED, ADOPTED_IN, Adopted, AdoptionStopped
+from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
 from bot.orchestrator.adoption import listed
 from bot.orchestrator.command_answer import Answer, Meaning, Speaker
+from bot.orchestrator.reversal import Act, Reversal
 from bot.orchestrator.situation import Situation
 from bot.record.inbound import RepositorySnapshot
+from bot.state.adoption import STOPPED
 from bot.state.model import State
-from bot.vocabulary import InstallationId, Permission
+from bot.vocabulary import InstallationId, IssueId, Permission
 
 
 @dataclass(frozen=True, slots=True)
 class Adopt(Command):
-    """Let ecos write on its own initiative here."""
+    """Let ecos write on its own initiative here, or ``stop`` that."""
+
+    stop: bool = False
 
 
 ROWS = (
@@ -24,35 +31,69 @@ ROWS = (
         group=Group.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
-        build=lambda _: Adopt(),
-        usage="/ecos adopt",
-        examples=("/ecos adopt",),
+        slots=(Slot.STOP,),
+        build=lambda filled: Adopt(bool(filled.stop)),
+        words=lambda said: ("--stop" if said.stop else None,),
+        usage="/ecos adopt [--stop]",
+        examples=("/ecos adopt", "/ecos adopt --stop"),
     ),
 )
 
 
 def _adopt(said: Adopt, speaker: Speaker, situation: Situation) -> Answer:
     """Adopts ecos in the installation of the thread's repository; on the terminal in all installations."""
-    observed = _observed(situation.known, speaker.repository)
-    facts = tuple(Adopted(one, speaker.provenance, speaker.at) for one in observed)
+    if said.stop:
+        return _stop(speaker.repository, speaker, situation.known)
+    state, here = situation.known, speaker.origin.item if speaker.origin else None
+    observed = (one for one in _meant(state, speaker.repository) if not _is_adopted(one, state))
+    facts = tuple(Adopted(one, speaker.provenance, speaker.at, here) for one in observed)
     return Answer(AdoptionConfirmed(news=bool(facts)), facts)
 
 
-def _observed(state: State, where: RepositorySnapshot | None) -> tuple[InstallationId, ...]:
-    """The installations where ecos only observes: that of ``where``, or all of them."""
+def _stop(where: RepositorySnapshot | None, speaker: Speaker, state: State) -> Answer:
+    """Only the operator overrides the policy. Their stop always counts, so that ecos checks again what is left."""
+    meant = _meant(state, where)
+    if speaker.repository is not None:
+        meant = tuple(one for one in meant if _is_adopted(one, state))
+        if any(_is_listed(one, state) for one in meant):
+            return Answer(StopRefused())
+    facts = tuple(AdoptionStopped(one, speaker.provenance) for one in meant)
+    return Answer(AdoptionEnded(bool(facts), everywhere=where is None), facts)
+
+
+def _meant(state: State, where: RepositorySnapshot | None) -> tuple[InstallationId, ...]:
+    """The installation of ``where``, or all of them."""
     known = state.repositories.get(where.id) if where else None
     asked = (known.installation,) if known else sorted(state.installations)
-    adopted = ADOPTED.of(state)
-    return tuple(
-        one
-        for one in asked
-        if one is not None and one not in adopted and not listed(_login(one, state), state)
+    return tuple(one for one in asked if one is not None)
+
+
+def _is_adopted(installation: InstallationId, state: State) -> bool:
+    stop = STOPPED.of(state).get(installation)
+    overridden = stop is not None and stop.by_operator
+    return installation in ADOPTED.of(state) or (_is_listed(installation, state) and not overridden)
+
+
+def _is_listed(installation: InstallationId, state: State) -> bool:
+    account = state.installations.get(installation)
+    return account is not None and listed(account.login, state)
+
+
+def _adopted_at(item: IssueId, state: State) -> Iterator[Act]:
+    return (
+        Act(item, "adopt", at) for thread, at in ADOPTED_IN.of(state).values() if thread == item
     )
 
 
-def _login(installation: InstallationId, state: State) -> str:
-    account = state.installations.get(installation)
-    return account.login if account else ""
+def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
+    state = situation.known
+    return _stop(state.repositories[act.item.repo].snapshot, speaker, state)
 
 
 MEANINGS = (Meaning(Adopt, _adopt),)
+REVERSAL = Reversal(
+    _adopted_at,
+    _take_back,
+    needed=Permission.MAINTAIN,
+    enables=True,
+)

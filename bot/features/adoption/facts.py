@@ -1,29 +1,54 @@
-"""The fact that ecos was adopted, and its table in the state."""
+"""The facts that an adoption began or ended, and their tables in the state."""
 
 from bot.frozen import dataclass
+from bot.orchestrator.command_answer import OPERATOR
 from bot.record.fact import WritingAllowed
 from bot.record.kind import kind
 from bot.record.link import Provenance
+from bot.state.adoption import STOPPED, Stop
 from bot.state.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, InstallationId, Instant
+from bot.vocabulary import Index, InstallationId, Instant, IssueId
 
 ADOPTED = FeatureTable("adopted", InstallationId, Index, whole=True)
 """Since which entry ecos is adopted in an installation."""
+ADOPTED_IN = FeatureTable("adopted-in", InstallationId, tuple[IssueId, Instant], whole=True)
+"""In which thread and when, for `/ecos undo`."""
 
 
 @kind("adopted")
 @dataclass(frozen=True, slots=True)
 class Adopted(WritingAllowed):
-    """Somebody allowed ecos to write on its own initiative in an installation, where it only observed before."""
+    """Somebody allowed ecos to write on its own initiative in an installation, where it only observed before.
+
+    ``item``: the thread of the command.
+    """
 
     provenance: Provenance
     at: Instant
+    item: IssueId | None = None
+
+
+@kind("adoption-stopped")
+@dataclass(frozen=True, slots=True)
+class AdoptionStopped(WritingAllowed):
+    """Somebody ended the adoption in an installation."""
+
+    provenance: Provenance
 
 
 def _adopt(branch: State, fact: Adopted, index: Index, now: Instant) -> None:
     ADOPTED.put(branch, fact.installation, index, index)
+    STOPPED.discard(branch, fact.installation)
+    if fact.item is not None:
+        ADOPTED_IN.put(branch, fact.installation, (fact.item, fact.at), index)
 
 
-FOLDS = (Fold(Adopted, _adopt),)
+def _stop(branch: State, fact: AdoptionStopped, index: Index, now: Instant) -> None:
+    STOPPED.put(branch, fact.installation, Stop(index, fact.provenance.by == OPERATOR), index)
+    ADOPTED.discard(branch, fact.installation)
+    ADOPTED_IN.discard(branch, fact.installation)
+
+
+FOLDS = (Fold(Adopted, _adopt), Fold(AdoptionStopped, _stop))

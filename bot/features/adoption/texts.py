@@ -1,10 +1,13 @@
 """The reply in the thread, and the sentence of `ecos why`."""
 
-from bot.features.adoption.facts import Adopted
+from typing import ClassVar
+
+from bot.features.adoption.facts import Adopted, AdoptionStopped
 from bot.frozen import dataclass
 from bot.orchestrator.audience import Wording
 from bot.orchestrator.log_text import LogText, Sentence, who
 from bot.record.kind import kind
+from bot.record.leaving import RepliesKept, ThreadLeft
 from bot.record.message import Message
 from bot.text.templates import Texts
 
@@ -17,9 +20,33 @@ class AdoptionConfirmed(Message):
     news: bool = True
 
 
+@kind("adoption-ended")
+@dataclass(frozen=True, slots=True)
+class AdoptionEnded(Message):
+    """``news`` is false if ecos was not adopted there."""
+
+    news: bool
+    everywhere: bool
+
+
+@kind("stop-refused")
+@dataclass(frozen=True, slots=True)
+class StopRefused(Message):
+    """The policy lists the owner as adopted."""
+
+    failed: ClassVar[bool] = True
+
+
 TEXTS = Texts(__file__)
 
 WORDINGS = (
+    Wording(
+        AdoptionEnded,
+        lambda said, to: TEXTS[to.language].adoption_ended(
+            news=said.news, everywhere=said.everywhere
+        ),
+    ),
+    Wording(StopRefused, lambda _, to: TEXTS[to.language].stop_refused()),
     Wording(
         AdoptionConfirmed,
         lambda said, audience: TEXTS[audience.language].adoption_confirmed(
@@ -33,4 +60,13 @@ def _adopted(fact: Adopted, log: LogText) -> str:
     return f"{who(fact.provenance)} allowed ecos to write by itself in installation {fact.installation}"
 
 
-SENTENCES = (Sentence(Adopted, _adopted),)
+def _stopped(fact: AdoptionStopped, log: LogText) -> str:
+    return f"{who(fact.provenance)} stopped ecos from writing by itself in installation {fact.installation}"
+
+
+SENTENCES = (
+    Sentence(Adopted, _adopted),
+    Sentence(AdoptionStopped, _stopped),
+    Sentence(ThreadLeft, lambda one, log: f"the operator had ecos leave {log.item(one.item)}"),
+    Sentence(RepliesKept, lambda one, _: f"replies that a person edited stay: {len(one.replies)}"),
+)

@@ -6,13 +6,14 @@ from bot.features.awareness.facts import FOLDS
 from bot.features.awareness.texts import SENTENCES, WORDINGS
 from bot.insight.signal import QUIET
 from bot.orchestrator.feature import Feature
+from bot.state.activity import IDLE
 from bot.state.plans import DIGESTS
 
 AWARENESS = Feature(
     rows=ROWS,
     meanings=MEANINGS,
     folds=FOLDS,
-    tables=(QUIET, DIGESTS),
+    tables=(QUIET, DIGESTS, IDLE),
     wordings=WORDINGS,
     sentences=SENTENCES,
     rules=(digested,),

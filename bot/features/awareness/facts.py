@@ -2,9 +2,11 @@
 
 from bot.frozen import dataclass
 from bot.insight.signal import QUIET, Concern, Line, Quiet
+from bot.record.fact import IdleObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
+from bot.state.activity import IDLE, Idle
 from bot.state.facts import Fold
 from bot.state.model import State
 from bot.state.plans import DIGESTS
@@ -58,4 +60,8 @@ def _plan(branch: State, fact: DigestPlanned, index: Index, now: Instant) -> Non
         DIGESTS.put(branch, fact.item, fact.due, index)
 
 
-FOLDS = (Fold(RuleSilenced, _silence), Fold(DigestPlanned, _plan))
+def _idle(branch: State, fact: IdleObserved, index: Index, now: Instant) -> None:
+    IDLE.put(branch, fact.item, Idle(fact.since, fact.until), index)
+
+
+FOLDS = (Fold(RuleSilenced, _silence), Fold(DigestPlanned, _plan), Fold(IdleObserved, _idle))

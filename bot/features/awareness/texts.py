@@ -8,6 +8,7 @@ from bot.orchestrator.adoption import adopted
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.log_text import LogText, Sentence, when, who
 from bot.orchestrator.wording import day, end_of, listed, minute
+from bot.record.fact import IdleObserved
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.repo_settings import masters
@@ -114,6 +115,9 @@ def _planned(fact: DigestPlanned, log: LogText) -> str:
 
 
 SENTENCES = (
+    Sentence(
+        IdleObserved, lambda one, log: f"a bot's update of {log.item(one.item)} is no progress"
+    ),
     Sentence(RuleSilenced, _silenced),
     Sentence(DigestPlanned, _planned),
     Sentence(DigestDue, lambda due, log: f"the weekly digest in {log.item(due.item)} is due"),

@@ -2,17 +2,22 @@
 
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
 from bot.features.claims.inbounds import ClaimDue
+from bot.features.claims.messages import ClaimEnding, ClaimLost
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.situation import Situation
+from bot.record.action import Reply
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
+from bot.record.leaving import ThreadLeft
+from bot.record.message import Message
 from bot.record.payload import Received
 from bot.record.snapshots import Actor
 from bot.state.agents import agent_named, user_of
 from bot.state.claims import CLAIMS, TERMINAL, Claim, Holder, Stage, closers, deciding_pull
 from bot.state.clock import is_ahead
 from bot.state.model import State
+from bot.state.silence import silent_until
 from bot.vocabulary import DAY, Duration, Instant, IssueId
 from bot.work.status import is_workable
 
@@ -23,9 +28,28 @@ PAUSE = Duration(1_000)
 
 
 def checked(inbound: Inbound, situation: Situation) -> Decision:
+    if isinstance(inbound, ThreadLeft) and inbound.item in CLAIMS.of(situation.known):
+        return Decision((ClaimEnded(inbound.item, End.REMOVED),))
     if not isinstance(inbound, ClaimDue):
         return NOTHING
-    return Decision(changes(inbound, situation.known, situation.now))
+    item, state, now = inbound.item, situation.known, situation.now
+    facts = changes(inbound, state, now)
+    said = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
+    muted = silent_until(item, state) > now
+    return Decision(facts, () if said is None or muted else (Reply(item, (said,)),))
+
+
+def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
+    """What the thread tells a person, who has no inbox. A warning that comes too late is left out."""
+    if claim.holder.agent:
+        return None
+    match change:
+        case ClaimStaged(stage=Stage.ENDING) if claim.until is not None and now < claim.until:
+            return ClaimEnding(claim.holder.login, claim.until)
+        case ClaimEnded(end=End.EXPIRED | End.UNMERGED as end):
+            return ClaimLost(claim.holder.login, expired=end is End.EXPIRED)
+        case _:
+            return None
 
 
 def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:

@@ -7,7 +7,7 @@ from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.claims import Taken
-from bot.vocabulary import IssueId
+from bot.vocabulary import Instant, IssueId
 
 
 class Reason(StrEnum):
@@ -58,6 +58,24 @@ class ClaimedEarly(Message):
     """A person claimed ``item``, which was not ready."""
 
     item: IssueId
+
+
+@kind("claim-ending")
+@dataclass(frozen=True, slots=True)
+class ClaimEnding(Message):
+    """The claim of ``login`` on the thread's issue expires at ``until``."""
+
+    login: str
+    until: Instant
+
+
+@kind("claim-lost")
+@dataclass(frozen=True, slots=True)
+class ClaimLost(Message):
+    """The claim of ``login`` on the thread's issue expired, or else its pull request was closed unmerged."""
+
+    login: str
+    expired: bool
 
 
 @kind("consent-noted")

@@ -6,11 +6,19 @@ from bot.features.claims import facts
 from bot.features.claims.acts import MOST_NOTES, hindrances
 from bot.features.claims.filing import BUDGET
 from bot.features.claims.inbounds import AgentChanged, ClaimDue, ClaimRefused, WorkCalled
-from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
+from bot.features.claims.messages import (
+    ClaimedEarly,
+    ClaimEnding,
+    ClaimLost,
+    ConsentNoted,
+    ReadyShown,
+    Reason,
+    WorkRefused,
+)
 from bot.features.claims.offers import offered_to
 from bot.orchestrator.audience import Audience, Wording
 from bot.orchestrator.log_text import LogText, Sentence
-from bot.orchestrator.wording import day
+from bot.orchestrator.wording import day, minute
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 from bot.work.order import COUNTED, Ranked, Selection, Sorted, open_items, sort_out
@@ -97,6 +105,13 @@ WORDINGS = (
     Wording(ReadyShown, _ready_shown),
     Wording(WorkRefused, _refused),
     Wording(ClaimedEarly, lambda said, to: early(said.item, to.work, to.name, to.language)),
+    Wording(
+        ClaimEnding,
+        lambda said, to: TEXTS[to.language].ending(login=said.login, until=minute(said.until)),
+    ),
+    Wording(
+        ClaimLost, lambda said, to: TEXTS[to.language].lost(login=said.login, expired=said.expired)
+    ),
     Wording(
         ConsentNoted, lambda said, to: TEXTS[to.language].consent(name=said.name, given=said.given)
     ),

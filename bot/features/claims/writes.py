@@ -22,6 +22,7 @@ from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Action, Aspect, Desired, Refresh
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
+from bot.record.leaving import ThreadLeft
 from bot.state import window
 from bot.state.claims import CLAIMS, MARKS, Stage, deciding_pull, marked, taken
 from bot.state.clock import is_ahead
@@ -70,6 +71,8 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
         if before.get(item) == after.get(item):  # an assignment that came after its claim had ended
             late = {*marked(item, changes.after).ours} - {*marked(item, changes.before).ours}
             yield from (Assign(item, login) for login in sorted(late))
+    if isinstance(inbound, ThreadLeft):  # also one whose removal waits in a muted thread
+        yield from (Assign(inbound.item, one) for one in marked(inbound.item, changes.after).ours)
 
 
 def _label(task: Task, action: Refresh, audience: Audience) -> Task:

@@ -13,6 +13,7 @@ texts, ``section.py`` writes them.
 """
 
 from bot.features.drafts import booking
+from bot.features.drafts.closing import CLOSING
 from bot.features.drafts.commands import ROWS
 from bot.features.drafts.due import due, withdrawn
 from bot.features.drafts.events import EVENTS
@@ -40,7 +41,7 @@ DRAFTS = Feature(
     tables=(OPEN, HANDLED, SEEN, *SECTIONS.values()),
     wordings=WORDINGS,
     receipts=RECEIPTS,
-    writes=WRITES,
+    writes=(*WRITES, CLOSING),
     kept=KEPT,
     sentences=(*SENTENCES, *booking.SENTENCES),
     reasons=(reasons,),

@@ -29,14 +29,14 @@ class Docs(Command):
 
 @dataclass(frozen=True, slots=True)
 class Approve(Command):
-    """Approve a draft, which becomes a section of the issue; ``draft`` None: the one that is open in this thread."""
+    """Approve a draft, which becomes a section of the issue; ``draft`` None: the newest one in this thread."""
 
     draft: DraftId | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Reject(Command):
-    """Reject a draft; ``draft`` None: the one that is open in this thread. ``reason`` is for people to read."""
+    """Reject a draft; ``draft`` None: the newest one in this thread. ``reason`` is for people to read."""
 
     draft: DraftId | None = None
     reason: Remark | None = None

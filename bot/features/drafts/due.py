@@ -1,8 +1,9 @@
-"""Finds the issues whose section must change, or may fit now, and the proposals to delete."""
+"""Finds the issues whose section must change, or may fit now, and the proposals to close or delete."""
 
 from collections.abc import Iterator
 from operator import itemgetter
 
+from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, SectionEnd, SectionEnded
 from bot.features.drafts.meanings import is_stale
 from bot.features.drafts.table import OPEN, SECTIONS, seen_at
@@ -36,15 +37,21 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
 
 def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
-    """Delete the proposal of a draft that has ended, if it may show an erased note or its news waits again."""
-    for name in sorted(OPEN.changed(before.known, changes.after)):
-        ended = None if name in OPEN.of(changes.after) else OPEN.of(before.known).get(name)
-        if ended is None or ended.comment is None:
+    """Close the proposal of a draft that has ended. Delete it if it may show an erased note or its news waits again."""
+    after = changes.after
+    for name in sorted(OPEN.changed(before.known, after)):
+        ended = None if name in OPEN.of(after) else OPEN.of(before.known).get(name)
+        if ended is None or ended.body is None:
             continue
         unedited = ended.is_update and ended.engine is not Engine.PERSON
-        waits = seen_at(ended.item, before.known) == seen_at(ended.item, changes.after)
-        if (unedited and waits) or (ended.quotes and is_stale(name, before)):
+        waits = seen_at(ended.item, before.known) == seen_at(ended.item, after)
+        place = ended.item if ended.item in after.items else after.moved.get(ended.item)
+        if ended.comment and ((unedited and waits) or (ended.quotes and is_stale(name, before))):
             yield Withdraw(ended.item, ended.comment)
+        elif place is not None:
+            section = SECTIONS[ended.purpose].of(after).get(ended.item)
+            approved = section is not None and section.draft == name
+            yield CloseProposal(place, name, ended.purpose, approved)
 
 
 def _affected(purpose: Purpose, changes: Changes, rewritten: list[IssueId]) -> list[IssueId]:

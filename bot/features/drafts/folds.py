@@ -114,6 +114,7 @@ def _draft(branch: State, fact: Drafted, index: Index, now: Instant) -> None:
         cites=fact.cites,
         fault=fact.fault,
         edited_at=fact.at,
+        proposed=known.proposed or index,
     )
     OPEN.put(branch, fact.draft, drafted, index)
 

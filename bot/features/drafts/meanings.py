@@ -81,11 +81,13 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
         return Answer(AutoUpdateEnded(item, news=news), facts)
     if PURPOSES[command.purpose].of_sessions and not sessions_at(item, situation.known):
         return Answer(NoFindings())
-    before = [*open_at(item, situation.known)]
+    before = [*open_at(item, situation.known, command.purpose)]
     drafts = (OPEN.of(situation.known)[one] for one in before)
     if any(one.body is None and not one.is_update for one in drafts):
         return Answer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
     draft = draft_id(situation.cause, item)
+    if draft in OPEN.of(situation.known):  # the same text asked for another purpose
+        draft = draft_id(f"{situation.cause}/{command.purpose}", item)
     if command.purpose is Purpose.BIBLIOGRAPHY:
         before = []  # they stay until it is known to be new
     ended: list[Fact] = [DraftEnded(one, Ending.REPLACED, by) for one in before]
@@ -171,7 +173,7 @@ def is_stale(name: DraftId, situation: Situation) -> bool:
 
 
 def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | MistakeNoted:
-    """The draft that is named, or the one that is open in this thread."""
+    """The draft that is named, or the newest one in this thread."""
     found = needs.meant_by(name, speaker.origin.item if speaker.origin else None, known)
     if len(found) != 1:
         return MistakeNoted(MistakeKind.NO_SUCH_DRAFT, command="drafts")
@@ -181,8 +183,8 @@ def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | Mi
 
 
 MEANINGS = (
-    Meaning(Docs, _docs, elsewhere=needs.places_of),
-    Meaning(Research, _research, elsewhere=needs.places_of),
+    Meaning(Docs, _docs, elsewhere=needs.places_of, in_order=True),
+    Meaning(Research, _research, elsewhere=needs.places_of, in_order=True),
     Meaning(Approve, _approve, reads=needs.judging),
     Meaning(Reject, _reject, reads=needs.judging),
     Meaning(Drafts, _list, reads=needs.listing),

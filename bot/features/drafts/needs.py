@@ -28,6 +28,7 @@ from bot.orchestrator.situation import Look
 from bot.record.action import Reply
 from bot.record.detail import Detail
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
+from bot.record.leaving import ThreadLeft
 from bot.record.link import Origin
 from bot.record.text import Place, Text, salted
 from bot.state import keys
@@ -65,7 +66,7 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, CommentWritten):
         return
-    if isinstance(inbound, DraftInbound):
+    if isinstance(inbound, DraftInbound | ThreadLeft):
         yield from _keys_about(inbound.item, state)
     gone = inbound.item if isinstance(inbound, ItemTransferred) else None
     changed = repositories_of(inbound)
@@ -104,11 +105,16 @@ def listing(command: Drafts, here: IssueId | None, state: State) -> Iterator[str
 
 
 def meant_by(name: DraftId | None, here: IssueId | None, state: State) -> list[DraftId]:
-    """The drafts that ``name`` may mean, all if it is absent. In a thread only its own: they are approved there."""
+    """The drafts that ``name`` may mean, or without it the newest of each issue. In a thread only its own: they are
+    approved there.
+    """
     waiting = [*open_at(here, state)] if here else [*OPEN.of(state)]
     named = [one for one in waiting if name in (None, one)]
     asked = [one for one in named if not OPEN.of(state)[one].anew] or named
-    return [one for one in asked if OPEN.of(state)[one].body] or asked
+    drafts = OPEN.of(state)
+    ready = [one for one in asked if drafts[one].body] or asked
+    ready.sort(key=lambda one: drafts[one].proposed)
+    return [*{drafts[one].item: one for one in ready}.values()]
 
 
 def places_of(

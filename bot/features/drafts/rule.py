@@ -1,5 +1,6 @@
 """Decides what happens to drafts: on crews' answers, reactions, edits, and when a time has come."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.features.drafts import meanings
@@ -16,6 +17,7 @@ from bot.features.drafts.facts import (
     NotesQuoted,
     ProposalSeen,
     Redrafted,
+    SectionDeclined,
 )
 from bot.features.drafts.inbounds import (
     AboutDraft,
@@ -45,8 +47,9 @@ from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.situation import Situation
 from bot.record.action import React, Reaction, Reply
 from bot.record.draft import CrewFault, Engine, Purpose
-from bot.record.fact import ReplyWithheld
+from bot.record.fact import Fact, ReplyWithheld
 from bot.record.inbound import CommentWritten, Inbound
+from bot.record.leaving import ThreadLeft
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.record.research import PapersChecked, SyncOutcome
@@ -70,6 +73,8 @@ def draft(inbound: Inbound, situation: Situation) -> Decision:
             return _noted(inbound, situation)
         case SectionDue(item):
             return _due(item, situation)
+        case ThreadLeft(item):
+            return Decision(tuple(_left(item, situation)))
         case _:
             return NOTHING
 
@@ -92,6 +97,18 @@ def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
             return NOTHING if known.body is None else _judged(inbound, situation)
         case DraftLapsed(name):
             return Decision((DraftEnded(name, Ending.EXPIRED),))
+
+
+def _left(item: IssueId, situation: Situation) -> Iterator[Fact]:
+    """End the drafts and remove the sections. A section whose proposal a person edited stays."""
+    by = Provenance(OPERATOR, "operator", Permission.ADMIN)
+    yield from (DraftEnded(one, Ending.REJECTED, by) for one in open_at(item, situation.known))
+    for purpose, table in SECTIONS.items():
+        section = table.of(situation.known).get(item)
+        if section is not None and section.engine is not Engine.PERSON:
+            yield SectionDeclined(item, by, purpose)
+        elif section is not None and section.auto is not None:
+            yield AutoUpdateStopped(item, purpose, by)
 
 
 def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> Decision:
@@ -182,12 +199,12 @@ def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
 
 
 def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decision:
-    """Only a new bibliography replaces the open proposal. The terminal reads the report itself."""
+    """Only a new bibliography replaces the open one. The terminal reads the report itself."""
     name, item = report.draft, report.item
     if report.body is None or report.outcome is not SyncOutcome.PROPOSED:
         ended, said = Decision((DraftEnded(name, Ending.EMPTY),)), NoBibliography(report.outcome)
         return ended if known.by.by == OPERATOR else ended + _told(item, said, situation)
-    others = (one for one in open_at(item, situation.known) if one != name)
+    others = (one for one in open_at(item, situation.known, known.purpose) if one != name)
     replaced = (DraftEnded(one, Ending.REPLACED, known.by) for one in others)
     drafted = Drafted(name, Engine.TEMPLATE, report.body, (Cited(item, report.stamp),))
     return Decision((*replaced, drafted)) + _told(item, DraftProposed(name), situation)

@@ -1,5 +1,6 @@
 """How `ecos why` describes the facts and inbounds about drafts."""
 
+from bot.features.drafts.closing import ProposalClosed
 from bot.features.drafts.facts import (
     AutoUpdateStopped,
     CrewAnswered,
@@ -124,6 +125,7 @@ SECTION_ENDS = {
 
 
 SENTENCES = (
+    Sentence(ProposalClosed, lambda *_: "it no longer asks for approval"),
     Sentence(CrewStepped, _received),
     Sentence(CrewReported, _received),
     Sentence(DraftJudged, _received),

@@ -8,6 +8,7 @@ from bot.features.drafts.quoting import is_outdated, waits
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.record.payload import Received
+from bot.state.adoption import has_left
 from bot.state.keys import item_key
 from bot.state.sessions import SESSIONS
 from bot.state.silence import silent_until
@@ -39,7 +40,7 @@ class SessionWatcher(FeatureWorker):
         later = []
         for name, session in SESSIONS.of(state).items():
             item = session.item
-            if item in taken or not waits(name, session, state):
+            if item in taken or has_left(item.repo, state) or not waits(name, session, state):
                 continue
             if (until := silent_until(item, state)) > self._context.now:
                 later.append(until)

@@ -11,7 +11,7 @@ from bot.record.session import SessionId
 from bot.record.text import Span
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import CommentId, DraftId, Instant, IssueId, RepoId, TextId
+from bot.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, TextId
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,7 +22,7 @@ class Draft:
     then; ``cites``: those of them that ``body`` depends on. ``comment``: where it is proposed, since ``shown_at``; a
     person edited it there at ``edited_at``, GitHub's time. ``fault``: why no crew wrote it. ``comment`` implies
     ``body``. ``quotes`` and ``extends`` as in ``NotesRead``. ``sessions``: those that waited for it.
-    ``news``: the changes of linked master issues that it reports.
+    ``news``: the changes of linked master issues that it reports. ``proposed``: the entry that first gave it a body.
     """
 
     item: IssueId
@@ -48,6 +48,7 @@ class Draft:
     since: Instant = Instant(0)
     news: tuple[Mark, ...] = ()
     domain: Span | str = ""
+    proposed: Index = Index(0)
 
     @property
     def is_update(self) -> bool:

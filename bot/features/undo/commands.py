@@ -44,8 +44,8 @@ ROWS = (
         slots=(Slot.WHAT, Slot.TARGET, Slot.SOURCE),
         build=lambda filled: Undo(filled.what, filled.target, filled.source),
         words=lambda said: (said.what, *item(said.target), *source_from(said.source)),
-        usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|sub-issue|dependency] "
-        "[<item>] [from <item>]",
+        usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|sub-issue|dependency"
+        "|adopt] [<item>] [from <item>]",
         has_more=True,
         examples=("/ecos undo", "/ecos undo label", "/ecos undo link FLUENCE#20"),
     ),
@@ -65,7 +65,9 @@ def _undo(command: Undo, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(other)
     acts = _acts(here, speaker, situation)
     recent = [act for act in acts if speaker.at - act.at < DAY]
-    chosen = _last(recent, command.what, other)
+    bare = command.what is None and other is None
+    meant = _causes(recent, acts, situation.known) if bare else recent
+    chosen = _last(meant, command.what, other)
     if chosen is None:
         made = [act for act in acts if acts[act].offered]
         late = _last([act for act in made if act not in recent], command.what, other)
@@ -91,6 +93,12 @@ def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Re
         or all(may_know(known, end.repo, where.id) for end in (act.link.source, act.link.target))
     }
     return {act: found[act] for act in sorted(found, key=attrgetter("at"), reverse=True)}
+
+
+def _causes(recent: list[Act], rows: dict[Act, Reversal], state: State) -> list[Act]:
+    """Without what an adoption led to: that is taken back with it."""
+    began = max((act.at for act in recent if rows[act].enables), default=-1)
+    return [act for act in recent if act.link is None or state.links[act.link].since > began]
 
 
 def _last(acts: list[Act], what: str | None, other: IssueId | None) -> Act | None:

@@ -33,7 +33,7 @@ def _nothing(said: NothingUndone, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if said.late is not None:
         link = said.late.link
-        return say.late(by_hand=unlinking(link, audience) if link else "")
+        return say.late(by_hand=unlinking(link, audience) if link else "", what=said.late.what)
     if said.others:
         rows = [*_choices(said.others, said.item, audience)]
         return say.others(rows=[*map(Markdown, listed(rows, audience))])

@@ -77,7 +77,7 @@ def _audit_steps(evidence: Evidence, findings: Findings) -> None:
     for (draft, step), count in steps.items():
         findings.too_many(count - 1, f"draft {draft} has its {step} {count} times")
     proposed = Counter(
-        name for one in evidence.shown() for name in set(_PROPOSED.findall(one.texts[-1]))
+        name for one in evidence.shown() for name in set(_PROPOSED.findall(one.texts[0]))
     )
     for draft, count in proposed.items():
         findings.too_many(count - 1, f"draft {draft} is proposed {count} times")

@@ -1,0 +1,159 @@
+"""What ecos has put on GitHub, according to its ledger. The state knows what it keeps up to date, the log the rest."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+
+from bot.cluster.history import Reading
+from bot.features.claims.filing import IssueFiled
+from bot.features.claims.writes import CLAIM_LABEL, Assign
+from bot.features.drafts.closing import CloseProposal, ProposalClosed
+from bot.features.drafts.facts import ASPECTS
+from bot.features.drafts.table import OPEN, SECTIONS, is_theirs
+from bot.features.rollup.comment import ROLL_UP
+from bot.record import codec
+from bot.record.action import (
+    BLOCKED_LABEL,
+    Action,
+    ActionId,
+    React,
+    Reaction,
+    Refresh,
+    Unreact,
+    Withdraw,
+    action_id,
+)
+from bot.record.entry import Entry
+from bot.record.leaving import DeleteReplies, RepliesKept
+from bot.record.payload import Decided, Done, Failed
+from bot.state.claims import CLAIMS, MARKS
+from bot.state.model import State
+from bot.vocabulary import CommentId, Index, IssueId, Relation
+
+EDITED = "a person edited it"
+FILED = "it is somebody's work"
+UNREACHABLE = (
+    "ecos may not write there: the repository is archived, or the App is removed or suspended"
+)
+_KINDS = {codec.kind_of(one) for one in (Decided, Done, Failed)}
+
+
+@dataclass(frozen=True, slots=True)
+class Thing:
+    """One thing at ``item``. ``other``: the parent of a sub-issue, or what it depends on. ``stays``: why, if it does.
+
+    ``reply`` and ``reaction`` as in ``ThreadLeft``.
+    """
+
+    kind: str
+    item: IssueId
+    name: str = ""
+    other: IssueId | None = None
+    stays: str = ""
+    reply: tuple[ActionId, str] | None = None
+    reaction: tuple[CommentId | None, Reaction] | None = None
+
+
+@dataclass(slots=True)
+class Footprint:
+    """Follows the log. ``_things``: by what identifies them on GitHub."""
+
+    _read: Index = Index(0)
+    _actions: dict[ActionId, Action] = field(default_factory=dict)
+    _things: dict[object, Thing] = field(default_factory=dict)
+    _comments: dict[ActionId, CommentId] = field(default_factory=dict)
+
+    def things(self, history: Reading, state: State) -> list[Thing]:
+        """All that is there as of ``state``, without what was deleted with its issue."""
+        rows = history.rows(self._read, state.applied - self._read)
+        for index, term, kind, key, payload, at, first in rows:
+            if first and kind in _KINDS:
+                self._note(codec.decode(Entry(index, term, kind, key, payload, at)))
+        self._read = state.applied
+        placed = (_placed(one, state) for one in (*_kept(state), *self._things.values()))
+        return [one for one in placed if one is not None]
+
+    def _note(self, payload: object) -> None:
+        if isinstance(payload, Decided):
+            for nth, decided in enumerate(payload.actions):
+                self._actions[action_id(payload.cause, nth)] = decided
+        elif isinstance(payload, Done) and (action := self._actions.pop(payload.action, None)):
+            self._done(action, payload)
+        elif (
+            isinstance(payload, Failed) and payload.refused and payload.refused.status in (404, 410)
+        ):
+            action = self._actions.pop(payload.action, None)
+            if isinstance(action, Unreact):  # its comment was deleted
+                self._things.pop(React(action.item, action.comment, action.reaction), None)
+
+    def _done(self, action: Action, done: Done) -> None:
+        things = self._things
+        match action:
+            case React(item, comment, reaction):
+                things[action] = Thing("reaction", item, reaction, reaction=(comment, reaction))
+            case Unreact(item, comment, reaction):
+                things.pop(React(item, comment, reaction), None)
+            case Withdraw(_, comment):
+                things.pop(comment, None)
+            case DeleteReplies():
+                self._deleted(action, done)
+            case CloseProposal():
+                known, closed = things.get(done.comment), done.details.get(ProposalClosed)
+                if known and known.reply and closed and closed.was == known.reply[1]:
+                    things[done.comment] = replace(known, reply=(known.reply[0], done.text or ""))
+            case _ if filed := done.details.get(IssueFiled):
+                issue = IssueId(action.item.repo, filed.number)
+                things[issue] = Thing("filed issue", issue, stays=FILED)
+            case _ if done.comment is not None and action != Refresh(action.item, ROLL_UP):
+                self._comments[done.action] = done.comment
+                reply = done.action, done.text or ""
+                things[done.comment] = Thing("comment", action.item, reply=reply)
+            case _:
+                pass
+
+    def _deleted(self, action: DeleteReplies, done: Done) -> None:
+        kept = done.details.get(RepliesKept)
+        for name, text in action.replies:
+            known = self._things.pop(comment := self._comments.get(name), None)
+            if known is not None and kept is not None and name in kept.replies:
+                closed = known.reply != (name, text)  # ecos itself edited it meanwhile
+                self._things[comment] = known if closed else replace(known, stays=EDITED)
+
+
+def _kept(state: State) -> Iterator[Thing]:
+    for (item, aspect), own in state.own.items():
+        if aspect == ROLL_UP:
+            yield Thing("roll-up", item)
+        elif aspect in (BLOCKED_LABEL, CLAIM_LABEL) and own.text is not None:
+            yield Thing("label", item, own.text)
+    for purpose, aspect in ASPECTS.items():
+        written = (item for (item, one), own in state.own.items() if one == aspect and own.text)
+        for item in {*written, *SECTIONS[purpose].of(state)}:
+            theirs = is_theirs(item, purpose, state)
+            yield Thing("section", item, purpose, stays=EDITED if theirs else "")
+    for link, record in state.links.items():
+        if record.native.ours:
+            kind = "sub-issue" if link.relation is Relation.PART_OF else "dependency"
+            yield Thing(kind, link.source, other=link.target)
+    yield from (Thing("draft", draft.item, name) for name, draft in OPEN.of(state).items())
+    yield from (Thing("claim", item, str(one.holder)) for item, one in CLAIMS.of(state).items())
+    for item, marked in MARKS.of(state).items():
+        refused = {one.what for one in state.refused.get(item, ())}
+        for login in {*marked.ours} & {*marked.marks.assignees}:
+            what = Assign(item, login).what
+            if item in CLAIMS.of(state) or what in refused or (item, what) in state.desired:
+                yield Thing("assignment", item, login)
+
+
+def _placed(thing: Thing, state: State) -> Thing | None:
+    """``thing`` where it is after transfers; ``None`` if its issue was deleted."""
+    item, seen = thing.item, set()
+    while item in state.moved and item not in seen:
+        seen.add(item)
+        item = state.moved[item]
+    homes = [state.repositories.get(one.repo) for one in (item, thing.other or item)]
+    for home in homes:
+        if home is None or home.installation is None:
+            return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
+        if home.snapshot.archived or state.suspended(home.installation):
+            return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
+    return replace(thing, item=item) if item in state.items else None

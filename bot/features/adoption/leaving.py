@@ -1,0 +1,70 @@
+"""Deletes ecos's replies and reactions in a thread that it leaves."""
+
+from bot.github.classify import failure
+from bot.github.marker import digest, marker_of, reply_marker, text_of
+from bot.github.own_comments import Found, Removed, SeenComment, find, remove
+from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.situation import Situation
+from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.record.action import Action, Unreact
+from bot.record.detail import Details
+from bot.record.inbound import Inbound
+from bot.record.leaving import DeleteReplies, RepliesKept, ThreadLeft
+from bot.vocabulary import Instant
+
+
+def left(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, ThreadLeft):
+        return NOTHING
+    item = inbound.item
+    actions: list[Action] = [DeleteReplies(item, inbound.replies)] if inbound.replies else []
+    actions += (Unreact(item, *one) for one in inbound.reactions)
+    return Decision((), tuple(actions))
+
+
+async def delete_replies(task: Task) -> Result:
+    """Replies are found by their markers, which also works after a transfer. If one is missing, the list may be out of
+    date, so the thread is checked again.
+    """
+    assert isinstance(task.action, DeleteReplies), "no other action is written here"
+    wrote: dict[str | None, str] = {reply_marker(name): text for name, text in task.action.replies}
+    found = await find(task, wrote.__contains__, None)
+    if not isinstance(found, Found):
+        return failure(task, found)
+    edited = [one for one in found.comments if _is_edited(one, wrote[marker_of(one.body)])]
+    removed = await remove(task, [one for one in found.comments if one not in edited])
+    if not isinstance(removed, Removed):
+        return failure(task, removed)
+    markers = {marker_of(one.body) for one in edited}
+    kept = tuple(name for name, _ in task.action.replies if reply_marker(name) in markers)
+    missing = len(found.comments) < len(wrote)
+    return Performed(
+        200,
+        already=not removed.count,
+        settle_at=Instant(found.at + 2 * task.patience.quiet) if missing else None,
+        details=Details(RepliesKept(kept)) if kept else Details(),
+    )
+
+
+def _is_edited(comment: SeenComment, wrote: str) -> bool:
+    """The receipts of a few notices have no digest."""
+    return digest(text_of(comment.body)) != wrote if wrote else comment.edited
+
+
+async def settle_replies(task: Task) -> Settlement:
+    done = await delete_replies(task)
+    return Settled() if isinstance(done, Performed) else done
+
+
+WRITE = WriteKind(
+    action=DeleteReplies,
+    target=place("replies"),
+    urgency=Urgency.ONCE,
+    late_duplicate=Harm.NONE,
+    lookup="the thread's comments, by marker and own user id",
+    already="none of these replies is there, or a person has edited them",
+    perform=delete_replies,
+    settle=settle_replies,
+    told=lambda action, log: f"delete our replies in {log.item(action.item)}",
+)

@@ -1,0 +1,105 @@
+"""Closes the proposal of a draft that has ended: the line that asks for approval is replaced, the rest stays.
+
+The comment is searched for, since a draft can end before the receipt of its proposal is in the log.
+"""
+
+import re
+from dataclasses import replace
+
+from bot.features.drafts.texts import TEXTS
+from bot.frozen import dataclass
+from bot.github.classify import Denied, Success, ask, failure
+from bot.github.marker import digest, marks_roll_up, text_of
+from bot.github.own_comments import Found, comment_path, find, read_comment
+from bot.github.port import Call
+from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.orchestrator.audience import Audience
+from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.record.action import Action
+from bot.record.detail import Details, Ended
+from bot.record.draft import Purpose
+from bot.record.kind import kind
+from bot.vocabulary import CommentId, DraftId, Instant, IssueId
+
+
+@kind("close-proposal")
+@dataclass(frozen=True, slots=True)
+class CloseProposal(Action):
+    item: IssueId
+    draft: DraftId
+    purpose: Purpose
+    approved: bool
+
+
+@kind("proposal-closed")
+@dataclass(frozen=True, slots=True)
+class ProposalClosed(Ended):
+    """``was``: the digest of the comment's text before, which shows whether a person had edited it."""
+
+    was: str
+
+
+async def close_proposal(task: Task) -> Result:
+    """A list may not show a new proposal yet, so if there is none, the thread is checked again."""
+    found = await find(task, lambda mark: mark is not None and not marks_roll_up(mark), None)
+    if not isinstance(found, Found):
+        return failure(task, found)
+    asking = [one.id for one in found.comments if _closed(task, one.body) != one.body]
+    done: Result = Performed(
+        200, already=True, settle_at=Instant(found.at + 2 * task.patience.quiet)
+    )
+    for comment in reversed(asking):
+        if not isinstance(done := await _close(task, comment), Performed):
+            break
+    return done
+
+
+async def settle_proposal(task: Task) -> Settlement:
+    done = await close_proposal(task)
+    return Settled() if isinstance(done, Performed) else done
+
+
+async def _close(task: Task, comment: CommentId) -> Result:
+    """Reads the comment itself first, since the list may lack a person's latest edit."""
+    path = comment_path(task, comment)
+    seen = await ask(task, Call(task.installation, "GET", path), read_comment)
+    if isinstance(seen, Success):
+        was, body = seen.body.body, _closed(task, seen.body.body)
+        if body == was:
+            return Performed(seen.status, already=True)
+        seen = await ask(task, Call(task.installation, "PATCH", path, body={"body": body}))
+        if isinstance(seen, Success):
+            details = Details(ProposalClosed(digest(text_of(was))))
+            return Performed(seen.status, comment, digest(text_of(body)), details=details)
+    if isinstance(seen, Denied) and seen.status in (404, 410):
+        return Performed(seen.status, already=True)
+    return failure(task, seen)
+
+
+def _closed(task: Task, body: str) -> str:
+    assert isinstance(task.action, CloseProposal), "no other action is written here"
+    asks = rf"(?m)^<sub>(?=.*`/ecos approve {task.action.draft}`).*?</sub>"
+    return re.sub(asks, lambda _: f"<sub>{task.text}</sub>", body)
+
+
+def _text(action: CloseProposal, audience: Audience) -> str:
+    return TEXTS[audience.language].closed(
+        draft=action.draft, purpose=action.purpose.value, approved=action.approved
+    )
+
+
+CLOSING = WriteKind(
+    action=CloseProposal,
+    target=place("replies"),  # after the proposal itself
+    urgency=Urgency.ANSWER,
+    late_duplicate=Harm.NONE,
+    lookup="the thread's comments, by own user id and the draft's name",
+    already="no comment of ours asks to approve the draft",
+    perform=close_proposal,
+    settle=settle_proposal,
+    told=lambda action, log: (
+        f"mark the proposal of draft {action.draft} in {log.item(action.item)} as closed"
+    ),
+    worded=lambda task, action, audience: replace(task, text=_text(action, audience)),
+    shown=_text,
+)

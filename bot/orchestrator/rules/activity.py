@@ -1,0 +1,38 @@
+"""Notes which updates of an item are only a bot's comment or label. It runs before the item is updated."""
+
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.situation import Situation
+from bot.record.fact import IdleObserved
+from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemChange, ItemWritten
+from bot.state.activity import IDLE, moved_at
+from bot.state.agents import agent_of_bot
+from bot.state.model import State
+
+_Update = CommentWritten | CommentDeleted | ItemWritten
+
+
+def activity(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, _Update):
+        return NOTHING
+    state, item, at = situation.known, inbound.item.id, inbound.item.updated_at
+    known, imported = state.items.get(item), getattr(inbound, "imported", False)
+    if known is None or imported or inbound.source.sender.id == situation.me:
+        return NOTHING
+    if _is_remark(inbound, state):
+        newer = at > known.updated_at
+        return Decision((IdleObserved(item, moved_at(known, state), at),)) if newer else NOTHING
+    idle = IDLE.of(state).get(item)
+    if idle is not None and idle.since < at <= idle.until:  # the bot's webhook arrived first
+        return Decision((IdleObserved(item, at, idle.until),))
+    return NOTHING
+
+
+def _is_remark(update: _Update, state: State) -> bool:
+    """What a registered agent does is progress, and so are a bot's pushes, edits, assignments and closings."""
+    sender = update.source.sender
+    if not sender.bot or agent_of_bot(sender.login, state):
+        return False
+    if not isinstance(update, ItemWritten):
+        return True
+    pushed = update.head not in (None, state.heads.get(update.item.id, update.head))
+    return update.change is ItemChange.OTHER and not pushed and not update.assignee

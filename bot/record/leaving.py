@@ -1,0 +1,38 @@
+"""What `ecos leave` writes to the log. Each feature ends what it has in the thread when it sees ``ThreadLeft``."""
+
+from bot.frozen import dataclass
+from bot.record.action import Action, ActionId, Reaction
+from bot.record.detail import Ended
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import kind
+from bot.vocabulary import CommentId, IssueId
+
+Replies = tuple[tuple[ActionId, str], ...]
+"""Each with the digest of the text that ecos wrote last; empty if the receipt has none."""
+
+
+@kind("thread-left")
+@dataclass(frozen=True, slots=True)
+class ThreadLeft(FeatureInbound):
+    """The operator has ecos leave ``item``. The state knows no ``replies`` and ``reactions``; they are from the log."""
+
+    item: IssueId
+    replies: Replies = ()
+    reactions: tuple[tuple[CommentId | None, Reaction], ...] = ()
+
+
+@kind("delete-replies")
+@dataclass(frozen=True, slots=True)
+class DeleteReplies(Action):
+    """Delete ``replies``, except those that a person has edited."""
+
+    item: IssueId
+    replies: Replies
+
+
+@kind("replies-kept")
+@dataclass(frozen=True, slots=True)
+class RepliesKept(Ended):
+    """A person has edited ``replies``."""
+
+    replies: tuple[ActionId, ...]
