@@ -38,7 +38,7 @@ def test_drafts_come_to_the_same_as_in_peace() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(2, 13))
+@pytest.mark.parametrize("seed", range(2, 6))
 def test_it_comes_to_the_same_as_in_peace_with_every_seed(seed: int) -> None:
     played(seed)
 

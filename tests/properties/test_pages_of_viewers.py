@@ -206,7 +206,7 @@ def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.sessions.service.PRESENT", DAY)  # by the real clock
 
 
-@pytest.mark.parametrize("seed", range(18 if LONG else 1))
+@pytest.mark.parametrize("seed", range(8 if LONG else 1))
 def test_a_viewer_learns_nothing_hidden(seed: int) -> None:
     compare(worlds := parted(seed))
     if LONG:

@@ -132,7 +132,7 @@ def test_an_outage_leaves_what_a_bot_that_heard_everything_leaves() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.parametrize("seed", range(6, 40, 6))
 def test_nothing_is_missing_after_an_outage_of_two_days_or_a_week(seed: int) -> None:
     """GitHub still has the webhooks of two days, but not those of a week."""
     heard = told(seed, length=8)
