@@ -86,7 +86,12 @@ class _DroppedComment:
         marker = _reply_marker(call)
         if marker is None or not self._sabotage.strikes(marker):
             return await self._real.send(call)
-        body = {"id": NOWHERE, "user": None, "body": (call.body or {})["body"]}
+        body = {
+            "id": NOWHERE,
+            "user": None,
+            "created_at": "2000-01-01T00:00:00Z",
+            **(call.body or {}),
+        }
         return Answer(201, {}, body)
 
 
