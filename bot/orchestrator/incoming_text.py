@@ -226,6 +226,10 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
             opening = change is ItemChange.OPENED and source.sender.id == item.author.id
             if opening and moved_from is None:
                 return _body(item, source.sender, known, opening=True)
+            if moved_from is not None and inbound.imported:
+                # a list of its new repository may have come first, where `#8` means another issue
+                again = _body(item, item.author, known, opening=True)
+                return tuple(replace(one, commands=False, owed=True) for one in again)
             if change is ItemChange.EDITED and rewritten:
                 return _body(item, source.sender, known, rewriting=True)
             # nor does an edit of the title alone. If the body is new all the same, it counts as its author's until the
