@@ -8,7 +8,7 @@ from functools import cache
 
 from bot.record.features import with_features
 from bot.state import repo_settings
-from bot.state.adoption import STOPPED, has_left, stop_in
+from bot.state.adoption import STOPPED, stop_in
 from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, IssueId, RepoId
@@ -53,10 +53,16 @@ def proposal(state: State) -> IssueId | None:
     return None
 
 
+def adopted_by(owner: str, installation: InstallationId | None, state: State) -> bool:
+    """Whether a command or the policy allows ecos to write there. The operator's stop overrides the policy."""
+    if any(installation in table.of(state) for table in _allowed()):
+        return True
+    stop = None if installation is None else STOPPED.of(state).get(installation)
+    return listed(owner, state) and not (stop and stop.by_operator)
+
+
 def _adopted(known: Repository, state: State) -> bool:
-    allowed = any(known.installation in table.of(state) for table in _allowed())
-    home = known.snapshot
-    return allowed or (listed(home.name.owner, state) and not has_left(home.id, state))
+    return adopted_by(known.snapshot.name.owner, known.installation, state)
 
 
 @cache

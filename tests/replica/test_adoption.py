@@ -64,3 +64,12 @@ def test_only_the_operator_overrides_the_policy() -> None:
         team.propose(Received(OperatorSpoke("root", words)), f"terminal:{len(words)}")
         team.flow()
         assert kept(team) == then
+
+
+def test_the_end_of_a_claim_is_not_announced_without_an_adoption() -> None:
+    team = linked()
+    team.ask("claim --for 2h", "WAZAA#31")
+    said = team.said("WAZAA#31")
+    team.wait(3 * 3_600_000)
+
+    assert team.said("WAZAA#31") == said

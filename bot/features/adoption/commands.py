@@ -5,15 +5,14 @@ from collections.abc import Iterator
 from bot.commands.arguments import Slot
 from bot.commands.command import Command
 from bot.commands.row import Group, Row
-from bot.features.adoption.facts import ADOPTED, ADOPTED_IN, Adopted, AdoptionStopped
+from bot.features.adoption.facts import ADOPTED_IN, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
-from bot.orchestrator.adoption import listed
+from bot.orchestrator.adoption import adopted_by, listed
 from bot.orchestrator.command_answer import Answer, Meaning, Speaker
 from bot.orchestrator.reversal import Act, Reversal
 from bot.orchestrator.situation import Situation
 from bot.record.inbound import RepositorySnapshot
-from bot.state.adoption import STOPPED
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, Permission
 
@@ -55,7 +54,7 @@ def _stop(where: RepositorySnapshot | None, speaker: Speaker, state: State) -> A
     meant = _meant(state, where)
     if speaker.repository is not None:
         meant = tuple(one for one in meant if _is_adopted(one, state))
-        if any(_is_listed(one, state) for one in meant):
+        if any(listed(_login(one, state), state) for one in meant):
             return Answer(StopRefused())
     facts = tuple(AdoptionStopped(one, speaker.provenance) for one in meant)
     return Answer(AdoptionEnded(bool(facts), everywhere=where is None), facts)
@@ -69,14 +68,12 @@ def _meant(state: State, where: RepositorySnapshot | None) -> tuple[Installation
 
 
 def _is_adopted(installation: InstallationId, state: State) -> bool:
-    stop = STOPPED.of(state).get(installation)
-    overridden = stop is not None and stop.by_operator
-    return installation in ADOPTED.of(state) or (_is_listed(installation, state) and not overridden)
+    return adopted_by(_login(installation, state), installation, state)
 
 
-def _is_listed(installation: InstallationId, state: State) -> bool:
+def _login(installation: InstallationId, state: State) -> str:
     account = state.installations.get(installation)
-    return account is not None and listed(account.login, state)
+    return account.login if account else ""
 
 
 def _adopted_at(item: IssueId, state: State) -> Iterator[Act]:

@@ -3,6 +3,7 @@
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
 from bot.features.claims.inbounds import ClaimDue
 from bot.features.claims.messages import ClaimEnding, ClaimLost
+from bot.orchestrator.adoption import adopted
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.situation import Situation
@@ -35,8 +36,8 @@ def checked(inbound: Inbound, situation: Situation) -> Decision:
     item, state, now = inbound.item, situation.known, situation.now
     facts = changes(inbound, state, now)
     said = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
-    muted = silent_until(item, state) > now
-    return Decision(facts, () if said is None or muted else (Reply(item, (said,)),))
+    may_write = adopted(item.repo, state) and silent_until(item, state) <= now
+    return Decision(facts, (Reply(item, (said,)),) if said and may_write else ())
 
 
 def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
