@@ -63,15 +63,13 @@ class ActionRun:
             self._still_wanted()
             if not all(may_know(context.state, one, task.action.item.repo) for one in task.names):
                 raise NotYet(context.now)  # the text names something that was hidden meanwhile
-        self.began = True
+        await self.log_start(content=creates_content(call))
+
+    async def log_start(self, *, content: bool) -> None:
+        """Log that the action may be on GitHub from now on, and what its text names."""
+        context, task, self.began = self.context, self.task, True
         begun = Attempting(
-            self.cause,
-            task.id,
-            context.term,
-            task.names,
-            context.now,
-            task.titles,
-            content=creates_content(call),
+            self.cause, task.id, context.term, task.names, context.now, task.titles, content
         )
         await context.propose(begun, self.cause)
         self._still_wanted()

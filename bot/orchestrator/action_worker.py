@@ -159,6 +159,8 @@ class ActionWorker:
         end: End
         try:
             end = await settle(task) if settling else await perform(task)
+            if isinstance(end, Performed) and _was_restored(task) and not run.began:
+                await run.log_start(content=False)
         except NotYet as held:
             self._agenda.shut(task.id, held.until)
             return
@@ -209,6 +211,11 @@ class ActionWorker:
         if said not in self._warned:
             self._warned.add(said)
             self._context.warn(f"action {action}: {reason}; see `ecos why {action}`")
+
+
+def _was_restored(task: Task) -> bool:
+    """Whether it is a reply that may be on GitHub although the log has no attempt, as after a restore."""
+    return task.tries.unlogged is not None and not task.tries.count
 
 
 def _may_have_moved(end: End, pending: Pending) -> TypeGuard[GivenUp]:

@@ -35,7 +35,11 @@ TRIES = 5
 COMMITTED = 202
 
 _ACCESS = ("installation", "installation_repositories", "installation_target", "repository")
-_COMMENTS = ("issue_comment", "pull_request_review_comment", "pull_request_review")
+_ORDERED_EVENTS = (
+    *("issue_comment", "pull_request_review_comment", "pull_request_review"),
+    *("sub_issues", "issue_dependencies"),
+)
+_ORDERED_ACTIONS = ("opened", "assigned", "unassigned", "requested_action")
 
 Receive = Callable[[Attempt, bytes], Awaitable[int]]
 """Handles a payload as the endpoint does, and returns the status. Raises Outage."""
@@ -44,12 +48,13 @@ Receive = Callable[[Attempt, bytes], Awaitable[int]]
 def rank(missed: DeliveryMissed) -> int:
     """First what changes who may see a repository, since replies depend on it. Then all that can contain a command.
 
-    The edit of a pull request may change its base, which does not count after a newer comment; so it keeps its place.
+    A comment's webhook shows the text, state and labels of its item. What it does not show, and a command can take back
+    or depend on, keeps its place among the comments: assignments, relations, buttons, and a pull request's base.
     """
     if missed.event in _ACCESS:
         return 0
     edit = (missed.event, missed.action) == ("pull_request", "edited")
-    return 1 if missed.event in _COMMENTS or missed.action == "opened" or edit else 2
+    return 1 if missed.event in _ORDERED_EVENTS or missed.action in _ORDERED_ACTIONS or edit else 2
 
 
 class CatchUp:

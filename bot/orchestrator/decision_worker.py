@@ -20,6 +20,7 @@ from bot.orchestrator.gather import GatherDependencies, Gathered, gather
 from bot.orchestrator.incoming_text import is_imported, lane_of, source_of
 from bot.orchestrator.questions import FEWEST_TARGETS, TARGET_LIMIT
 from bot.orchestrator.read_set import keys_read
+from bot.orchestrator.repository_recheck import is_outdated
 from bot.orchestrator.response_cache import ResponseCache
 from bot.orchestrator.ruleset import RULES_VERSION, decide
 from bot.orchestrator.situation import Look, Looked, freeze, situation_of
@@ -250,6 +251,8 @@ def decision_on(
     """The decision as it will be in the log; ``None`` if everything must be gathered again."""
     if state is not gathered.state and not gathered.wanted.issuperset(keys_read(inbound, state)):
         return None  # it matters elsewhere, too, since a decision that was made meanwhile
+    if state is not gathered.state and is_outdated(inbound, gathered.state, state):
+        return None
     observed = gathered.observed(now)
     known = slice_of(state, gathered.wanted)
     make = situation_of if state is gathered.state else freeze

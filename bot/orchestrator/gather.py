@@ -12,7 +12,7 @@ from bot.github import reader
 from bot.github.grant import grant_call, read_lacks
 from bot.github.port import Call, Outcome
 from bot.github.standing import stands
-from bot.orchestrator import relation_recheck
+from bot.orchestrator import relation_recheck, repository_recheck
 from bot.orchestrator.import_rights import Rights
 from bot.orchestrator.incoming_text import has_left, is_imported, place_of
 from bot.orchestrator.needs import Asked, Asking, needs
@@ -91,6 +91,7 @@ async def gather(
     hand = Hand(looked.contents, around.salt, targets, around.fetches)
     questions = Questions(inbound, state, app, hand)
     if has_left(inbound, state):
+        await repository_recheck.await_return(asking, inbound, state)
         return Gathered(state, app, looked, wanted=frozenset(questions.wanted))
     examined = False
     for incoming in look.spoken:
@@ -103,6 +104,8 @@ async def gather(
         rights = around.rights.get(where.id) if where and is_imported(inbound) else None
         await _answer(asking, questions, own, rights or Rights())
     found: list[Detail] = []
+    if (seen := await repository_recheck.visibility(asking, inbound, state)) is not None:
+        found.append(seen)
     if (doubt := relation_recheck.question(inbound, state)) is not None:
         found.append(await _related(asking, *doubt))
     if examined and (lacks := await _lacks(asking, own)) is not None:

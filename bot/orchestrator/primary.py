@@ -10,7 +10,7 @@ from bot.orchestrator.context import Context
 from bot.orchestrator.decision_worker import DecisionWorker
 from bot.orchestrator.gather import GatherDependencies
 from bot.orchestrator.recovery import recorded_at
-from bot.orchestrator.survey_worker import doubted, is_undecided_survey
+from bot.orchestrator.survey_worker import is_undecided_survey
 from bot.record.payload import Payload, Received, Unparked
 from bot.vocabulary import InstallationId, Instant
 
@@ -30,8 +30,7 @@ class _Deciding(DecisionWorker):
 class _AwaitedSurvey:
     """The executor makes the surveys. What one found is decided first, as with ``SurveyWorker``.
 
-    Causes of an unknown installation, or of one to which a repository may have returned, wait for it, but not for ever.
-    ``found``: its causes that are not decided.
+    Causes of an unknown installation wait for it, but not for ever. ``found``: its causes that are not decided.
     """
 
     def __init__(self, context: Context) -> None:
@@ -41,41 +40,27 @@ class _AwaitedSurvey:
         }
         self._context = context
         self._awaited: dict[InstallationId, bool] = {}
-        self._doubted: set[InstallationId] = set()
-        for cause in context.inbounds:
-            self._doubt(cause)
 
     def blocks(self, installation: InstallationId | None) -> bool:
         state = self._context.state
-        if self.found or installation in self._doubted:
-            return True
-        if installation is None or installation in state.installations:
-            return state.suspended(installation)
+        if self.found or installation is None or installation in state.installations:
+            return bool(self.found) or state.suspended(installation)
         if installation not in self._awaited:
             self._awaited[installation] = True
             self._context.scheduler.start(self._give_up(installation))
         return self._awaited[installation]
 
     def hear(self, cause: str) -> None:
-        self._doubt(cause)
         if is_undecided_survey(cause, self._context.state):
             self.found.add(cause)
         elif cause in self.found:
             self.found.remove(cause)
             self.opened()
 
-    def _doubt(self, cause: str) -> None:
-        inbound = self._context.inbounds.get(cause)
-        installation = doubted(inbound, self._context.state) if inbound else None
-        if installation is not None and installation not in self._doubted:
-            self._doubted.add(installation)
-            self._context.scheduler.start(self._give_up(installation))
-
     async def _give_up(self, installation: InstallationId) -> None:
         context = self._context
         await context.scheduler.sleep_until(Instant(context.now + context.limits.renamed))
         self._awaited[installation] = False
-        self._doubted.discard(installation)
         self.opened()
 
 

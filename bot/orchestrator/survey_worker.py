@@ -4,7 +4,7 @@ A survey is made at the start of a term, when a webhook comes from an unknown in
 restores access to an installation, and regularly while one is suspended or its repositories are not listed. One is also
 made when a repository leaves or returns, since the webhook that said so may be late. What it finds enters the log
 as inbounds of its own. A cause whose installation is unknown waits for that, because it decides what a name like
-``WAZAA#29`` means. So does a webhook from a repository that left, which counts only if that has returned.
+``WAZAA#29`` means.
 """
 
 from collections.abc import Callable, Iterator
@@ -31,12 +31,6 @@ def is_undecided_survey(cause: str, state: State) -> bool:
     return waiting is not None and waiting.parked is None
 
 
-def doubted(inbound: Inbound, state: State) -> InstallationId | None:
-    """The installation of a webhook from a repository that left: that may have returned there."""
-    source = source_of(inbound) if has_left(inbound, state) else None
-    return source.installation if source and source.installation in state.installations else None
-
-
 class SurveyWorker:
     """``opened`` is called when causes that waited may continue."""
 
@@ -54,8 +48,6 @@ class SurveyWorker:
         self._looked_at = Instant(0)
         self._refusals = 0
         """How often in a row GitHub did not show a list of repositories."""
-        for inbound in context.inbounds.values():
-            self._may_have_returned(inbound)
 
     async def run(self) -> None:
         context, failures = self._context, 0
@@ -107,15 +99,15 @@ class SurveyWorker:
     def received(self, inbound: Inbound) -> None:
         """Request a survey if an installation was suspended or unsuspended, since no webhooks came meanwhile.
 
-        Also if its account was renamed: then all its repositories have other names.
+        Also if its account was renamed: then all its repositories have other names. And for a webhook from a
+        repository that left: it may have returned.
         """
         suspended = (
             isinstance(inbound, InstallationChanged)
             and inbound.change is InstallationChange.CHANGED
         )
-        if suspended or self._renamed(inbound):
+        if suspended or self._renamed(inbound) or has_left(inbound, self._context.state):
             self._want()
-        self._may_have_returned(inbound)
 
     def refused(self, installation: InstallationId) -> None:
         """GitHub gives no token for it: check whether it is suspended, unless that was just done."""
@@ -130,11 +122,6 @@ class SurveyWorker:
     def lost(self) -> None:
         """GitHub does not find a repository by its known name: look up its new one, unless that was just done."""
         if self._context.now >= self._looked_at + self._context.limits.renamed:
-            self._want()
-
-    def _may_have_returned(self, inbound: Inbound) -> None:
-        if (installation := doubted(inbound, self._context.state)) is not None:
-            self._strangers.add(installation)
             self._want()
 
     def _want(self) -> None:

@@ -11,6 +11,7 @@ from bot.vocabulary import (
     Permission,
     RepoId,
     UserId,
+    Visibility,
 )
 
 SCANNER = UserId(-1)
@@ -56,6 +57,14 @@ class RelationSeen(Detail):
     """Whether GitHub shows a relation. Asked after contradictory webhooks about it within one second."""
 
     present: bool
+
+
+@kind("visibility-seen")
+@dataclass(frozen=True, slots=True)
+class VisibilitySeen(Detail):
+    """Who may see the repository of a webhook now. Asked if the webhook and the state disagree."""
+
+    visibility: Visibility
 
 
 @kind("lacks")

@@ -7,11 +7,13 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.record import codec
 from bot.record.payload import DeliveryMissed
+from bot.state.waivers import WAIVED
 from bot.vocabulary import Visibility
 from tests.replica.test_missed import HOUR, MINUTE, asked, life, missed, settled
 from tests.replica.test_outages import unheard
 from tests.replica.village import Village, place, policy
 
+WAZAA = place("WAZAA#31").repo
 THREADS = ("WAZAA#31", "WAZAA#30", "FLUENCE#20", "ECOYSTEM#236", "DevTools#162")
 
 
@@ -110,3 +112,57 @@ def test_missed_webhooks_that_ecos_ignores_do_not_stay_missing(webhooks: int) ->
         ["delivery-missed", "reconciled"]
     ] * webhooks
     assert not village.said("partner/Shop#5")
+
+
+def missing(village: Village, *deeds: acts.Act) -> None:
+    """The webhooks of these acts fail, and so many others that all are read back by rank."""
+    wait = unheard(village)
+    for act in deeds:
+        village.act(act)
+        wait(20_000)
+    outage(village, 6, 1)
+    village.wait(HOUR)
+
+
+def test_a_command_takes_back_the_button_that_was_pressed_before_it() -> None:
+    village = Village(policy=policy(checks="gate"))
+    village.rewrite("anna", "WAZAA#30", "Depends on FLUENCE#20")
+    village.wait(MINUTE)
+    press = acts.PressButton("anna", WAZAA, 30, "ecos / dependencies", "waive")
+    missing(village, press, acts.Comment("anna", WAZAA, 30, "/ecos unwaive"))
+
+    assert arrivals(village)[:2] == ["check_run", "issue_comment"]
+    assert not WAIVED.of(village.state)
+
+
+@pytest.mark.parametrize(
+    ("act", "command", "event"),
+    [
+        (acts.Assign("anna", WAZAA, 31, "tom"), "claim", "issues"),
+        (
+            acts.Block("anna", WAZAA, 31, place("FLUENCE#20")),
+            "unlink FLUENCE#20",
+            "issue_dependencies",
+        ),
+    ],
+    ids=["assignment", "relation"],
+)
+def test_a_command_comes_after_what_its_comment_does_not_show(
+    act: acts.Act, command: str, event: str
+) -> None:
+    village = settled()
+    missing(village, act, acts.Comment("anna", WAZAA, 31, f"/ecos {command}"))
+
+    assert arrivals(village)[0] == event
+
+
+def test_an_older_comment_does_not_make_a_published_repository_count_as_private() -> None:
+    village, vault = settled(), place("Vault#7").repo
+    village.say("anna", "Vault#7", "Depends on Inner#3")
+    village.wait(MINUTE)
+    publish = acts.ChangeVisibility("anna", vault, Visibility.PUBLIC)
+    missing(village, acts.Comment("anna", vault, 7, "A remark"), publish)
+    village.say("anna", "Vault#7", "/ecos status")
+    village.wait(MINUTE)
+
+    assert "Inner" not in village.said("Vault#7")[-1]

@@ -6,8 +6,9 @@ import pytest
 
 from bot.cluster.history import Change
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Webhook
-from bot.vocabulary import Index, RepoName
+from bot.vocabulary import Index, RepoName, Visibility
 from tests.replica.test_missed import HOUR, MINUTE, settled
 from tests.replica.village import Village, place
 
@@ -91,9 +92,37 @@ def test_a_command_in_a_repository_that_returned_may_come_before_the_news_of_tha
     village.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA, FLUENCE)))
     held(village)
     village.say("anna", "FLUENCE#20", "/ecos help")
-    village.flow()
+    village.wait(MINUTE)
 
     assert len(village.said("FLUENCE#20")) == 1
+
+
+def test_a_command_behind_the_late_news_of_a_removal_is_answered() -> None:
+    village = settled()
+    village.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
+    late = held(village)
+    village.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA, FLUENCE)))
+    village.flow()
+    village.say("anna", "FLUENCE#20", "/ecos help")
+    let_come(village, [*late, *held(village)])
+    village.wait(MINUTE)
+
+    assert len(village.said("FLUENCE#20")) == 1
+
+
+def test_a_late_webhook_holds_up_no_other_while_surveys_fail() -> None:
+    village = settled()
+    village.say("anna", "FLUENCE#20", "Late words")
+    late = held(village)
+    village.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
+    village.flow()
+    village.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/app/installations$", 1000),))
+    for hook in late:
+        village.receive(hook)
+    village.say("anna", "WAZAA#31", "/ecos help")
+    village.wait(MINUTE)
+
+    assert len(village.said("WAZAA#31")) == 1
 
 
 @pytest.mark.each_choice(1)
@@ -145,3 +174,22 @@ def test_after_a_restore_a_command_is_not_answered_again(backed_up: str) -> None
     assert "done" in kinds()
     assert len(answered) == 1
     assert village.said("WAZAA#31") == answered
+
+
+def test_a_reply_that_is_found_after_a_restore_goes_when_what_it_names_is_hidden() -> None:
+    village = settled()
+    village.say("anna", "WAZAA#31", "Uses FLUENCE#20")
+    village.wait(MINUTE)
+    backup = deepcopy(village.history)
+    backup.write(Change(cut_after=backup.head().index))
+    village.say("anna", "WAZAA#31", "/ecos status")
+    village.wait(HOUR)
+    village.history = backup
+    village.die()
+    village.wait(HOUR)
+    (reply,) = village.said("WAZAA#31")
+    village.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))
+    village.wait(HOUR)
+
+    assert "FLUENCE" in reply
+    assert not village.said("WAZAA#31")

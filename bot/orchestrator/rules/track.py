@@ -34,6 +34,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
+from bot.record.observed import VisibilitySeen
 from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
@@ -129,7 +130,10 @@ _STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)
 def _where(
     source: Source, situation: Situation, told: bool, former: RepoName | None
 ) -> Iterator[Fact]:
-    """``told``: the event is about the repository. Others may be late, so they do not rename, move or publish it."""
+    """``told``: the event is about the repository. Others may be late, so they do not rename or move it.
+
+    Its visibility is what GitHub shows now, or else the stricter one.
+    """
     repository, installation = source.repository, source.installation
     assert repository is not None, "only news of an installation concerns no single repository"
     known = situation.known.repositories.get(repository.id)
@@ -137,7 +141,8 @@ def _where(
     if same and not told and installation in situation.known.installations:
         return
     if known is not None and not told:
-        seen = (known.snapshot.visibility, repository.visibility)
+        now = situation.observed.details.get(VisibilitySeen)
+        seen = (now.visibility,) if now else (known.snapshot.visibility, repository.visibility)
         repository = replace(
             repository,
             name=known.snapshot.name,
