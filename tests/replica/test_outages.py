@@ -1,7 +1,7 @@
 """After any outage, ecos ends where it would be if it had received every webhook."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 import pytest
@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.dice import within
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates
 from bot.lab.sandbox.refusal import Refusal
-from bot.vocabulary import CommentId, Instant, ItemState
+from bot.vocabulary import CommentId, Instant, IssueId, ItemState
 from tests.replica.village import Village, place, policy
 
 MINUTE = 60_000
@@ -112,8 +112,14 @@ def told(
 
 
 def left(village: Village) -> dict[str, object]:
-    """The links, and what people see on GitHub."""
+    """The links, and what people see on GitHub. Whether closed issues have a relation depends on when ecos heard."""
     store = village.world.store
+
+    def lasting(item: IssueId, others: Iterable[IssueId | None]) -> set[IssueId]:
+        return {
+            one for one in others if one and (store.issues[item].open or store.issues[one].open)
+        }
+
     pull = store.issues[village.id("WAZAA#30")]
     checks = store.checks_of(pull.branch.head) if pull.branch is not None else ()
     items = {village.written(one): one for one in store.issues}
@@ -122,8 +128,12 @@ def left(village: Village) -> dict[str, object]:
         "roll-up": village.shown("WAZAA#29"),
         "checks": {one.name: one.conclusion for one in checks} if pull.open else {},
         "labels": {name: village.labels(name) for name, at in items.items() if "Shop" not in name},
-        "parents": {name: store.relations.parents.get(at) for name, at in items.items()},
-        "blockers": {name: {*store.relations.blocked_by(at)} for name, at in items.items()},
+        "parents": {
+            name: lasting(at, [store.relations.parents.get(at)]) for name, at in items.items()
+        },
+        "blockers": {
+            name: lasting(at, store.relations.blocked_by(at)) for name, at in items.items()
+        },
     }
 
 

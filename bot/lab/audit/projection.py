@@ -109,6 +109,16 @@ def _declarations(view: _View) -> Iterator[tuple[Link, str]]:
 
 def _states(view: _View) -> Iterator[str]:
     """The newest state that ecos has seen of each item that still exists, and that is linked or had an event."""
+    newest = _newest(view)
+    for place in newest.keys() & set(_concerned(view)):
+        if not view.gone(place):
+            item = newest[place]
+            title = view.evidence.file.texts.get(item["title"])
+            yield f"item {view.item(place)} is {item['state']}, {title!r}"
+
+
+def _newest(view: _View) -> dict[Place, Json]:
+    """Each item as ecos saw it last."""
     newest: dict[Place, Json] = {}
     for fact in view.evidence.book.told():
         if fact["kind"] == "item-observed":
@@ -116,11 +126,7 @@ def _states(view: _View) -> Iterator[str]:
             known = newest.setdefault(place_of(item["id"]), item)
             if item["updated_at"] >= known["updated_at"]:
                 newest[place_of(item["id"])] = item
-    for place in newest.keys() & set(_concerned(view)):
-        if not view.gone(place):
-            item = newest[place]
-            title = view.evidence.file.texts.get(item["title"])
-            yield f"item {view.item(place)} is {item['state']}, {title!r}"
+    return newest
 
 
 def _concerned(view: _View) -> Iterator[Place]:
@@ -142,7 +148,11 @@ def _labels(view: _View) -> Iterator[str]:
 
 
 def _natives(view: _View) -> Iterator[str]:
-    """An issue has one parent, and a parent 100 sub-issues: which ones it gets depends on the order among equals."""
+    """An issue has one parent, and a parent 100 sub-issues: which ones it gets depends on the order among equals.
+
+    Two closed issues have a relation only if ecos made it before both were closed.
+    """
+    closed = {place for place, item in _newest(view).items() if item["state"] != "open"}
     shown = [
         (relation, source, target)
         for relation, source, target in view.evidence.journal.native
@@ -150,6 +160,8 @@ def _natives(view: _View) -> Iterator[str]:
     ]
     children = Counter(target for relation, _, target in shown if relation == "sub-issue")
     for relation, source, target in shown:
+        if closed.issuperset((source, target)):
+            continue
         whose, parent = view.item(source), view.item(target)
         if relation == "sub-issue" and children[target] >= FULL:
             whose = f"one of the {children[target]}"
