@@ -200,6 +200,7 @@ PUTS_BACK = ("an edit put back", "another edit put back")
 """These write a person's words."""
 CROSSES = (
     *("a section", "another section", "a section approved anew", "no section"),
+    *(case for case in CASES if case.startswith("a second section")),
     *("old comments", "an old section"),
 )
 """What an edit of the body between look and write comes to is told by ``test_edits_that_cross``."""
