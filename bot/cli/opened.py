@@ -9,6 +9,7 @@ import apsw
 
 from bot.cli.formatting import bare, show
 from bot.cluster.collector import resting_collector
+from bot.cluster.file_guard import refuse_lost
 from bot.cluster.history import Reading
 from bot.cluster.memory import Memory
 from bot.cluster.reader import LedgerReader
@@ -67,6 +68,7 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
     """The ledger in the data folder. Raises Misconfigured if there is none."""
     path = ledger_to_read(data_dir(environment))
     if not _exists(path):
+        refuse_lost(path)
         raise Misconfigured(
             f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder, or run `ecos scan` or `ecos serve` once"
         )

@@ -96,6 +96,11 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     address, turned_on = _dashboard(options, environment)
     new = dataclasses.replace(_planned(options, settings), dashboard=address)
     new = dataclasses.replace(new, kind=_kind_of_owner(new))
+    if (why := why_public(new.owners, options.org)) and not options.public:
+        show(
+            f"The App will be public, since {why}: a private one can be installed only on its owner's account. "
+            "ecos ignores accounts that ecosystem.yml does not list.\n"
+        )
     made = asyncio.run(_register(new, options, settings, environment, turned_on))
     _tell_next(made, new, settings, terminal.environment)
 
@@ -107,12 +112,6 @@ def _planned(options: Options, settings: Settings) -> NewApp:
         raise Misconfigured(
             f"--name has {len(options.name)} characters: GitHub takes {LONGEST_NAME} at most"
         )
-    why = why_public(owners, options.org)
-    if why and not options.public:
-        show(
-            f"The App will be public, since {why}: a private one can be installed only on its owner's account. "
-            "ecos ignores accounts that ecosystem.yml does not list.\n"
-        )
     owner = options.org or next(iter(owners), "")
     return NewApp(
         settings.github_api_url,
@@ -120,7 +119,7 @@ def _planned(options: Options, settings: Settings) -> NewApp:
         hook_at(options.url or _ask_url(), pages),
         options.org,
         options.name or f"ecos-{owner}"[:LONGEST_NAME].rstrip("-"),
-        options.public or bool(why),
+        options.public or bool(why_public(owners, options.org)),
         tuple(owners),
     )
 

@@ -106,7 +106,8 @@ class FileGuard:
             return f"{path.parent} was deleted or moved while ecos ran: put it back, or restore a backup"
         return (
             f"{path} was deleted or replaced while ecos ran, and ecos saves its log as {rescue_of(path)}: "
-            f"rename that to {path.name} to go on with it, or delete it"
+            f"rename that to {path.name} to go on with it. Without it, ecos forgets its adoption, "
+            "claims and linking commands"
         )
 
     def _lost(self, what: str) -> LedgerLost:

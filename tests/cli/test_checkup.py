@@ -20,7 +20,7 @@ from bot.github.grant import EVENTS, PERMISSIONS, WITHOUT
 from bot.github.registration import APP, HOOK, INSTALLATIONS, RATE_LIMIT
 from bot.record.payload import DeliveryMissed
 from bot.state.model import State
-from bot.vocabulary import AttemptId, DeliveryId, Instant
+from bot.vocabulary import AttemptId, DeliveryId, Index, Instant
 
 NOW = Instant(1_772_442_000_000)
 Bodies = dict[str, Any]
@@ -75,6 +75,7 @@ Spoil = Callable[[Bodies], object]
         (lambda g: g[HOOK].pop("url"), "wrong  webhook: has no address"),
         (lambda g: g[HOOK].update(url="https://ecos.example/"), "wrong  webhook: goes to https://ecos.example/, where"),
         (lambda g: g[HOOK].update(content_type="form"), "wrong  webhook, content type: form"),
+        (lambda g: g[HOOK].update(url="http://ecos.example/webhooks"), "skip   webhook, certificate"),
         (lambda g: g[HOOK].update(insecure_ssl="1"), "warn   webhook, certificate: GitHub does not check it"),
         (lambda g: g.update({INSTALLATIONS: []}), "wrong  installations: none"),
         (lambda g: g.update({INSTALLATIONS: 502}), "warn   installations: cannot be checked"),
@@ -203,7 +204,8 @@ def test_what_the_policy_names_and_nobody_knows_is_listed() -> None:
             "policy",
         )
     )
-    found = [str(one) for one in policy(replace(State(), policy=said), "", running=False)]
+    new = replace(State(), policy=said)
+    found = [str(one) for one in policy(replace(new, applied=Index(1)), "", running=False)]
 
     assert [line.split(":")[0] for line in found] == [
         "warn   owner gerivdb",
@@ -211,3 +213,4 @@ def test_what_the_policy_names_and_nobody_knows_is_listed() -> None:
         "warn   master gerivdb/Nowhere#1",
     ]
     assert [one.verdict for one in policy(State(), "", running=False)] == [Status.OK]
+    assert [one.verdict for one in policy(new, "", running=False)] == [Status.SKIP]

@@ -37,12 +37,17 @@ def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) 
     assert "restore a backup" in line
 
 
-def test_a_ledger_that_was_deleted_under_the_bot_is_named(tmp_path: Path) -> None:
+@pytest.mark.anyio
+@pytest.mark.parametrize("command", ["doctor", "status"])
+async def test_a_ledger_that_was_deleted_under_the_bot_is_named(
+    command: str, tmp_path: Path
+) -> None:
     with closing(Ledger(ledger_in(tmp_path))) as ledger:
         ledger.path.unlink()
-    (line,) = lines(tmp_path)
-    assert line.startswith("wrong  ledger: ")
-    assert "ledger.sqlite.rescued: rename that" in line
+    _, out, err = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, command)
+
+    assert (out + err).count("ledger.sqlite.rescued: rename that") == 1
+    assert "no ledger in" not in out + err
 
 
 def test_a_clock_that_github_has_not_confirmed_is_a_warning() -> None:

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, ok, warn, wrong
+from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.cli.checkup.registration import Registered
 from bot.config.policy import check_change, doubts, losses, policy_hash, read_policy
 from bot.errors import Misconfigured
@@ -42,6 +42,10 @@ def policy(
     elif not said.owners:
         owner = state.first_owner or "the owner of the first installation"
         yield ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
+    if app is None and not state.applied:
+        if said.owners:
+            yield skip("policy", "its owners and master issues are checked once ecos has run")
+        return
     yield from _owners(said.owners, state, app)
     for repo in dict.fromkeys(row.repo for row in said.aliases):
         if state.meant(repo) is None:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, ok, warn, wrong
+from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.errors import Outage
 from bot.github.app_auth import BACK_DATED, SKEW_NOTICED
 from bot.github.fields import Fields, objects
@@ -73,9 +73,9 @@ def registration(
         app = _body(told)
     except Outage as outage:
         where = " at the executor" if keyless else ""
-        yield wrong(
-            "GitHub", f"{outage}: check ECOS_APP_ID, the private key and ECOS_GITHUB_API_URL{where}"
-        )
+        causes = "the network" if "reason" in told else "ECOS_APP_ID, the private key"
+        yield wrong("GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{where}")
+        yield skip("App", "its permissions, events, webhook and deliveries were not checked")
         if "date" in told.get("headers", ()):  # a wrong clock is one cause of a refusal
             yield _clock(told, at)
         return
@@ -141,7 +141,9 @@ def _hook(told: Told) -> Iterator[Finding]:
         yield wrong(
             "webhook, content type", f"{kind}: choose application/json in the App's settings"
         )
-    if str(hook.value.get("insecure_ssl")) == "0":
+    if not str(url).startswith("https:"):
+        yield skip("webhook, certificate", "the address has none")
+    elif str(hook.value.get("insecure_ssl")) == "0":
         yield ok("webhook, certificate", "GitHub checks it")
     else:
         yield warn("webhook, certificate", "GitHub does not check it: enable SSL verification")

@@ -29,7 +29,8 @@ def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
         try:
             refuse_lost(ledger_to_read(data_dir(environment)))
         except LedgerLost as lost:
-            yield wrong("ledger", str(lost))
+            if ledger_to_read(data_dir(environment)).exists():  # else the ledger's check says it
+                yield wrong("ledger", str(lost))
         with opened_ledger(environment) as history:
             yield from future(history, told.get("clock", {}).get("now") or wall_clock())
 
