@@ -16,7 +16,7 @@ import click
 from bot.cli import loopback
 from bot.cli.terminal import pass_settings
 from bot.config.messaging import read_remote
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 
 START, END = "<!-- ecos:start -->", "<!-- ecos:end -->"

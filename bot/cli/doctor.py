@@ -28,7 +28,7 @@ from bot.cluster.history import Reading
 from bot.config.clock import wall_clock
 from bot.config.folder import ledger_in
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import without
 from bot.orchestrator import name_lookup

@@ -3,7 +3,7 @@
 import sys
 from pathlib import Path
 
-from bot.config.settings import VARIABLES
+from bot.config.variables import VARIABLES
 
 START, END = "<!-- environment -->", "<!-- /environment -->"
 

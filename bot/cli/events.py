@@ -13,7 +13,7 @@ from bot.cli.service import told_by_the_bot
 from bot.cli.terminal import pass_settings
 from bot.config.folder import bus_in, local_group_in
 from bot.config.messaging import redis_url
-from bot.config.settings import data_dir, texts_of
+from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.messaging.bus.choice import open_bus
 from bot.messaging.events.event import Event, all_types, types_named

@@ -24,8 +24,8 @@ from bot.cluster.schema import damage
 from bot.config.folder import ledger_in, make_folder, refuse_emptied, sessions_in
 from bot.config.group import etcd_endpoint, host_and_port, member_name
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
-from bot.config.settings import data_dir
 from bot.config.values import quoted
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured
 from bot.group.changes import check_seats
 from bot.group.founding import GroupFolder, found

@@ -20,7 +20,7 @@ from bot.cluster.private import make_private
 from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_to_read, sessions_in
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.roster import has_joined
 from bot.orchestrator.recovery import recover

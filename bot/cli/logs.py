@@ -14,8 +14,8 @@ from structlog.typing import EventDict, Processor, WrappedLogger
 
 from bot.config.crews import KEY_FILE, model_secrets
 from bot.config.given import webhook_secrets
-from bot.config.settings import KEY, KEY_PATH
 from bot.config.values import is_path
+from bot.config.variables import KEY, KEY_PATH
 from bot.crews.settings import HIDDEN
 
 _SECRETS = re.compile(

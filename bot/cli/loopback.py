@@ -12,7 +12,7 @@ import httpx
 from bot.cli.opened import pbft_member
 from bot.config.folder import address_in, local_group_in, token_in
 from bot.config.pbft import EXECUTOR_NAME
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 
 PATIENCE = 40.0

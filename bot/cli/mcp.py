@@ -14,7 +14,7 @@ from bot.agents.tools import Arguments, Result
 from bot.cli import remote
 from bot.cli.terminal import pass_environment
 from bot.config.messaging import TOOL_DEADLINE, read_remote
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.errors import Misconfigured, UserMistake
 from bot.messaging.rpc import wire
 from bot.messaging.rpc.server import SMALL

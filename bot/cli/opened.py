@@ -17,7 +17,7 @@ from bot.cluster.schema import damage
 from bot.config.folder import ledger_to_read
 from bot.config.pbft import pbft_name
 from bot.config.programs import refuse_tracked
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience

@@ -8,7 +8,7 @@ from bot.cli import loopback
 from bot.cli.opened import pbft_member
 from bot.config.messaging import read_remote
 from bot.config.pbft import EXECUTOR_NAME
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.errors import Misconfigured, UserMistake
 from bot.messaging.rpc.client import Address, Client
 from bot.messaging.rpc.wire import Method, Params, Result

@@ -28,7 +28,8 @@ from bot.cli.terminal import Terminal
 from bot.config import dashboard
 from bot.config.folder import key_in, settings_in
 from bot.config.saved import read_saved
-from bot.config.settings import KEY, KEY_PATH, Settings, data_dir, read_settings
+from bot.config.settings import Settings, read_settings
+from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.webhooks.server import Server, url_of
 

@@ -15,7 +15,7 @@ from bot.cli import remote
 from bot.cli.formatting import marked, minute, one_line, show, show_json
 from bot.cli.opened import is_scanned, opened
 from bot.cli.terminal import pass_settings
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.errors import Outage, UserMistake
 from bot.messaging.events.event import Event
 from bot.messaging.events.follower import Follower

@@ -16,7 +16,7 @@ from bot.cli.formatting import show
 from bot.cli.terminal import pass_settings
 from bot.config.crews import read_crew_settings
 from bot.config.messaging import CREWS, IMPORTS
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import given_token

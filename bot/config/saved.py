@@ -10,7 +10,7 @@ from bot.config.folder import settings_in
 from bot.config.given import PATHS
 from bot.config.plain_text import NotText, read_text
 from bot.config.programs import refuse_tracked
-from bot.config.settings import KEY, KEY_PATH, data_dir
+from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured
 
 _HEAD = """\

@@ -18,91 +18,17 @@ from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
 from bot.config.research import read_research
 from bot.config.values import http_address, key_file, whole_number
+from bot.config.variables import GITHUB_API, KEY, KEY_PATH, VARIABLES, data_dir, texts_of
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured
 from bot.record.policy import Policy
-from bot.research.port import ARXIV_API, CROSSREF_API, ResearchSettings
+from bot.research.port import ResearchSettings
 
-GITHUB_API = "https://api.github.com"
-DATA_DIR = ".ecos"
-KEY, KEY_PATH = "ECOS_PRIVATE_KEY", "ECOS_PRIVATE_KEY_PATH"
 _USUAL_PORT = {"https": 443, "http": 80}
 _ALIKE = 0.8
 """How much of a name has to be right, so that ecos asks whether it is misspelt."""
 LARGEST_ID = 2**53 - 1
 """GitHub's numbers are in JSON, in which larger ones are not exact."""
-
-
-@dataclass(frozen=True, slots=True)
-class Variable:
-    """One row of the table in docs/running.md. ``default``: ``None`` if the variable must be set."""
-
-    name: str
-    default: str | None
-    meaning: str
-
-
-VARIABLES: tuple[Variable, ...] = (
-    Variable("ECOS_APP_ID", None, "number of the GitHub App"),
-    Variable(KEY, "", "the App's private key, PEM text; or set the next one"),
-    Variable(KEY_PATH, "", "path of the App's private key"),
-    Variable(
-        "ECOS_WEBHOOK_SECRET",
-        None,
-        "webhook secret; during a change old and new, with a comma between",
-    ),
-    Variable(
-        "ECOS_GITHUB_API_URL",
-        GITHUB_API,
-        "address of GitHub's API; also GHES, GHE.com, the sandbox",
-    ),
-    Variable("ECOS_DATA_DIR", DATA_DIR, "folder of the ledger and of the terminal's token"),
-    Variable("ECOS_HOST", "127.0.0.1", "address to listen on"),
-    Variable("ECOS_PORT", "8000", "port to listen on; 0 for any"),
-    Variable(
-        "ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"
-    ),
-    Variable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),
-    Variable("ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"),
-    Variable(
-        "ECOS_LLM_KEY_FILE", "", "path of the key; without it, the provider's own variable is read"
-    ),
-    Variable("ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"),
-    Variable(
-        "ECOS_LLM_RUN_BUDGET",
-        "calls=24 tokens=200000 seconds=300",
-        "limit for one run; dollars=0.50 limits the cost, too",
-    ),
-    Variable(
-        "ECOS_LLM_DAY_BUDGET",
-        "calls=480 tokens=4000000 seconds=7200",
-        "limit for all runs of a day",
-    ),
-    Variable("ECOS_LLM_RECORD", "", "folder in which to record the answers of the model"),
-    Variable("ECOS_LLM_REPLAY", "", "folder of recorded answers, used instead of the model"),
-    Variable(
-        "ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"
-    ),
-    Variable("ECOS_CREW_DEADLINE", "180", "seconds after which a crew is stopped"),
-    Variable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
-    Variable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
-    Variable("ECOS_URL", "", "address of the bot for other machines"),
-    Variable("ECOS_TOKEN", "", "token of a reader, a worker or an agent"),
-    Variable("ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"),
-    Variable("ECOS_MCP_HOSTS", "", "hosts that /mcp accepts besides loopback and that of ECOS_URL"),
-    Variable("ECOS_MCP_ORIGINS", "", "origins that /mcp accepts, for clients that send one"),
-    Variable("ECOS_ARXIV_URL", ARXIV_API, "address of arXiv's API"),
-    Variable("ECOS_CROSSREF_URL", CROSSREF_API, "address of Crossref's API"),
-    Variable("ECOS_CROSSREF_MAILTO", "", "e-mail address at which Crossref can reach you"),
-    Variable("ECOS_RESEARCH_PRIVATE", "no", "yes sends them references of private issues, too"),
-    Variable("ECOS_DASHBOARD_PORT", "", "port of the dashboard; without it there is none"),
-    Variable("ECOS_DASHBOARD_HOST", "127.0.0.1", "address on which the dashboard listens"),
-    Variable("ECOS_DASHBOARD_URL", "", "address of the dashboard for other machines"),
-    Variable("ECOS_DASHBOARD_OPEN", "no", "what it shows without sign-in: public, or everything"),
-    Variable("ECOS_DASHBOARD_OPERATORS", "", "logins that see queues, limits and replicas there"),
-    Variable("ECOS_CLIENT_ID", "", "the App's client ID, for sign-in"),
-    Variable("ECOS_CLIENT_SECRET", "", "a client secret of the App, for sign-in"),
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,13 +77,6 @@ class Settings:
         if self.github_host == "github.com":
             return "https://redirect.github.com"
         return f"{urlsplit(self.github_api_url).scheme}://{self.github_host}"
-
-
-def texts_of(environment: Mapping[str, str]) -> dict[str, str]:
-    """The text of each of :data:`VARIABLES`, or its default."""
-    return {
-        row.name: environment.get(row.name, "").strip() or row.default or "" for row in VARIABLES
-    }
 
 
 def read_settings(
@@ -229,11 +148,6 @@ def misspelt(environment: Mapping[str, str]) -> Iterator[tuple[str, str]]:
         near = upper if upper in known else " or ".join(get_close_matches(upper, unset, 2, _ALIKE))
         if near:
             yield name, f"is no setting, so it is not read: do you mean {near}?"
-
-
-def data_dir(environment: Mapping[str, str]) -> Path:
-    """The one setting that commands need which only read; it needs no secret."""
-    return Path(environment.get("ECOS_DATA_DIR", "").strip() or DATA_DIR)
 
 
 def _private_key(text: str, path: str) -> str:

@@ -17,7 +17,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from bot.config.dashboard import CALLBACK, LOOPBACK, DashboardSettings
-from bot.config.settings import GITHUB_API
+from bot.config.variables import GITHUB_API
 from bot.dashboard.cookies import Cookies, encoded, same
 from bot.errors import Outage, UserMistake
 from bot.record.snapshots import Actor

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.environment import END, START, environment_markdown, with_table
-from bot.config.settings import VARIABLES
+from bot.config.variables import VARIABLES
 
 PAGE = Path(__file__).parents[2] / "docs/running.md"
 

@@ -17,7 +17,7 @@ from bot.cluster.port import TERM_STARTED
 from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_in, ledger_to_read, local_group_in, sessions_in
 from bot.config.pbft import PbftFile, read_member_file
-from bot.config.settings import VARIABLES
+from bot.config.variables import VARIABLES
 from bot.errors import Misconfigured
 from bot.group.local import LocalGroup
 from bot.untrusted.founding import enrol

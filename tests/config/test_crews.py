@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.config.crews import crew_python, read_crew_settings
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.crews.settings import UNBOUNDED, CrewSettings, Price
 from bot.errors import Misconfigured
 from bot.record.draft import Spent

@@ -4,7 +4,8 @@ import os
 
 import pytest
 
-from bot.config.settings import VARIABLES, read_settings
+from bot.config.settings import read_settings
+from bot.config.variables import VARIABLES
 from bot.crews.settings import Model
 from bot.errors import Misconfigured
 from tests.cli.conftest import Ecos

@@ -9,7 +9,8 @@ import pytest
 
 from bot.config.folder import settings_in
 from bot.config.saved import read_saved, renewed_text, saved_text, with_saved
-from bot.config.settings import KEY, KEY_PATH, misspelt
+from bot.config.settings import misspelt
+from bot.config.variables import KEY, KEY_PATH
 from bot.errors import Misconfigured
 from tests.config.variants import REFUSED, SAME, Save
 

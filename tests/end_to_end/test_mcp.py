@@ -21,7 +21,7 @@ from bot.cluster.memory import Memory
 from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
 from bot.config.messaging import McpSettings, read_mcp
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 from bot.messaging.group import Group
 from bot.messaging.tokens import Tokens

@@ -7,7 +7,7 @@ from random import Random
 import yaml
 
 from bot.commands.catalogue import catalogue
-from bot.config.settings import VARIABLES
+from bot.config.variables import VARIABLES
 from bot.sessions.binary import pack
 from bot.text.section import with_section
 from tests.sessions.writers import Writer

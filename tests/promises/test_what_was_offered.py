@@ -29,7 +29,7 @@ from bot.cluster.mesh.mesh import PROTOCOL
 from bot.commands.catalogue import catalogue
 from bot.config import agents, profiles
 from bot.config.file_keys import KEYS
-from bot.config.settings import VARIABLES
+from bot.config.variables import VARIABLES
 from bot.dashboard.registry import all_pages
 from bot.group.status import GroupMeters, GroupStatus
 from bot.lab.demo.demo_report import NO_BOOKS, Aftermath, DemoReport

@@ -8,7 +8,7 @@ import pytest
 from markdown_it import MarkdownIt
 
 from bot.config.research import read_research
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 from bot.features.drafts.proposal_check import flaw_of
 from bot.lab.sandbox.papers import arxiv

@@ -21,7 +21,8 @@ from bot.config.group import AUTHORITY, GroupFile, host_and_port
 from bot.config.messaging import LOOPBACK, local_queues, read_remote
 from bot.config.pbft import EXECUTOR_NAME, PREFIX, PbftFile, read_member_file
 from bot.config.policy import read_policy
-from bot.config.settings import data_dir, misspelt, texts_of
+from bot.config.settings import misspelt
+from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.local import LocalGroup
 from bot.group.roster import Roster

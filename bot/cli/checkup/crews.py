@@ -7,7 +7,7 @@ from pathlib import Path
 
 from bot.cli.checkup.finding import Finding, ok, skip, warn
 from bot.config.crews import read_crew_settings
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
 from bot.errors import Misconfigured
 from bot.state.model import State

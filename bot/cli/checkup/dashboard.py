@@ -6,7 +6,7 @@ from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.cli.checkup.registration import Registered
 from bot.cli.new_app.manifest import sign_in_limit
 from bot.config.dashboard import CALLBACK, LOOPBACK, OPEN, OPERATORS, URL, Open, read_dashboard
-from bot.config.settings import texts_of
+from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 
 

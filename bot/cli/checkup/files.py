@@ -8,7 +8,7 @@ from shlex import join, quote
 from bot.cli.checkup.finding import Finding, ok, warn
 from bot.config.crews import KEY_FILE
 from bot.config.folder import private_files
-from bot.config.settings import KEY_PATH, data_dir
+from bot.config.variables import KEY_PATH, data_dir
 
 
 def files(environment: Mapping[str, str]) -> Iterator[Finding]:

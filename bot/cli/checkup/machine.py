@@ -9,7 +9,8 @@ from bot.cli.formatting import counted
 from bot.cli.loopback import ready
 from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_to_read
-from bot.config.settings import KEY, KEY_PATH, VARIABLES, data_dir, misspelt, read_settings
+from bot.config.settings import misspelt, read_settings
+from bot.config.variables import KEY, KEY_PATH, VARIABLES, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.orchestrator.log_text import when

@@ -7,7 +7,7 @@ from typing import Any
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
 from bot.config.messaging import redis_url
-from bot.config.settings import data_dir, texts_of
+from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.messaging.bus.choice import open_bus
 from bot.messaging.tokens import tokens_of_file

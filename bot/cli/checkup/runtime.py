@@ -12,7 +12,7 @@ from bot.cluster.history import Reading
 from bot.config.clock import wall_clock
 from bot.config.folder import ledger_to_read
 from bot.config.programs import refuse_tracked
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 from bot.orchestrator.log_text import when
 from bot.state.clock import CLOCKS_DIFFER, is_ahead

@@ -16,7 +16,7 @@ from bot.cli import loopback
 from bot.cli.supervised import STOP_S
 from bot.cluster.private import make_private
 from bot.config.folder import address_in, local_group_in
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 from bot.group.local import LOOPBACK, LocalGroup, Shared
 from bot.group.status import UP, GroupStatus

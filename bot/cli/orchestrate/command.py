@@ -23,7 +23,8 @@ from bot.cluster.etcd.address import EtcdAddress
 from bot.config.dashboard import HOST, PORT
 from bot.config.folder import address_in, local_group_in, make_folder, operator_token
 from bot.config.group import member_name
-from bot.config.settings import data_dir, read_settings
+from bot.config.settings import read_settings
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.group.local import LocalGroup, Shared

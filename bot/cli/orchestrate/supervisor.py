@@ -15,7 +15,7 @@ from bot.cli.orchestrate.child import Child
 from bot.cli.orchestrate.folder import most
 from bot.cluster.private import write_private
 from bot.config.folder import address_in, local_group_in
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.local import LocalGroup, Shared, local_seats
 from bot.group.status import UP, GroupStatus

@@ -18,8 +18,9 @@ from bot.cli.scan.targets import Target, of_checkout, target_of
 from bot.cli.terminal import Terminal
 from bot.config.clock import wall_clock
 from bot.config.dashboard import PORT
-from bot.config.settings import Settings, read_settings, texts_of
+from bot.config.settings import Settings, read_settings
 from bot.config.values import whole_number
+from bot.config.variables import texts_of
 from bot.errors import UserMistake
 from bot.event_loop import new_event_loop
 from bot.github.app_auth import ANONYMOUS, Token
