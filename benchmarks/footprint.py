@@ -1,8 +1,9 @@
-"""``footprint``: the time until the bot is ready, its memory then and after a story, and what its imports cost."""
+"""``footprint``: the time until the bot is ready, its memory then and after a story, and how long commands take."""
 
 import asyncio
+import os
+import statistics
 import subprocess
-import sys
 import tempfile
 import time
 from collections import Counter
@@ -29,6 +30,9 @@ QUIET = 3.0
 """Seconds without a request to GitHub after which the story counts as finished; comments are a second apart."""
 GLANCE = 0.005
 BIGGEST = 15
+CLICK = "python -c 'import click'"
+COMMANDS = {"ecos --help": ("-m", "bot", "--help"), "ecos ready": ("-m", "bot", "ready")}
+ROUNDS = 9
 
 
 def run(size: Size) -> dict[str, Any]:
@@ -36,19 +40,21 @@ def run(size: Size) -> dict[str, Any]:
     machine.pin(machine.LOAD_CORE)
     for _ in range(size.repetitions):
         with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
-            rows.add("ecos serve", asyncio.run(_ecos(Path(name), size)))
+            rows.add("ecos serve", asyncio.run(_ecos(Path(name), size, rows)))
             if peers.probot() is not None:
                 rows.add("probot", _probot(Path(name)))
     missing = {} if peers.probot() else {"probot": peers.MISSING}
     return {
         "name": "footprint",
-        "ecos": rows.table(["ecos serve"]),
+        "ecos": rows.table(["ecos serve", *COMMANDS]),
         "peers": rows.table(["probot"]) | missing,
-        "floor": {"python -c pass": {"ready_s": _bare()}},
+        "floor": {"python -c pass": {"ready_s": round(_seconds("-c", "pass"), 3)}}
+        | rows.table([CLICK]),
         "ratios": {
             f"ecos / probot, {measure}": rows.ratio("ecos serve", "probot", measure)
             for measure in ("ready_s", "resident_mb")
-        },
+        }
+        | {f"{name} / {CLICK}": rows.ratio(name, CLICK, "run_s") for name in COMMANDS},
         "notes": {
             "imports_ms": imports(),
             "story": STORY.stem,
@@ -57,7 +63,7 @@ def run(size: Size) -> dict[str, Any]:
     }
 
 
-async def _ecos(folder: Path, size: Size) -> Measures:
+async def _ecos(folder: Path, size: Size, rows: Rows) -> Measures:
     story, key = load_story(STORY), town.private_key()
     world = World(seed(story, Identity(town.APP_ID, public_half(key), town.SECRET)))
     async with shell.running(world, None, None, _now) as box:
@@ -78,6 +84,7 @@ async def _ecos(folder: Path, size: Size) -> Measures:
             await _play(story, box, size)
             await _settled(world)
             measures["resident_after_story_mb"] = server.resident_mb()
+            await asyncio.to_thread(_commands, folder / "data", rows)
         finally:
             await asyncio.to_thread(server.__exit__, None, None, None)
         told = [entry.status for entry in world.journal if isinstance(entry, Delivered)]
@@ -123,15 +130,25 @@ def _probot(folder: Path) -> Measures:
         return {"ready_s": ready, "resident_mb": server.resident_mb()}
 
 
-def _bare() -> float:
+def _commands(data: Path, rows: Rows) -> None:
+    """Each beside the running bot and into a pipe, in turns with the floor: the median of all rounds."""
+    lines = {CLICK: ("-c", "import click"), **COMMANDS}
+    rounds = [[_seconds(*one, data=data) for one in lines.values()] for _ in range(ROUNDS)]
+    for name, times in zip(lines, zip(*rounds, strict=True), strict=True):
+        rows.add(name, {"run_s": statistics.median(times)})
+
+
+def _seconds(*arguments: str, data: Path | None = None) -> float:
+    environment = {**os.environ, "ECOS_DATA_DIR": str(data or "")}
     start = time.perf_counter()
-    subprocess.run([sys.executable, "-c", "pass"], check=True)
-    return round(time.perf_counter() - start, 3)
+    command = [peers.as_deployed()[0], *arguments]
+    subprocess.run(command, check=True, capture_output=True, env=environment)
+    return time.perf_counter() - start
 
 
 def imports() -> dict[str, float]:
     """Milliseconds that ``ecos`` takes to import each package, without what that imports in turn; the slowest first."""
-    command = [peers.as_deployed()[0], "-X", "importtime", "-c", "import bot.cli.main, bot.app"]
+    command = [peers.as_deployed()[0], "-X", "importtime", "-c", "import bot.cli.serve"]
     told = subprocess.run(command, capture_output=True, text=True, check=True).stderr
     spent: Counter[str] = Counter()
     for line in told.splitlines()[1:]:

@@ -1,20 +1,15 @@
 """Entry point of ``ecos`` and of ``python -m bot``."""
 
-import gc
 import sys
-from importlib import import_module
 
+from bot.cli.main import main as run
 from bot.cluster.collector import calm_collector
 
 
 def main() -> int:
-    """Import with the garbage collector off: nothing imported is garbage, and collecting took a fifth of the start."""
-    gc.disable()
-    command = import_module("bot.cli.main")
+    """With the default thresholds, collecting garbage took a fifth of the time that imports need."""
     calm_collector()
-    gc.enable()
-    code: int = command.main()
-    return code
+    return run()
 
 
 if __name__ == "__main__":

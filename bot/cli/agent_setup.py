@@ -13,7 +13,7 @@ from typing import Any
 
 import click
 
-from bot.cli import loopback
+from bot.cli import local_bot
 from bot.cli.terminal import pass_settings
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
@@ -90,7 +90,7 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
 
 def _url(environment: Mapping[str, str]) -> str:
     try:
-        url = read_remote(texts_of(environment)).url or loopback.address(environment)
+        url = read_remote(texts_of(environment)).url or local_bot.address(environment)
     except Outage:
         raise Misconfigured(
             "ECOS_URL is not set: give the bot's address, such as http://127.0.0.1:8000"

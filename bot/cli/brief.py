@@ -6,6 +6,7 @@ import click
 
 from bot.cli.formatting import read_since, show, show_json
 from bot.cli.opened import opened
+from bot.cli.output import show_table
 from bot.cli.terminal import pass_environment
 from bot.config.clock import wall_clock
 from bot.insight.awareness import brief, sentence, signals, silenced, silencing
@@ -46,16 +47,18 @@ def brief_command(
             data = [_data(one, audience) for one in lines]
             show_json({"as_of": now, "signals": len(found), "silences": quiet, "lines": data})
         elif lines:
-            show("\n".join(_text(one, audience) for one in lines))
+            rows = [_row(one, audience) for one in lines]
+            piped = "\n".join(f"{rule:13}  since {since}  {text}" for rule, since, text in rows)
+            show_table(("rule", "since", "what"), rows, piped)
         else:
             show("Nothing new needs a person." if since else "Nothing needs a person.")
         if quiet and not as_json:
             show(f"Silences in force: {quiet}. `ecos silenced` lists them.", err=True)
 
 
-def _text(line: Line, audience: Audience) -> str:
+def _row(line: Line, audience: Audience) -> tuple[str, str, str]:
     signal = line.signal
-    return f"{signal.rule:13}  since {day(signal.since)}  {sentence(signal, audience, line.more)}"
+    return signal.rule, day(signal.since), sentence(signal, audience, line.more)
 
 
 def _data(line: Line, audience: Audience) -> dict[str, object]:

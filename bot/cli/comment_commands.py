@@ -5,15 +5,18 @@ Commands that act are sent to the running bot. Those that only answer read the l
 
 import re
 import shlex
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 import click
 
-from bot.cli.formatting import LOST_ITEM, show
+from bot.cli.formatting import show
+from bot.cli.index import LOST_ITEM
+from bot.cli.local_bot import FIRST_STEPS
 from bot.cli.loopback import speak
 from bot.cli.opened import app_of, opened_or_empty
+from bot.cli.output import show_markdown
 from bot.cli.terminal import pass_environment
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import catalogue
@@ -41,23 +44,25 @@ _PLACES = {Slot.SOURCE: "from", Slot.ISSUE: "--issue"}
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
 
 
-def catalogue_commands(taken: Container[str]) -> Iterator[click.Command]:
-    """A click command for each row whose name is not taken."""
+def catalogue_command(name: str) -> click.Command | None:
+    """The click command for the row with this name, if there is one."""
     for row in catalogue():
-        if row.name not in taken:
-            yield _command(row) if Place.TERMINAL in row.said_in else _elsewhere(row)
+        if row.name == name:
+            return _command(row) if Place.TERMINAL in row.said_in else _elsewhere(row)
+    return None
 
 
 def _elsewhere(row: Row[Any]) -> click.Command:
     """Says where a command belongs that means the thread it is written in."""
+    where = f"`{row.name}` is for comments: write {row.examples[0]} in the issue or pull request that it is about"
 
     def refuse(words: Sequence[str]) -> None:
-        raise UserMistake(
-            f"`{row.name}` is for comments: write {row.examples[0]} in the issue or pull request that it is about"
-        )
+        raise UserMistake(where)
 
     words = click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)
-    return click.Command(row.name, callback=refuse, params=[words], hidden=True)
+    return click.Command(
+        row.name, callback=refuse, params=[words], help=f"{row.help()}\n\n{where}."
+    )
 
 
 def _command(row: Row[Any]) -> click.Command:
@@ -71,13 +76,13 @@ def _command(row: Row[Any]) -> click.Command:
         return code
 
     usage = _PLACEHOLDER.sub(lambda found: found[1].upper(), row.usage.removeprefix("/ecos "))
-    examples = "\n".join(_typed(example, row) for example in row.examples)
+    examples = "\n".join(f"  {_typed(example, row)}" for example in row.examples)
     return click.Command(
         row.name,
         callback=pass_environment(run),
         params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
-        help=f"{row.help()}\n\n\b\necos {usage}\n\n\b\n{examples}",
-        short_help=row.help(),
+        help=f"{row.help()}\n\n\b\necos {usage}",
+        epilog=f"\b\nExamples:\n{examples}",
         options_metavar="",
         context_settings={"ignore_unknown_options": True},
     )
@@ -94,7 +99,7 @@ def _typed(example: str, row: Row[Any]) -> str:
 
 def _act(environment: Mapping[str, str], words: Sequence[str]) -> int:
     told = speak(environment, {"words": list(words)})
-    show(str(told.get("text", "")))
+    show_markdown(str(told.get("text", "")))
     return 0 if told.get("done") else 1
 
 
@@ -113,5 +118,7 @@ def _answer(environment: Mapping[str, str], words: Sequence[str]) -> int:
             message = answer(meant, speaker, situation).message
         assert message is not None, "what only answers says something"
         audience = replace(found.audience(), words=with_typed(words, found.history.text))
-        show(replies.reply((message,), audience))
+        show_markdown(replies.reply((message,), audience))
+        if not found.state.applied:
+            show(f"ecos has no data here: {FIRST_STEPS}.", err=True)
         return 1 if message.failed else 0

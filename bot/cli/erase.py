@@ -8,7 +8,8 @@ import click
 
 from bot.cli import erase_sessions
 from bot.cli.formatting import show
-from bot.cli.loopback import address, speak
+from bot.cli.local_bot import address
+from bot.cli.loopback import speak
 from bot.cli.opened import Opened, opened_ledger
 from bot.cli.terminal import confirm_erasure, pass_environment
 from bot.cluster.history import Reading

@@ -16,9 +16,6 @@ from bot.config.plain_text import unquoted
 from bot.text.address import is_hidden
 from bot.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 
-LOST_ITEM = (
-    "If you typed #12: a shell takes that for a comment. Quote it with its repository: 'REPO#12'"
-)
 UNITS = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}
 _AROUND = ".,;:!?()[]<>"
 _MARKUP = re.compile(

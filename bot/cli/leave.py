@@ -15,7 +15,8 @@ import click
 
 from bot.cli.footprint import EDITED, Footprint, Thing
 from bot.cli.formatting import show, show_json
-from bot.cli.loopback import address, ready, speak
+from bot.cli.local_bot import address
+from bot.cli.loopback import ready, speak
 from bot.cli.opened import opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.errors import UserMistake

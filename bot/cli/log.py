@@ -34,11 +34,11 @@ NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no dec
 
 
 @click.group("log")
-def log_group() -> None:
+def log_command() -> None:
     """Check the log, export it, or back it up."""
 
 
-@log_group.command("verify")
+@log_command.command("verify")
 @click.option("--export", metavar="FILE", help="Check an exported log instead of the ledger.")
 @pass_environment
 def verify_command(environment: Mapping[str, str], export: str | None) -> int:
@@ -50,7 +50,7 @@ def verify_command(environment: Mapping[str, str], export: str | None) -> int:
         return _tell(history.verify())
 
 
-@log_group.command("export")
+@log_command.command("export")
 @click.option("--to", metavar="FILE", help="Where to write it; standard output otherwise.")
 @pass_environment
 def export_command(environment: Mapping[str, str], to: str | None) -> None:
@@ -65,7 +65,7 @@ def export_command(environment: Mapping[str, str], to: str | None) -> None:
     show(f"{lines} entries written to {to}")
 
 
-@log_group.command("backup")
+@log_command.command("backup")
 @click.argument("file")
 @pass_environment
 def backup_command(environment: Mapping[str, str], file: str) -> int:

@@ -3,35 +3,15 @@
 import getpass
 from collections.abc import Mapping
 from contextlib import suppress
-from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit, urlunsplit
 
 import httpx
 
-from bot.cli.opened import pbft_member
-from bot.config.folder import address_in, local_group_in, token_in
-from bot.config.pbft import EXECUTOR_NAME
-from bot.config.variables import data_dir
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.cli.local_bot import address, token
+from bot.errors import Outage, UserMistake
 
 PATIENCE = 40.0
 """Seconds; longer than the bot itself waits for a decision."""
-_ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
-
-
-def address(environment: Mapping[str, str]) -> str:
-    """Where the bot of the data folder listens. Raises Outage if it does not run."""
-    folder = data_dir(environment)
-    parts = urlsplit(_read(address_in(folder), folder).strip())
-    host = _ANY.get(parts.hostname or "")
-    return urlunsplit(parts._replace(netloc=f"{host}:{parts.port}")) if host else parts.geturl()
-
-
-def token(environment: Mapping[str, str]) -> str:
-    """The terminal's token for the bot of the data folder. Raises Outage if it never ran."""
-    folder = data_dir(environment)
-    return _read(token_in(folder), folder).strip()
 
 
 def post(
@@ -45,7 +25,7 @@ def post(
             headers=dict(headers),
             timeout=patience,
             trust_env=False,
-            verify=_is_tls(url),
+            verify=False,  # noqa: S501 it is HTTP, and loading the authorities takes longer than the request
         )
     except httpx.TransportError as error:
         raise _silent(url, error) from None
@@ -55,7 +35,7 @@ def ready(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
     """The running bot's own checks, by name. Raises Outage if it does not run."""
     url = f"{address(environment)}/readyz"
     try:
-        answer = httpx.get(url, timeout=PATIENCE, trust_env=False, verify=_is_tls(url))
+        answer = httpx.get(url, timeout=PATIENCE, trust_env=False, verify=False)  # noqa: S501 as above
     except httpx.TransportError as error:
         raise _silent(url, error) from None
     with suppress(ValueError):
@@ -87,11 +67,6 @@ def speak(
             )
 
 
-def _is_tls(url: str) -> bool:
-    """Only then are the authorities loaded, which takes longer than the request."""
-    return urlsplit(url).scheme == "https"
-
-
 def _silent(url: str, error: Exception) -> Outage:
     reason = str(error) or type(error).__name__
     return Outage(f"the bot does not answer at {url} ({reason}): does `ecos serve` run?")
@@ -107,26 +82,3 @@ def _operator() -> str:
         return getpass.getuser()
     except (OSError, KeyError):
         return "operator"
-
-
-def _command(folder: Path) -> str:
-    if local_group_in(folder).exists():
-        return "orchestrate"
-    if name := pbft_member({"ECOS_DATA_DIR": str(folder)}):
-        return f"{'executor' if name == EXECUTOR_NAME else 'serve'} --group {name}.yml"
-    return "serve"
-
-
-def _read(path: Path, folder: Path) -> str:
-    try:
-        return path.read_text("ascii")
-    except FileNotFoundError:
-        raise Outage(
-            f"no bot runs in {folder} (ECOS_DATA_DIR): start it with `ecos {_command(folder)}`"
-        ) from None
-    except PermissionError as error:
-        raise Outage(f"{path}: {error.strerror}: only the bot's own user may speak to it") from None
-    except OSError as error:
-        raise Misconfigured(
-            f"ECOS_DATA_DIR: {path} cannot be read ({error.strerror}): name the bot's folder"
-        ) from None

@@ -5,144 +5,119 @@
 """
 
 import os
-import platform
 import sys
-import traceback
-from collections.abc import Mapping, Sequence
-from difflib import get_close_matches
+from collections.abc import Callable, Mapping, Sequence
+from functools import cache
 from importlib import import_module
+from typing import TYPE_CHECKING
 
 import click
 
 from bot import __version__
-from bot.cli.comment_commands import catalogue_commands
-from bot.cli.formatting import LOST_ITEM
-from bot.cli.log import backup_command, log_group, rebuild_command
-from bot.cli.logs import Redaction, configure_logs, secrets_of
-from bot.cli.parked import parked_group
-from bot.cli.status import status_command
-from bot.cli.terminal import Terminal
-from bot.cli.why import why_command
-from bot.config.given import as_given
+from bot.cli.index import COMMENT, COMPLETING, ENTRIES, EVERYDAY, GROUPS, LOST_ITEM, TOOL
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
-from bot.orchestrator.ruleset import RULES_VERSION
-from bot.state.evolve import FOLD_VERSION
+
+if TYPE_CHECKING:
+    from click.shell_completion import CompletionItem
+
+    from bot.cli.terminal import Terminal
 
 FINE, FAILED, MISUSED, BROKEN, INTERRUPTED = 0, 1, 2, 70, 130
 WIDTH = 100
-
-
-LATE = {
-    name: f"bot.cli.{name}:{name}_command"
-    for name in (
-        *("agent", "check", "config", "demo", "doctor", "erase", "events", "graph", "group"),
-        *("jobs", "mcp", "receive", "sandbox", "serve", "session", "setup", "simulate", "token"),
-        "worker",
-        "executor",
-        "brief",
-        "research",
-        "crewai",
-        "team",
-        "wazaa",
-        "leave",
-    )
-} | {
-    name: f"bot.cli.work:{name}_command"
-    for name in (
-        "ready",
-        "next",
-        "claim",
-        "context",
-        "note",
-        "discovered",
-        "release",
-        "done",
-        "inbox",
-    )
-}
-"""Commands that are imported only when they are used: ``serve`` does not need the sandbox or the simulation, and
-commands that read the ledger do not need the code that calls GitHub.
-"""
-LATE["scan"] = "bot.cli.scan.command:scan_command"
-LATE["orchestrate"] = "bot.cli.orchestrate.command:orchestrate_command"
+_WITHOUT_LOGS = (TOOL, "about")
+"""These modules log nothing, and the logging library takes longer to import than they run."""
 
 
 class Commands(click.Group):
-    """The group, including the commands in :data:`LATE`."""
+    """The commands of ``index.py``. Only the one that is used is imported."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
-        return sorted({*super().list_commands(ctx), *LATE})
+        return [*ENTRIES]
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
-        if cmd_name not in LATE:
-            return super().get_command(ctx, cmd_name)
-        module, _, name = LATE[cmd_name].partition(":")
-        command: click.Command = getattr(import_module(module), name)
+        entry = ENTRIES.get(cmd_name)
+        command: click.Command | None
+        if entry is None or entry.module == COMMENT:
+            command = import_module(f"bot.cli.{COMMENT}").catalogue_command(cmd_name)
+            return command
+        command = getattr(import_module(entry.path), f"{cmd_name}_command")
+        if command is not None and entry.example:
+            command.epilog = command.epilog or f"\b\nExample:\n  {entry.typed}"
         return command
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        """An unknown name gets the closest ones. Click would not suggest those in :data:`LATE`."""
-        name, known = args[0], self.list_commands(ctx)
-        if name not in known and not name.startswith("-"):
-            near = " or ".join(get_close_matches(name.lower(), known, 2))
+        """An unknown name gets the closest ones. Click suggests only commands that are imported."""
+        name = args[0]
+        if not (ctx.resilient_parsing or name.startswith("-") or self.get_command(ctx, name)):
+            from difflib import get_close_matches  # noqa: PLC0415
+
+            near = " or ".join(get_close_matches(name.lower(), ENTRIES, 2))
             ask = f" Did you mean {near}?" if near else ""
             raise click.UsageError(f"No such command {name!r}.{ask}", ctx)
         return super().resolve_command(ctx, args)
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        names, summaries = max(map(len, ENTRIES)), max(len(one.summary) for one in GROUPS[EVERYDAY])
+        for heading, entries in GROUPS.items():
+            formatter.write(f"\n{_styled(f'{heading}:', bold=True)}\n")
+            for one in entries:
+                said = one.summary
+                if heading == EVERYDAY:
+                    said = f"{said:{summaries}}  {_styled(one.typed, dim=True)}"
+                formatter.write(f"  {_styled(one.name.ljust(names), fg='cyan')} {said}\n")
+
+    def shell_complete(self, ctx: click.Context, incomplete: str) -> list["CompletionItem"]:
+        from click.shell_completion import CompletionItem  # noqa: PLC0415
+
+        found = (one for one in ENTRIES.values() if one.name.startswith(incomplete))
+        names = [CompletionItem(one.name, help=one.summary) for one in found]
+        return names + click.Command.shell_complete(self, ctx, incomplete)
+
+
+def _styled(text: str, *, fg: str | None = None, bold: bool = False, dim: bool = False) -> str:
+    """Click removes the style from what goes into a pipe."""
+    plain = os.environ.get("NO_COLOR") or os.environ.get("TERM") == "dumb"
+    return text if plain else click.style(text, fg=fg, bold=bold or None, dim=dim or None)
 
 
 @click.group(
     "ecos",
     cls=Commands,
-    context_settings={
-        "terminal_width": WIDTH,
-        "max_content_width": WIDTH,
-        "color": False,
-        "help_option_names": ["-h", "--help"],
-    },
+    epilog="`ecos help COMMAND` explains a command. Manual: https://github.com/gerivdb/ecos/tree/main/docs",
+    context_settings={"max_content_width": WIDTH, "help_option_names": ["-h", "--help"]},
 )
 @click.version_option(__version__, message="ecos %(version)s")
-def ecos() -> None:
-    """Link issues across repositories, and keep master issues up to date.
+@click.pass_context
+def ecos(context: click.Context) -> None:
+    """Link issues across GitHub repositories, and see what is done, blocked and ready.
 
-    Start with `ecos scan`, which reads your repositories with a token. `ecos serve` runs the bot. Commands that read
-    open the ledger, whether it runs or not; commands that act reach the running bot on this machine. docs/running.md
-    lists the environment variables.
+    Start with `ecos scan`, or try `ecos demo`. An item is REPO#12, OWNER/REPO#12 or a URL.
     """
-
-
-@click.command("version")
-def version_command() -> None:
-    """Print the versions of ecos, its fold and its rules."""
-    python = platform.python_version()
-    click.echo(f"ecos {__version__}, fold {FOLD_VERSION}, rules {RULES_VERSION}, Python {python}")
-
-
-for _command in (
-    status_command,
-    why_command,
-    parked_group,
-    log_group,
-    backup_command,
-    rebuild_command,
-    version_command,
-):
-    ecos.add_command(_command)
-for _command in catalogue_commands({*ecos.commands, *LATE}):
-    ecos.add_command(_command)
+    make: Callable[[], Terminal] = context.obj
+    entry = ENTRIES.get(context.invoked_subcommand or "")
+    context.obj = make()
+    if entry is None or entry.module not in _WITHOUT_LOGS:
+        context.obj.start_logs()
 
 
 def main(
     arguments: Sequence[str] | None = None, environment: Mapping[str, str] | None = None
 ) -> int:
     """Run one command and return its exit code. ``arguments`` default to those of the process."""
-    given = as_given(os.environ if environment is None else environment)
-    redaction = Redaction(secrets_of(given))
-    configure_logs(redaction)
+
+    @cache
+    def terminal() -> "Terminal":
+        from bot.cli.terminal import Terminal  # noqa: PLC0415 `ecos --help` needs no settings
+
+        return Terminal(os.environ if environment is None else environment)
+
+    def redaction(text: str) -> str:
+        return terminal().redaction(text)
+
     try:
-        words = list(sys.argv[1:] if arguments is None else arguments)
-        code = _run(words, Terminal(given, redaction))
+        code = _run(list(sys.argv[1:] if arguments is None else arguments), terminal)
         sys.stdout.flush()
         return code
     except click.UsageError as wrong:
@@ -159,12 +134,14 @@ def main(
     except Exception as error:  # noqa: BLE001 any other error is a bug in ecos: print its traceback
         if isinstance(error, BrokenInvariant) and isinstance(error.__cause__, Outage):
             return _complain(redaction(str(error)), BROKEN)  # such as a full disk
+        import traceback  # noqa: PLC0415
+
         return _complain(redaction(f"{traceback.format_exc()}ecos stopped: {error}"), BROKEN)
 
 
-def _run(arguments: list[str], terminal: Terminal) -> int:
-    # No shell completion: its variable would make the result depend on the environment.
-    code = ecos.main(arguments, "ecos", complete_var="", standalone_mode=False, obj=terminal)
+def _run(arguments: list[str], terminal: Callable[[], "Terminal"]) -> int:
+    variable = "" if arguments else COMPLETING  # a shell asks without arguments
+    code = ecos.main(arguments, "ecos", variable, standalone_mode=False, obj=terminal)
     return code if isinstance(code, int) else FINE
 
 

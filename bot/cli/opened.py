@@ -8,6 +8,7 @@ from pathlib import Path
 import apsw
 
 from bot.cli.formatting import bare, show
+from bot.cli.local_bot import FIRST_STEPS
 from bot.cluster.collector import resting_collector
 from bot.cluster.file_guard import refuse_lost
 from bot.cluster.history import Reading
@@ -58,7 +59,7 @@ class Opened:
         found = name_lookup.look_up(mention, None, self.state)
         if found is None:
             raise UserMistake(
-                f"ecos knows no repository as {words} names it; `ecos status` counts them"
+                f"ecos knows no repository as {words} names it: check the name, or read it with `ecos scan OWNER/REPO`"
             )
         return found[1]
 
@@ -70,7 +71,9 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
     if not _exists(path):
         refuse_lost(path)
         raise Misconfigured(
-            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder, or run `ecos scan` or `ecos serve` once"
+            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. Or start: {FIRST_STEPS}"
+            if environment.get("ECOS_DATA_DIR")
+            else f"ecos has no data in this folder: {FIRST_STEPS}. For a bot's folder elsewhere, set ECOS_DATA_DIR."
         )
     refuse_tracked(data_dir(environment))
     with LedgerReader(path) as history:

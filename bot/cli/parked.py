@@ -15,13 +15,13 @@ from bot.state.views import WaitingRow, parked
 
 @click.group("parked", invoke_without_command=True)
 @click.pass_context
-def parked_group(context: click.Context) -> None:
+def parked_command(context: click.Context) -> None:
     """List the webhooks that could not be handled, and retry or drop them."""
     if context.invoked_subcommand is None:
         context.invoke(list_command)
 
 
-@parked_group.command("list")
+@parked_command.command("list")
 @click.option("--json", "as_json", is_flag=True, help="One JSON array.")
 @pass_environment
 def list_command(environment: Mapping[str, str], as_json: bool = False) -> None:
@@ -38,7 +38,7 @@ def list_command(environment: Mapping[str, str], as_json: bool = False) -> None:
     show("\n`ecos why CAUSE` shows more; then `ecos parked retry CAUSE`, or drop.")
 
 
-@parked_group.command("retry")
+@parked_command.command("retry")
 @click.argument("cause")
 @pass_environment
 def retry_command(environment: Mapping[str, str], cause: str) -> None:
@@ -46,7 +46,7 @@ def retry_command(environment: Mapping[str, str], cause: str) -> None:
     _settle(environment, cause, ParkedChoice.RETRY)
 
 
-@parked_group.command("drop")
+@parked_command.command("drop")
 @click.argument("cause")
 @pass_environment
 def drop_command(environment: Mapping[str, str], cause: str) -> None:

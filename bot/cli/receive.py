@@ -13,7 +13,7 @@ from typing import Any
 
 import click
 
-from bot.cli import loopback
+from bot.cli import local_bot, loopback
 from bot.cli.dry_run import Ask, Rehearsal, Unasked, asking, says
 from bot.cli.formatting import show, show_json
 from bot.cli.opened import Opened, app_of, opened_or_empty
@@ -96,7 +96,7 @@ def _hand_over(environment: Environment, options: Options, delivery: str, body: 
         "x-github-delivery": delivery,
         "x-hub-signature-256": f"sha256={hmac.digest(secret.encode(), body, 'sha256').hex()}",
     }
-    answer = loopback.post(f"{loopback.address(environment)}/webhooks", body, headers)
+    answer = loopback.post(f"{local_bot.address(environment)}/webhooks", body, headers)
     key = f"{environment.get('ECOS_APP_ID', '').strip() or 'ECOS_APP_ID'}:{delivery}"
     if options.as_json:
         show_json({"status": answer.status_code, "cause": key})

@@ -1,17 +1,23 @@
-"""Finds the bot for commands that also work on other machines, and sends their requests."""
+"""Finds the bot for commands that also work on other machines, and sends their requests.
+
+httpx and the ledger are imported only where they are needed: an agent starts ``ecos`` for each call.
+"""
 
 import asyncio
 from collections.abc import Mapping
 from contextlib import aclosing
+from typing import TYPE_CHECKING
 
-from bot.cli import loopback
-from bot.cli.opened import pbft_member
+from bot.cli import local_bot
 from bot.config.messaging import read_remote
-from bot.config.pbft import EXECUTOR_NAME
 from bot.config.variables import texts_of
-from bot.errors import Misconfigured, UserMistake
-from bot.messaging.rpc.client import Address, Client
+from bot.errors import EcosError, Misconfigured, UserMistake
+from bot.messaging.rpc.caller import Address
+from bot.messaging.rpc.local import LocalCaller
 from bot.messaging.rpc.wire import Method, Params, Result
+
+if TYPE_CHECKING:
+    from bot.messaging.rpc.client import Client
 
 
 def address(environment: Mapping[str, str]) -> Address:
@@ -21,15 +27,25 @@ def address(environment: Mapping[str, str]) -> Address:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
         )
-    url = given.url or loopback.address(environment)
-    return Address(url, given.token or loopback.token(environment))
+    url = given.url or local_bot.address(environment)
+    return Address(url, given.token or local_bot.token(environment))
 
 
-def client(environment: Mapping[str, str]) -> Client:
+def client(environment: Mapping[str, str]) -> "Client":
+    from bot.messaging.rpc.client import Client  # noqa: PLC0415
+
     given = read_remote(texts_of(environment))
-    if not given.url and (name := pbft_member(environment)) not in (None, EXECUTOR_NAME):
-        raise UserMistake(f"{name} is a replica of a PBFT group: run this at the executor")
+    if not given.url:
+        _refuse_replica(environment)
     return Client(address(environment), given.deadline)
+
+
+def _refuse_replica(environment: Mapping[str, str]) -> None:
+    from bot.cli.opened import pbft_member  # noqa: PLC0415
+    from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
+
+    if (name := pbft_member(environment)) not in (None, EXECUTOR_NAME):
+        raise UserMistake(f"{name} is a replica of a PBFT group: run this at the executor")
 
 
 def patient(environment: Mapping[str, str]) -> Mapping[str, str]:
@@ -40,11 +56,18 @@ def patient(environment: Mapping[str, str]) -> Mapping[str, str]:
 def request(
     environment: Mapping[str, str], method: Method[Params, Result], params: Params
 ) -> Result:
-    async def once() -> Result:
+    async def elsewhere() -> Result:
         async with aclosing(client(environment)) as bot:
             return await bot.call(method, params)
 
-    return asyncio.run(once())
+    given = read_remote(texts_of(environment))
+    if given.url:
+        return asyncio.run(elsewhere())
+    try:
+        return asyncio.run(LocalCaller(address(environment), given.deadline).call(method, params))
+    except EcosError:
+        _refuse_replica(environment)  # which has no /rpc
+        raise
 
 
 def as_operator(

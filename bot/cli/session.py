@@ -7,7 +7,8 @@ import click
 
 from bot.agents.tools import TOOLS, Result, failure
 from bot.cli import remote
-from bot.cli.formatting import LOST_ITEM, marked, show, show_json
+from bot.cli.formatting import marked, show, show_json
+from bot.cli.index import LOST_ITEM
 from bot.cli.session_text import LISTS, contents, listed, said, shown
 from bot.cli.terminal import confirm_erasure, pass_settings
 from bot.cli.work import read_text

@@ -2,33 +2,52 @@
 
 import sys
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
 from functools import wraps
-from typing import Concatenate, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
 
 import click
 
-from bot.cli.logs import Redaction, secrets_of
 from bot.config.given import as_given
 from bot.config.saved import with_saved
 from bot.errors import UserMistake
+
+if TYPE_CHECKING:
+    from bot.cli.redaction import Redaction
 
 Given = ParamSpec("Given")
 Result = TypeVar("Result")
 
 
-@dataclass(frozen=True, slots=True)
 class Terminal:
-    """``environment``: without the settings file. ``redaction`` is applied to errors and to the log."""
+    """``environment``: without the settings file. What errors and logs need is imported when there is one."""
 
-    environment: Mapping[str, str]
-    redaction: Redaction
+    def __init__(self, environment: Mapping[str, str]) -> None:
+        self.environment: Mapping[str, str] = as_given(environment)
+        self._with_secrets = [self.environment]
+        self._redaction: Redaction | None = None
 
     def settings(self) -> Mapping[str, str]:
         """The environment and the settings file. Raises Misconfigured if that file cannot be used."""
         settings = as_given(with_saved(self.environment))
-        self.redaction.add(secrets_of(settings))
+        self._with_secrets.append(settings)
+        if self._redaction is not None:
+            self._redaction = self.redaction  # which learns the new secrets
         return settings
+
+    @property
+    def redaction(self) -> "Redaction":
+        """It knows the secrets of all settings that were read."""
+        from bot.cli.redaction import Redaction, secrets_of  # noqa: PLC0415
+
+        self._redaction = self._redaction or Redaction(())
+        while self._with_secrets:
+            self._redaction.add(secrets_of(self._with_secrets.pop()))
+        return self._redaction
+
+    def start_logs(self) -> None:
+        from bot.cli.logs import configure_logs  # noqa: PLC0415
+
+        configure_logs(self.redaction)
 
 
 def pass_environment(

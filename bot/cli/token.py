@@ -6,6 +6,7 @@ from typing import Any
 import click
 
 from bot.cli.formatting import show, show_json
+from bot.cli.output import show_table
 from bot.cli.remote import as_operator
 from bot.cli.terminal import pass_settings
 from bot.config.messaging import QUEUES
@@ -47,7 +48,9 @@ def list_command(environment: Mapping[str, str], as_json: bool) -> None:
     if as_json:
         show_json(rows)
     else:
-        show("\n".join(f"{row.name}  {_allows(row)}" for row in rows) or "There are no tokens.")
+        listed = [(row.name, _allows(row)) for row in rows]
+        piped = "\n".join(map("  ".join, listed)) or "There are no tokens."
+        show_table(("name", "rights"), listed, piped)
 
 
 @token_command.command("revoke")

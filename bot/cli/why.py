@@ -8,6 +8,7 @@ import click
 
 from bot.cli.formatting import bare, plain, show, show_json
 from bot.cli.opened import Opened, opened
+from bot.cli.output import show_markdown
 from bot.cli.terminal import pass_environment
 from bot.errors import UserMistake
 from bot.orchestrator import replies
@@ -84,7 +85,7 @@ def _explain_item(item: IssueId, subject: str, found: Opened, as_json: bool) -> 
             }
         )
         return
-    show(replies.reply((StatusShown(item), WhyShown(item)), found.audience()))
+    show_markdown(replies.reply((StatusShown(item), WhyShown(item)), found.audience()))
     say = Sentences(found.audience())
     for trace in _traces():
         if lines := list(trace.at(item, found.history, say)):

@@ -1,4 +1,7 @@
-"""The tools of agents as commands: ``ecos ready``, ``ecos claim`` and so on. A refusal exits with 1."""
+"""The tools of agents as commands: ``ecos ready``, ``ecos claim`` and so on. A refusal exits with 1.
+
+An agent starts a process for each call, so what only some of them need is imported there.
+"""
 
 import asyncio
 import json
@@ -13,13 +16,10 @@ import click
 from bot.agents.tools import TOOLS, Ready, Result, failure
 from bot.cli import remote
 from bot.cli.formatting import marked, minute, one_line, show, show_json
-from bot.cli.opened import is_scanned, opened
+from bot.cli.output import on_terminal, show_table
 from bot.cli.terminal import pass_settings
 from bot.config.variables import texts_of
 from bot.errors import Outage, UserMistake
-from bot.messaging.events.event import Event
-from bot.messaging.events.follower import Follower
-from bot.messaging.events.inbox import brief
 from bot.messaging.rpc.wire import Method
 from bot.record.plain import from_plain
 
@@ -84,10 +84,13 @@ def _command(
             show_json(result)
         else:
             rows = result["ready"] if isinstance(asked, Ready) and _is_operator(environment) else []
-            if sys.stdout.isatty():
+            if on_terminal():
                 _add_titles(environment, rows)
-            show("\n".join(lines(result)))
-            if not sys.stdout.isatty() and any(one["title"] is None for one in rows):
+            if on_terminal() and isinstance(asked, Ready):
+                _ready_table(result)
+            else:
+                show("\n".join(lines(result)))
+            if not on_terminal() and any(one["title"] is None for one in rows):
                 show(WITHHELD, err=True)
         return 0 if result["ok"] else 1
 
@@ -106,23 +109,34 @@ def _is_operator(environment: Mapping[str, str]) -> bool:
 
 def _asked(environment: Mapping[str, str], method: Method[Any, Result], asked: object) -> Result:
     """The bot's answer; for ``ready`` after a scan, that of the data folder."""
-    if isinstance(asked, Ready) and _is_operator(environment) and is_scanned(environment):
-        from bot.cli.scan.offline import ready_in  # noqa: PLC0415 the other commands start sooner without it
+    try:
+        return remote.request(environment, method, asked)
+    except Outage:
+        from bot.cli.opened import is_scanned, opened  # noqa: PLC0415
 
-        with opened(environment) as found:
-            return ready_in(found, asked)
-    return remote.request(environment, method, asked)
+        if not (isinstance(asked, Ready) and _is_operator(environment) and is_scanned(environment)):
+            raise
+    from bot.cli.scan.offline import ready_in  # noqa: PLC0415
+
+    with opened(environment) as found:
+        return ready_in(found, asked)
 
 
 def _add_titles(environment: Mapping[str, str], rows: list[Result]) -> None:
     """A person may read the titles of outsiders, which are withheld from agents."""
     if untitled := [one for one in rows if one["title"] is None]:
+        from bot.cli.opened import opened  # noqa: PLC0415
+
         with opened(environment, quiet=True) as found:
             for one in untitled:
                 one["title"] = found.audience().title_words(found.meant(one["item"]))
 
 
 def _follow(environment: Mapping[str, str], after: str | None, as_json: bool) -> None:
+    from bot.messaging.events.event import Event  # noqa: PLC0415
+    from bot.messaging.events.follower import Follower  # noqa: PLC0415
+    from bot.messaging.events.inbox import brief  # noqa: PLC0415
+
     def handle(event: Event) -> None:
         show(json.dumps(brief(event)) if as_json else _event(brief(event)))
 
@@ -141,8 +155,24 @@ def _said(result: Result) -> Iterator[str]:
         yield f"Next best: {_ranked(result['next'])}"
 
 
+def _ready_table(result: Result) -> None:
+    show(_counts(result))
+    ready = [(one["item"], _title(one), _why(one)) for one in result["ready"]]
+    taken = [(one["item"], _status({**one, "item": ""})) for one in result["taken"]]
+    for name, head, rows in (("ready", ("title", "why"), ready), ("taken", ("taken",), taken)):
+        if rows:
+            show("")
+            show_table(("item", *head), rows)
+        if more := result["counts"][name] - len(rows):
+            show(f"… and {more} more (--limit)")
+
+
+def _counts(result: Result) -> str:
+    return ", ".join(f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
+
+
 def _ready(result: Result) -> Iterator[str]:
-    yield ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in result["counts"].items())
+    yield _counts(result)
     for name, line in (("ready", _ranked), ("taken", _status)):
         if result[name]:
             yield f"\n{name.capitalize()}"
@@ -184,8 +214,12 @@ def _entry(one: Result) -> Iterator[str]:
 
 
 def _ranked(one: Result) -> str:
+    return f"{one['item']}  {_title(one)}  ({_why(one)})"
+
+
+def _why(one: Result) -> str:
     offer = f"offered to {one['offered_to']}, " if "offered_to" in one else ""
-    return f"{one['item']}  {_title(one)}  ({offer}{one['why']})"
+    return f"{offer}{one['why']}"
 
 
 def _title(one: Result) -> str:

@@ -1,15 +1,16 @@
-"""``python -m bot``: what it says, how it ends, and in what order it leaves the collector of garbage."""
+"""``python -m bot``: what it says, how it ends, what it imports, and how a shell completes it."""
 
+import asyncio
+import os
 import subprocess
 import sys
+from pathlib import Path
 
-LEFT = """
-import gc, sys
-from bot.__main__ import main
-sys.argv = ["ecos", "--help"]
-code = main()
-print(code, gc.isenabled(), gc.get_freeze_count() > 10_000, file=sys.stderr)
-"""
+import pytest
+
+from tests.cli.living import lived_in, sandbox, settled
+
+HEAVY = {"httpx", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
 
 
 def test_the_module_is_the_command() -> None:
@@ -24,8 +25,51 @@ def test_the_module_is_the_command() -> None:
     assert "no-such-command" in told.stderr
 
 
-def test_what_was_loaded_is_frozen_and_the_collector_is_on_again() -> None:
-    told = subprocess.run([sys.executable, "-c", LEFT], capture_output=True, text=True, check=False)
+def imported(*arguments: str, **variables: str) -> set[str]:
+    command = [sys.executable, "-X", "importtime", "-m", "bot", *arguments]
+    told = subprocess.run(
+        command, capture_output=True, text=True, check=True, env=os.environ | variables
+    )
+    return {line.rpartition("|")[2].strip() for line in told.stderr.splitlines()}
 
-    assert "serve" in told.stdout
-    assert told.stderr == "0 True True\n"
+
+def test_help_imports_little() -> None:
+    found = imported("--help")
+
+    assert "click" in found
+    assert found & {*HEAVY, "asyncio", "msgspec"} == set()
+
+
+@pytest.mark.anyio
+async def test_a_call_to_the_running_bot_imports_little(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+        await settled(life, replica)
+        folder = life.environment["ECOS_DATA_DIR"]
+        found = await asyncio.to_thread(imported, "ready", ECOS_DATA_DIR=folder)
+
+    assert "h11" in found
+    assert found & HEAVY == set()
+
+
+@pytest.mark.parametrize(
+    ("line", "offered"),
+    [("ecos st", "status"), ("ecos status --al", "--all"), ("ecos agent re", "revoke")],
+)
+def test_bash_completes_commands_and_options(line: str, offered: str) -> None:
+    script = f"""
+    eval "$(ecos completion bash)"
+    COMP_WORDS=({line}) COMP_CWORD={line.count(" ")}
+    _ecos_completion ecos
+    echo "${{COMPREPLY[@]}}"
+    """
+    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
+
+    told = subprocess.run(
+        ["/bin/bash", "-c", script],
+        capture_output=True,
+        text=True,
+        check=True,
+        env=os.environ | {"PATH": path},
+    )
+
+    assert told.stdout.split() == [offered]

@@ -9,7 +9,8 @@ from typing import Any, cast
 import pytest
 import structlog
 
-from bot.cli.logs import Redaction, configure_logs, secrets_of
+from bot.cli.logs import configure_logs
+from bot.cli.redaction import Redaction, secrets_of
 from bot.cluster.history import Reading
 from bot.cluster.port import Log
 from bot.crews.settings import HIDDEN

@@ -2,6 +2,7 @@
 
 import re
 import runpy
+import shlex
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -10,11 +11,17 @@ import click
 import pytest
 
 from bot.cli import main as terminal
-from bot.cli.comment_commands import catalogue_commands
+from bot.cli.comment_commands import catalogue_command
+from bot.cli.index import COMMENT, ENTRIES, Entry
+from bot.cli.opened import app_of
 from bot.commands import catalogue
+from bot.commands.command import Mistake
+from bot.commands.parser import parse_line
 from bot.commands.row import Place
 from bot.errors import BrokenInvariant
 from bot.features.mute import commands as mute_commands
+from bot.orchestrator import name_lookup
+from bot.state.model import State
 from tests.cli.conftest import Ecos
 from tests.sandbox.client import private_key
 
@@ -23,14 +30,41 @@ def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> 
     told = ecos("--help")
 
     assert told.code == 0
-    lines = told.out.partition("Commands:")[2].splitlines()
-    listed = {
-        line.split()[0] for line in lines if line[:3].strip()
-    }  # others continue a description
-    shown = {name for name, one in terminal.ecos.commands.items() if not one.hidden}
-    assert listed == {*shown, *terminal.LATE}
+    lines = told.out.partition("Everyday commands:\n")[2].splitlines()
+    assert [line.split()[0] for line in lines[:2]] == ["scan", "status"]
+    assert all(f"  ecos {line.split()[0]}" in line for line in lines[: lines.index("")])
+    listed = {line.split()[0] for line in lines[:-1] if line.startswith("  ")}
     assert {row.name for row in catalogue.catalogue() if Place.TERMINAL in row.said_in} <= listed
     assert max(map(len, told.out.splitlines())) <= terminal.WIDTH
+    assert ecos("help") == told
+
+
+@pytest.mark.parametrize("entry", ENTRIES.values(), ids=[*ENTRIES])
+def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
+    words = shlex.split(entry.typed)[1:]
+    context = click.Context(terminal.ecos)
+    while isinstance(context.command, click.Group) and words:
+        name, command, words = context.command.resolve_command(context, words)
+        assert command is not None
+        context = click.Context(command, context, name)
+    if entry.module == COMMENT:
+        grammar = name_lookup.grammar_of(State(), app_of(State()), None)
+        named = [re.sub(r"^(?=\w+#)", "acme/", word) for word in words]
+        assert not isinstance(parse_line([entry.name, *named], grammar), Mistake)
+    elif not isinstance(context.command, click.Group):
+        assert context.command.make_parser(context).parse_args(words)[1] == []
+
+
+@pytest.mark.parametrize("words", ["serve", "link", "agent add", "mute"])
+def test_help_explains_a_command(ecos: Ecos, words: str) -> None:
+    told = ecos("help", *words.split())
+
+    assert told.out.startswith(f"Usage: ecos {words} ")
+    assert told == ecos(*words.split(), "--help")
+
+
+def test_help_for_a_misspelt_command_names_the_right_one(ecos: Ecos) -> None:
+    assert "Did you mean serve" in ecos("help", "serv").err
 
 
 def test_a_new_row_of_the_catalogue_is_a_command_without_another_edit(
@@ -40,14 +74,14 @@ def test_a_new_row_of_the_catalogue_is_a_command_without_another_edit(
     assert row is not None
     # "mute" is for threads only; here it is a row for the terminal, too, with the texts of that command
     mute = replace(row, value=type("Mute", (), {"__module__": mute_commands.__name__}))
-    unsaid = replace(mute, value=type("Curse", (), {}), said_in=frozenset({Place.COMMENT}))
-    rows = (*catalogue.catalogue(), mute, unsaid)
+    rows = (mute, *catalogue.catalogue())
     monkeypatch.setattr("bot.cli.comment_commands.catalogue", lambda: rows)
 
-    made = {command.name: command for command in catalogue_commands({})}
+    made = catalogue_command("mute")
 
-    assert made["mute"].get_short_help_str().startswith("Stop writing in this thread.")
-    assert made["curse"].hidden
+    assert made is not None
+    assert made.get_short_help_str().startswith("Stop writing in this thread.")
+    assert "Examples:" in str(made.epilog)
 
 
 @pytest.mark.parametrize(
@@ -71,7 +105,7 @@ def test_a_command_that_belongs_in_a_thread_says_so(ecos: Ecos, words: tuple[str
 def test_examples_in_the_help_survive_a_shell(ecos: Ecos) -> None:
     rows = [row for row in catalogue.catalogue() if Place.TERMINAL in row.said_in]
     told = "\n".join(ecos(row.name, "--help").out for row in rows)
-    typed = [line.strip() for line in told.splitlines() if line.startswith("  ecos ")]
+    typed = [line.strip() for line in told.splitlines() if line.lstrip().startswith("ecos ")]
 
     assert "ecos link 'WAZAA#12' as needed-by from 'octo/docs#3'" in typed
     assert "ecos link ITEM [as RELATION] [from ITEM]" in typed
@@ -129,7 +163,7 @@ def test_a_broken_invariant_is_told_whole_but_for_secrets(
     def breaks() -> None:
         raise BrokenInvariant(f"it was a secret for webhooks, {private_key()}")
 
-    monkeypatch.setitem(terminal.ecos.commands, "version", breaks)
+    monkeypatch.setattr("bot.cli.about.version_command", breaks)
 
     told = ecos("version", ECOS_WEBHOOK_SECRET="old, a secret for webhooks")
 

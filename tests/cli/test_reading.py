@@ -228,10 +228,9 @@ def test_why_of_what_nobody_knows_says_what_to_do_next(ecos: Ecos, subject: str)
 
 
 def test_help_is_answered_here(ecos: Ecos) -> None:
-    assert "/ecos link <item>" in ecos("help").out
     assert ecos("help", "link", ECOS_DATA_DIR="/nowhere").code == 0
     assert ecos("help", "a", "b").code == 1
-    assert "Unknown command: `zz`." in ecos("help", "zz").out
+    assert "No such command 'zz'." in ecos("help", "zz").err
 
 
 def test_an_acting_command_needs_the_bot(ecos: Ecos) -> None:
@@ -333,7 +332,8 @@ def test_status_names_what_is_missing_and_who_is_suspended() -> None:
     log = Writer()
     log.find(InstallationObserved(InstallationId(5), UserId(1), "octo", suspended=True))
     log.write(DeliveryMissed(DeliveryId("a"), AttemptId(1), "issues", "opened", START), "7:a")
-    told = "\n".join(_overview(overview(log.state), Opened(Memory(), log.state), None))
+    lines = _overview(overview(log.state), Opened(Memory(), log.state), None)
+    told = "\n".join(line for line, _ in lines)
 
     assert "missing     1 webhook; requested again\n              7:a\n" in told
     assert "suspended   octo: its events wait" in told

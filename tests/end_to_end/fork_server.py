@@ -10,7 +10,8 @@ from importlib import import_module
 from pathlib import Path
 
 import bot
-from bot.cli.main import LATE, main
+from bot.cli.index import ENTRIES
+from bot.cli.main import main
 from bot.cluster.collector import calm_collector
 from bot.text.templates import Texts
 from bot.vocabulary import Language
@@ -19,9 +20,8 @@ from tests.pauses import shorten_pauses_of_uvicorn
 
 def serve(address: str) -> int:
     """Until standard input ends. Returns in the fork that ran a command, too, with its exit code."""
-    for command in LATE.values():
-        import_module(command.partition(":")[0])
-    import_module("httpcore")
+    for module in (*(one.path for one in ENTRIES.values()), "bot.cli.logs", "httpcore"):
+        import_module(module)
     for file in Path(bot.__file__).parent.rglob("texts.en.md"):
         Texts(str(file))[Language("en")]
     shorten_pauses_of_uvicorn()

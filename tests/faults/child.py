@@ -202,5 +202,5 @@ def _start(arguments: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    vars(fork_server).update(main=_start, LATE={})
+    vars(fork_server).update(main=_start, ENTRIES={})
     sys.exit(fork_server.serve(sys.argv[1]))

@@ -10,7 +10,8 @@ import pytest
 from bot.config.folder import token_in
 from bot.errors import Outage
 from bot.messaging.group import CUT_OFF, NEW_LEADER
-from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.caller import Address
+from bot.messaging.rpc.client import Client, http_client
 from bot.messaging.rpc.wire import LONGEST, Method, Params, Result
 from bot.orchestrator.context import Context
 from bot.vocabulary import Index
@@ -52,7 +53,7 @@ async def call(to: Address, method: Method[Params, Result], params: Params) -> R
 
 
 async def events(to: Address, after: str = "0") -> list[str]:
-    async with to.client() as web:
+    async with http_client(to) as web:
         while CUT_OFF in (answer := await web.get(f"events?follow=false&after={after}")).text:
             pass
     assert answer.status_code == 200, answer.text

@@ -16,7 +16,8 @@ from bot.agents.registry import ADD, LIST, AgentRow
 from bot.errors import Misconfigured, UserMistake
 from bot.messaging.events.event import TOPIC
 from bot.messaging.group import CUT_OFF
-from bot.messaging.rpc.client import Address
+from bot.messaging.rpc.caller import Address
+from bot.messaging.rpc.client import http_client
 from bot.messaging.rpc.wire import UNAVAILABLE, Nothing
 from bot.messaging.terminal import ADD_TOKEN, REVOKE_TOKEN, Named, TokenRow
 from bot.record.clients import Grant
@@ -68,20 +69,20 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
         assert await call(a, LIST, Nothing()) == [won.agent]
 
         agent = address(group, "c", won.token)
-        async with agent.client() as web, web.stream("GET", "events") as stream:
+        async with http_client(agent) as web, web.stream("GET", "events") as stream:
             await call(a, REVOKE_TOKEN, Named("x"))
             with pytest.raises(Misconfigured, match="revoked"):
                 await work(agent, tools.Ready())
             assert b"event: interrupted" in await stream.aread() or stream.status_code == 503
 
         reader = address(group, "c", "ecos_old")
-        async with reader.client() as web, web.stream("GET", "events") as stream:
+        async with http_client(reader) as web, web.stream("GET", "events") as stream:
             monkeypatch.setattr("bot.group.member.PATIENCE", 0.1)
             await asyncio.sleep(0.05)  # a check with the old patience ends meanwhile
             await asyncio.gather(group.stop("a", kill=True), group.stop("b", kill=True))
             assert CUT_OFF.encode() in await stream.aread()
         ready = {"jsonrpc": "2.0", "id": 1, "method": "work.ready"}
-        async with address(group, "c").client() as web:
+        async with http_client(address(group, "c")) as web:
             for answer in (
                 await web.get("events"),
                 await web.post("mcp"),
@@ -180,7 +181,7 @@ async def test_agents_race_at_all_members_while_the_leader_changes(
         shutil.rmtree(tmp_path / "c")
         held.add((await group.start("c")).bot.ledger)
         monkeypatch.setattr("bot.group.member.PATIENCE", 0.5)
-        async with address(group, "c").client() as web:
+        async with http_client(address(group, "c")) as web:
             assert (await web.get("events?follow=false")).status_code == 503
         held.clear()
         assert await events(address(group, "c"), json.loads(heard[9])["id"]) == heard[10:]

@@ -17,7 +17,8 @@ from starlette.routing import Route
 
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.group import Group
-from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.caller import Address
+from bot.messaging.rpc.client import Client
 from bot.messaging.rpc.server import SMALL, Endpoint, Handler
 from bot.messaging.rpc.wire import LONGEST, Method
 from bot.messaging.tokens import OPERATOR

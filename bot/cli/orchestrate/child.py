@@ -12,7 +12,7 @@ from pathlib import Path
 
 import httpx
 
-from bot.cli import loopback
+from bot.cli import local_bot
 from bot.cli.supervised import STOP_S
 from bot.cluster.private import make_private
 from bot.config.folder import address_in, local_group_in
@@ -97,8 +97,8 @@ class Child:
     async def ask(self, client: httpx.AsyncClient, what: str) -> GroupStatus | None:
         """At its own address. None if it does not answer."""
         with suppress(httpx.HTTPError, Outage, Misconfigured, ValueError):
-            url = f"{loopback.address(self.environment)}/operator"
-            signed = {"authorization": f"Bearer {loopback.token(self.environment)}"}
+            url = f"{local_bot.address(self.environment)}/operator"
+            signed = {"authorization": f"Bearer {local_bot.token(self.environment)}"}
             answer = await client.post(url, json={"group": what}, headers=signed, timeout=ANSWER_S)
             return from_plain(GroupStatus, answer.raise_for_status().json())
         return None

@@ -9,7 +9,7 @@ from contextlib import suppress
 
 import httpx
 
-from bot.cli import group, loopback
+from bot.cli import group, local_bot
 from bot.cli.formatting import show
 from bot.cli.orchestrate.child import Child
 from bot.cli.orchestrate.folder import most
@@ -183,7 +183,7 @@ class Supervisor:
         address = url_of(self._shared.listening)
         if child := self._asked_directly():
             with suppress(Outage):  # it has just stopped
-                address = loopback.address(child.environment)
+                address = local_bot.address(child.environment)
         if address != self._address:
             new = address_in(self._local.path)
             write_private(new, f"{address}\n")

@@ -7,6 +7,7 @@ from bot.agents.backlog import Backlog
 from bot.agents.caller import caller_of
 from bot.agents.ready import ready
 from bot.cli.opened import Opened
+from bot.cli.scan.report import trusted
 from bot.cluster.memory import Memory
 from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
@@ -15,14 +16,7 @@ from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.ports import Ports
 from bot.record.snapshots import Actor
-from bot.state.imports import SCANS
-from bot.state.model import State
 from bot.vocabulary import Permission, ReplicaId, RepoId
-
-
-def trusted(author: Actor, repo: RepoId, state: State) -> bool:
-    """Whether the last scan found that ``author`` has triage rights."""
-    return repo in SCANS.of(state) and author.id in SCANS.of(state)[repo].trusted
 
 
 class _NoGitHub:

@@ -1,16 +1,18 @@
-"""What a scan found, as data: the JSON of ``--json``, from which the screen is made."""
+"""Plans and their work as data, for ``ecos scan`` and ``ecos status``: the JSON from which their screens are made."""
 
 from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
-from bot.cli.scan.offline import trusted
 from bot.features.claims.texts import why
 from bot.features.rollup.picture import picture
 from bot.insight.awareness import brief, sentence, signals
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.wording import day
 from bot.record.link import Link
+from bot.record.snapshots import Actor
 from bot.state.claims import taken
+from bot.state.imports import SCANS
+from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
@@ -21,6 +23,11 @@ from bot.work.texts import as_data
 Data = dict[str, Any]
 LISTED = 10
 """So many of the ready issues are listed, and of the blocked ones."""
+
+
+def trusted(author: Actor, repo: RepoId, state: State) -> bool:
+    """Whether the last scan found that ``author`` has triage rights."""
+    return repo in SCANS.of(state) and author.id in SCANS.of(state)[repo].trusted
 
 
 class Report:
@@ -37,7 +44,6 @@ class Report:
         backlog = sort_out((one for one in open_items(work) if one.repo in repos), work)
         ready, blocked = backlog.ready, sorted(backlog.having(Status.BLOCKED), key=self._newest)
         found = [one for one in signals(self._audience) if one.item.repo in repos]
-        plans = (one for one in masters(state) if one.repo in repos and one in state.items)
         statements = (one for at, one in state.statements.items() if at.item.repo in repos)
         return {
             "repositories": sorted(str(state.repositories[one].snapshot.name) for one in repos),
@@ -51,7 +57,7 @@ class Report:
                 "blocked": len(blocked),
                 "parked": len(parked(state)),
             },
-            "plans": [self._plan(one) for one in sorted(plans, key=self._newest)],
+            "plans": self.plans(),
             "attention": [
                 self._item(one.signal.item)
                 | {"rule": one.signal.rule, "text": sentence(one.signal, self._audience, one.more)}
@@ -60,6 +66,12 @@ class Report:
             "blocked": [*map(self._waiting, blocked[:LISTED])],
             "ready": [*map(self._ranked, ready[:LISTED])],
         }
+
+    def plans(self) -> list[Data]:
+        """The open ones first, and of those the newest."""
+        state = self._state
+        plans = (one for one in masters(state) if one.repo in self._repos and one in state.items)
+        return [self._plan(one) for one in sorted(plans, key=self._newest)]
 
     def everything(self) -> Data:
         """Each item and each link, closed ones included."""

@@ -1,22 +1,25 @@
-"""The progress bar of a scan, and its one screen. What people wrote is never read as markup."""
+"""The progress bar of a scan, and the screens of plans. What people wrote is never read as markup."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
 
-from rich.console import Console
 from rich.progress import BarColumn, Progress, SpinnerColumn, TaskID, TextColumn, TimeElapsedColumn
 from rich.text import Text
 
-from bot.cli.formatting import counted, one_line, visible
+from bot.cli.formatting import counted, one_line, show, visible
+from bot.cli.output import on_terminal
 from bot.cli.scan.report import Data
+from bot.cli.styled import cell, console, print_table
 
 PLANS, BLOCKED, READY = 12, 3, 5
 BAR = 10
 _GROUPS = (
-    *(("waiting", "waiting"), ("in_progress", "in progress"), ("on_hold", "on hold")),
+    *(("waiting", "blocked"), ("in_progress", "in progress"), ("on_hold", "on hold")),
     *(("ready", "ready"), ("tasks", "without an issue"), ("dropped", "dropped")),
 )
+_OPEN = {"waiting": "blocked", "in_progress": "in progress", "ready": "ready"}
+_TABLE = ("in_progress", "waiting", "ready", "on_hold", "tasks", "done", "dropped")
 UNKNOWN = (
     "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
     "scan. A bot or an agent would not act on them."
@@ -27,7 +30,7 @@ NEXT = "Saved in {}. Next: `ecos ready`, `ecos brief`, `ecos status 'REPO#N'`, o
 @contextmanager
 def progress_bar() -> Iterator[tuple[Progress, TaskID]]:
     """On standard error, if that is a terminal. It is gone at the end."""
-    console = Console(stderr=True)
+    out = console(err=True)
     columns = (
         SpinnerColumn(),
         BarColumn(),
@@ -36,9 +39,9 @@ def progress_bar() -> Iterator[tuple[Progress, TaskID]]:
     )
     with Progress(
         *columns,
-        console=console,
+        console=out,
         transient=True,
-        disable=not console.is_terminal,
+        disable=not out.is_terminal,
         refresh_per_second=4,
     ) as bar:
         yield bar, bar.add_task("Asking GitHub", total=None)
@@ -48,20 +51,63 @@ def show_screen(data: Data) -> None:
     _print(partial(_lines, data))
 
 
-def show_roll_up(plan: Data) -> None:
-    _print(partial(_roll_up, plan))
+def show_plans(plans: list[Data]) -> None:
+    """All that are open."""
+    open_ = [one for one in plans if one["state"] == "open"]
+    if not (on_terminal() and open_):
+        _print(partial(_plans, plans, len(plans)))
+        return
+    rows = [
+        (_linked(one), one["title"], _bar(one), *(str(one[key] or "") for key in _OPEN))
+        for one in open_
+    ]
+    show("")
+    print_table(("item", "title", "done", *_OPEN.values()), rows)
+
+
+def show_roll_up(plan: Data, *, whole: bool = True) -> None:
+    """Unless ``whole``, a terminal shows as much of the open work as fits on it."""
+    if not on_terminal():
+        _print(partial(_roll_up, plan))
+        return
+    out, work = console(), plan["work"]
+    title = Text.assemble(_linked(plan), "  ", (_safe(plan["title"]), "bold"))
+    out.print(title, no_wrap=not whole, overflow="ellipsis")
+    out.print(Text.assemble(_progress(plan), "\n"))
+    groups = [work[key] for key in _TABLE if whole or key not in ("done", "dropped")]
+    shown = _fitting(groups, sum(map(len, groups)) if whole else max(10, out.height - 8))
+    if rows := [_row(one, ticked=one in work["done"]) for one in shown]:
+        print_table(("status", "item", "title", "why"), rows, wrap=whole)
+    if more := sum(map(len, work.values())) - len(rows):
+        out.print(f"\n{more} more: ecos status '{_short(plan['item'])}' --all", style="dim")
+
+
+def _fitting(groups: list[list[Data]], room: int) -> list[Data]:
+    """The first rows of each group, so that a long one does not hide the others."""
+    places = sorted((nth, at) for at, group in enumerate(groups) for nth in range(len(group)))
+    return [groups[at][nth] for nth, at in sorted(places[:room], key=lambda one: one[::-1])]
+
+
+def _row(one: Data, *, ticked: bool) -> tuple[str | Text, ...]:
+    if "item" not in one:
+        return ("done" if ticked else "no issue", "", one["title"], "")
+    return (one["status"].replace("_", " "), _linked(one), one["title"], "; ".join(one["reasons"]))
+
+
+def _linked(one: Data) -> Text:
+    return cell(_short(one["item"]), one["url"])
 
 
 def show_note(words: str, *, err: bool) -> None:
-    console = Console(stderr=err)
-    console.print(Text(f"\n{words}", "dim"), soft_wrap=not console.is_terminal)
+    out = console(err=err)
+    out.print(Text(f"\n{words}", "dim"), soft_wrap=not out.is_terminal)
 
 
 def _print(lines: Callable[[int | None], Iterator[Text]]) -> None:
     """On a terminal, titles are cut at its width."""
-    console = Console()
-    for line in lines(console.width if console.is_terminal else None):
-        console.print(line, soft_wrap=True)
+    out = console()
+    for line in lines(out.width if out.is_terminal else None):
+        out.print(line, soft_wrap=True)
 
 
 def _roll_up(plan: Data, width: int | None) -> Iterator[Text]:
@@ -82,7 +128,7 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
         (where, "bold"),
         f": {counts['items']:,} issues and pull requests, {counts['open']:,} open, {counted(counts['links'], 'link')}",
     )
-    yield from _plans(data["plans"], width)
+    yield from _plans(data["plans"], PLANS, width)
     yield _heading("Needs a person", "" if data["attention"] else "nothing")
     for one in data["attention"]:
         yield Text(f"  {_safe(one['text'])}")
@@ -98,7 +144,7 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
         yield _address(one, f"{one['why']}, last active {one['active']}")
 
 
-def _plans(plans: list[Data], width: int | None) -> Iterator[Text]:
+def _plans(plans: list[Data], most: int, width: int | None) -> Iterator[Text]:
     open_ = [one for one in plans if one["state"] == "open"]
     none = (
         "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic"
@@ -106,26 +152,30 @@ def _plans(plans: list[Data], width: int | None) -> Iterator[Text]:
     yield _heading(
         "Plans", f"{len(open_)} open, {len(plans) - len(open_)} closed" if plans else none
     )
-    for one in open_[:PLANS]:
+    for one in open_[:most]:
         yield from _plan(one, width)
-    if open_[PLANS:]:
-        yield Text(f"  … and {len(open_) - PLANS} more: --web and --json have all", "dim")
+    if open_[most:]:
+        yield Text(f"  … and {len(open_) - most} more: --web and --json have all", "dim")
 
 
 def _plan(plan: Data, width: int | None) -> Iterator[Text]:
+    yield _titled(plan, width)
+    yield Text.assemble("    ", _progress(plan), "  ", (plan["url"], "dim"))
+
+
+def _progress(plan: Data) -> Text:
     done, total = plan["done"], plan["total"]
-    filled = done * BAR // max(1, total)
     said = [f"{done} of {total} done" if total else "no work is linked yet"]
     said += [f"{plan[key]} {words}" for key, words in _GROUPS if plan[key]]
     said += [] if plan["state"] == "open" else [plan["state"]]
-    yield _titled(plan, width)
-    yield Text.assemble(
-        "    ",
-        ("█" * filled, "green"),
-        ("░" * (BAR - filled), "dim"),
-        f" {' · '.join(said)}  ",
-        (plan["url"], "dim"),
-    )
+    return _bar(plan, " · ".join(said))
+
+
+def _bar(plan: Data, words: str = "") -> Text:
+    done, total = plan["done"], plan["total"]
+    filled = done * BAR // max(1, total)
+    empty = "░" * (BAR - filled)
+    return Text.assemble(("█" * filled, "green"), (empty, "dim"), f" {words or f'{done}/{total}'}")
 
 
 def _heading(words: str, more: str) -> Text:

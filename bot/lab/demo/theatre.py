@@ -42,7 +42,8 @@ from bot.lab.sandbox.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.story import Story, StoryAct
 from bot.lab.sandbox.world import World
-from bot.messaging.rpc.client import Address, Client
+from bot.messaging.rpc.caller import Address
+from bot.messaging.rpc.client import Client
 from bot.messaging.rpc.wire import LONGEST
 from bot.record.policy import Policy
 from bot.research.port import stand_ins_at

@@ -10,7 +10,8 @@ from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
 from bot.messaging.events.event import TOPIC, Event
 from bot.messaging.events.formats import CLOUD_EVENTS
-from bot.messaging.rpc.client import Address, refusal, unreachable
+from bot.messaging.rpc.caller import Address, Unreachable, refusal
+from bot.messaging.rpc.client import answer_in, http_client
 
 SILENCE = 60.0
 """Seconds without an event or a heartbeat after which a connection counts as dead."""
@@ -51,15 +52,15 @@ class Follower:
         resume = {"last-event-id": self._cursor}
         try:
             async with (
-                address.client(SILENCE) as client,
+                http_client(address, SILENCE) as client,
                 client.stream("GET", "events", params=params, headers=resume) as answer,
             ):
                 if not answer.headers.get("content-type", "").startswith("text/event-stream"):
                     await answer.aread()
-                    raise refusal(answer)
+                    raise refusal(answer_in(answer))
                 await self._read(answer)
         except httpx.RequestError as error:
-            raise unreachable(address, error) from None
+            raise Unreachable(address, error) from None
 
     async def _read(self, answer: httpx.Response) -> None:
         """Reads the format as ecos writes it: each field on one line."""

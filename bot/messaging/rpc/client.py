@@ -1,111 +1,41 @@
-"""Sends a request: up to three tries within one deadline, and again only where that does no harm."""
+"""Calls the bot with httpx, which keeps connections and knows TLS and proxies."""
 
-import asyncio
-import random
-from dataclasses import dataclass, field
-from time import monotonic
-from typing import Any
 from urllib.parse import urlsplit
 
 import httpx
 
-from bot.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.messaging.rpc import wire
-from bot.messaging.rpc.wire import Method, Params, Result
-from bot.record.plain import from_plain
+from bot.messaging.rpc.caller import Address, Answer, Caller, Unreachable
 from bot.vocabulary import Duration
 
-TRIES = 3
-PAUSE = 0.2
-"""Seconds before the second try, at most; twice as many before the third."""
+
+def http_client(address: Address, timeout: float | None = None) -> httpx.AsyncClient:
+    secure = urlsplit(address.url).scheme == "https"
+    return httpx.AsyncClient(
+        base_url=address.url,
+        headers={"authorization": f"Bearer {address.token}"},
+        timeout=timeout,
+        verify=secure,  # loading the authorities takes 40 ms
+        limits=httpx.Limits(keepalive_expiry=4),  # the server closes idle connections after 5 s
+        trust_env=secure,  # else a proxy would read the token
+    )
 
 
-@dataclass(frozen=True, slots=True)
-class Address:
-    url: str
-    token: str = field(repr=False)
-
-    def client(self, patience: float | None = None) -> httpx.AsyncClient:
-        parts = urlsplit(self.url)
-        return httpx.AsyncClient(
-            base_url=self.url,
-            headers={"authorization": f"Bearer {self.token}"},
-            timeout=patience,
-            verify=parts.scheme == "https",  # loading the authorities takes 40 ms
-            limits=httpx.Limits(keepalive_expiry=4),  # the server closes idle connections after 5 s
-            trust_env=parts.scheme == "https",  # else a proxy would read the token
-        )
+def answer_in(response: httpx.Response) -> Answer:
+    return Answer(str(response.url.copy_with(query=None)), response.status_code, response.content)
 
 
-class Client:
+class Client(Caller):
     def __init__(self, address: Address, deadline: Duration = wire.DEADLINE) -> None:
-        self._address = address
-        self._http = address.client()
-        self.seconds = deadline / 1000
+        super().__init__(address, deadline)
+        self._http = http_client(address)
 
     async def aclose(self) -> None:
         await self._http.aclose()
 
-    async def call(self, method: Method[Params, Result], params: Params) -> Result:
-        """Raises UserMistake, Misconfigured (address or token), or Outage: then it may have been done all the same."""
-        request = wire.packed({"jsonrpc": "2.0", "id": 1, "method": method.name, "params": params})
+    async def post(self, body: bytes, headers: dict[str, str]) -> Answer:
         try:
-            async with asyncio.timeout(self.seconds):
-                return await self._tries(method, *request)
-        except TimeoutError:
-            late = f"ecos at {self._address.url} did not answer within {self.seconds:g} s"
-            raise Outage(late) from None
-
-    async def _tries(
-        self, method: Method[Any, Result], body: bytes, headers: dict[str, str]
-    ) -> Result:
-        end = monotonic() + self.seconds
-        for nth in range(TRIES):
-            await asyncio.sleep(random.uniform(0, PAUSE * nth))  # noqa: S311 jitter
-            headers[wire.DEADLINE_HEADER] = str(max(1, int((end - monotonic()) * 1000)))
-            try:
-                return _result(method, await self._http.post("rpc", content=body, headers=headers))
-            except httpx.RequestError as error:
-                failure = unreachable(self._address, error)
-                sent = not isinstance(error, httpx.ConnectError)
-            except Outage as outage:
-                failure, sent = outage, True
-            if sent and not method.repeatable:
-                break
-        raise failure
-
-
-def _result(method: Method[Any, Result], answer: httpx.Response) -> Result:
-    try:
-        return from_plain(method.result, answer.json()["result"])
-    except (ValueError, LookupError, TypeError):
-        raise refusal(answer) from None
-
-
-def unreachable(address: Address, error: Exception) -> Outage:
-    reason = str(error) or type(error).__name__
-    advice = (
-        "name its authority in SSL_CERT_FILE"
-        if "CERTIFICATE" in reason
-        else "does `ecos serve` run?"
-    )
-    return Outage(f"ecos does not answer at {address.url} ({reason}): {advice}")
-
-
-def refusal(answer: httpx.Response) -> EcosError:
-    """The error for an answer without a result: from ecos, from a proxy, or from another server."""
-    status, url = answer.status_code, answer.url.copy_with(query=None)
-    try:
-        error = answer.json()["error"]
-        code, text = (None, error) if isinstance(error, str) else (error["code"], error["message"])
-    except (ValueError, LookupError, TypeError):
-        code, text = None, None
-    if status >= 500 or status in (408, 429) or code == wire.UNAVAILABLE:
-        return Outage(text or f"{url} answered {status}")
-    if text is None and status != 413:
-        return Misconfigured(
-            f"ECOS_URL: {url} answered {status}, and not as ecos does: check the address and the proxy"
-        )
-    if status in (401, 403) or code == wire.FORBIDDEN:
-        return Misconfigured(f"ECOS_TOKEN: {text}")
-    return UserMistake(text or f"the request is too large for the proxy at {url}")
+            return answer_in(await self._http.post("rpc", content=body, headers=headers))
+        except httpx.RequestError as error:
+            sent = not isinstance(error, httpx.ConnectError)
+            raise Unreachable(self.address, error, sent=sent) from None

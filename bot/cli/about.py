@@ -1,0 +1,56 @@
+"""Commands about ecos itself: ``help``, ``completion`` and ``version``."""
+
+import platform
+from collections.abc import Sequence
+
+import click
+from click.shell_completion import get_completion_class
+
+from bot import __version__
+from bot.cli.index import COMPLETING
+from bot.errors import UserMistake
+
+
+@click.command("help")
+@click.argument("names", metavar="[COMMAND]...", nargs=-1)
+@click.pass_context
+def help_command(context: click.Context, names: Sequence[str]) -> None:
+    """List the commands, or explain one."""
+    context = context.find_root()
+    for name in names:
+        if not isinstance(group := context.command, click.Group):
+            break
+        try:
+            found, command, _ = group.resolve_command(context, [name])
+        except click.UsageError as wrong:
+            raise UserMistake(f"{wrong.format_message()} `ecos help` lists all.") from None
+        assert command is not None, "an unknown name raises"
+        context = click.Context(command, context, found)
+    click.echo(context.get_help())
+
+
+@click.command("completion")
+@click.argument("shell", type=click.Choice(["bash", "zsh", "fish", "powershell"]))
+@click.pass_context
+def completion_command(context: click.Context, shell: str) -> None:
+    """Print the script that completes commands and options. Add the line for your shell to its start-up file.
+
+    \b
+    ~/.bashrc                   eval "$(ecos completion bash)"
+    ~/.zshrc                    eval "$(ecos completion zsh)"
+    ~/.config/fish/config.fish  ecos completion fish | source
+    $PROFILE                    ecos completion powershell | Out-String | Invoke-Expression
+    """  # noqa: D301 click's mark for a paragraph that is not wrapped
+    completion = get_completion_class(shell)
+    assert completion is not None, "click has these four"
+    click.echo(completion(context.find_root().command, {}, "ecos", COMPLETING).source())
+
+
+@click.command("version")
+def version_command() -> None:
+    """Print the versions of ecos, its fold and its rules."""
+    from bot.orchestrator.ruleset import RULES_VERSION  # noqa: PLC0415 `ecos help` is quicker without them
+    from bot.state.evolve import FOLD_VERSION  # noqa: PLC0415
+
+    python = platform.python_version()
+    click.echo(f"ecos {__version__}, fold {FOLD_VERSION}, rules {RULES_VERSION}, Python {python}")

@@ -1,0 +1,118 @@
+"""The list of all commands, in the order of ``ecos --help``. It imports none of them, so that help is quick."""
+
+from typing import NamedTuple
+
+TOOL, COMMENT = "work", "comment_commands"
+"""The modules of the tools of agents, and of what is also a command in comments."""
+COMPLETING = "_ECOS_COMPLETE"
+"""The variable with which a shell asks for completions."""
+LOST_ITEM = (
+    "If you typed #12: a shell takes that for a comment. Quote it with its repository: 'REPO#12'"
+)
+
+
+class Entry(NamedTuple):
+    """``example``: its arguments. ``module``, below ``bot.cli``, has ``NAME_command``; empty if it is the name."""
+
+    name: str
+    summary: str
+    example: str = ""
+    module: str = ""
+
+    @property
+    def typed(self) -> str:
+        """Items are quoted: some shells read ``#``."""
+        words = (f"'{word}'" if "#" in word else word for word in self.example.split())
+        return " ".join(("ecos", self.name, *words))
+
+    @property
+    def path(self) -> str:
+        return f"bot.cli.{self.module or self.name}"
+
+
+EVERYDAY = "Everyday commands"
+GROUPS: dict[str, tuple[Entry, ...]] = {
+    EVERYDAY: (
+        Entry("scan", "Read repositories, show their plans", "acme", "scan.command"),
+        Entry("status", "Show all plans, or one", "api#12"),
+        Entry("brief", "Say what needs a person", "--since 7d"),
+        Entry("ready", "List the issues that can start", "api#12", TOOL),
+        Entry("next", "Claim the best ready issue", "--repository web", TOOL),
+        Entry("link", "Link two items", "web#7 depends-on api#12", COMMENT),
+        Entry("why", "Explain a link or a decision", "web#7"),
+        Entry("demo", "Try ecos on a simulated GitHub"),
+        Entry("serve", "Run the bot"),
+        Entry("doctor", "Check the set-up"),
+    ),
+    "Plans and links": (
+        Entry("track", "Make an issue a master issue", "api#12", COMMENT),
+        Entry("untrack", "Take that back, and delete the roll-up", "api#12", COMMENT),
+        Entry("unlink", "Remove the links between two items", "api#12 from web#7", COMMENT),
+        Entry("confirm", "Count a mention as a link", "api#12 from web#7", COMMENT),
+        Entry("graph", "Draw an item with its links", "api#12 --out plan.svg"),
+        Entry("plan", "List pull requests in merge order", "api#12", COMMENT),
+        Entry("check", "Say what a pull request waits for, without the App", "acme/web#8"),
+        Entry("undo", "Take back what ecos did last at an item", "web#7", COMMENT),
+        Entry("silence", "Hide a signal of the brief", "unowned web#7 for 14d", COMMENT),
+        Entry("unsilence", "Show it again", "unowned web#7", COMMENT),
+        Entry("silenced", "List the hidden signals", "", COMMENT),
+        Entry("digest", "Write the brief into an issue each week", "api#12", COMMENT),
+    ),
+    "Working on an issue": (
+        Entry("claim", "Claim an issue", "web#7 --for 2h", TOOL),
+        Entry("context", "Read an issue with its plan, blockers and notes", "web#7", TOOL),
+        Entry("note", "Leave a note for the next worker", "web#7 'The cache is stale'", TOOL),
+        Entry("discovered", "File an issue that you found", "'Login test is flaky'", TOOL),
+        Entry("release", "Give up your claim", "web#7", TOOL),
+        Entry("done", "Finish the issue that you hold", "web#7 --pull-request web#8", TOOL),
+        Entry("inbox", "List your claims and offers", "--follow", TOOL),
+        Entry("session", "Share notes and tasks with all who work on one goal", "list"),
+    ),
+    "Agents and teams": (
+        Entry("agent", "Register coding agents, and set up their clients", "add ada --as octocat"),
+        Entry("mcp", "Offer the tools of agents over MCP"),
+        Entry("team", "Set skills and capacity", "list"),
+        Entry("crewai", "Form a team, assign work, or measure it", "--assign-tasks"),
+    ),
+    "Drafts": (
+        Entry("docs", "Propose a section for an issue", "--link-theory --issue api#12", COMMENT),
+        Entry("research", "Check the papers that an issue cites", "--papers-sync --issue api#12"),
+        Entry("drafts", "List the drafts that await approval", "", COMMENT),
+        Entry("approve", "Insert a draft into its issue", "1f0c7a2e", COMMENT),
+        Entry("reject", "Discard a draft", "1f0c7a2e", COMMENT),
+    ),
+    "Running the bot": (
+        Entry("setup", "Make the GitHub App", "--url https://ecos.example.org"),
+        Entry("adopt", "Let ecos write roll-ups, labels and checks", "", COMMENT),
+        Entry("leave", "Remove what ecos put on GitHub"),
+        Entry("config", "Check a configuration file", "check ecosystem.yml"),
+        Entry("backup", "Copy the ledger", "backup.sqlite", "log"),
+        Entry("erase", "Erase the texts of an item or a person", "web#7"),
+        Entry("parked", "Retry or drop webhooks that could not be handled", "list"),
+        Entry("log", "Check or export the log", "verify"),
+        Entry("rebuild", "Rebuild the state from the log, and compare", "--check", "log"),
+        Entry("events", "Print what changed", "--follow"),
+        Entry("token", "Let other programs read events or take jobs", "add ci --everything"),
+    ),
+    "Several processes or machines": (
+        Entry("orchestrate", "Run a group of replicas on this machine", "", "orchestrate.command"),
+        Entry("group", "Set up a group on several machines", "status"),
+        Entry("executor", "Run the executor of a PBFT group", "--group executor.yml"),
+        Entry("worker", "Run crews and imports for a bot"),
+        Entry("jobs", "List, retry or drop the jobs of workers", "list"),
+        Entry("wazaa", "Check the design of a set-up", "--theory-mode --validate-architecture"),
+    ),
+    "Developing ecos": (
+        Entry("sandbox", "Run a simulated GitHub"),
+        Entry("simulate", "Simulate a group of replicas under faults"),
+        Entry(
+            "receive", "Send a webhook's payload to the bot", "--event issues --payload opened.json"
+        ),
+    ),
+    "Help": (
+        Entry("help", "Explain a command", "serve", "about"),
+        Entry("completion", "Print the completion script for a shell", "bash", "about"),
+        Entry("version", "Print the versions of ecos and its formats", "", "about"),
+    ),
+}
+ENTRIES = {one.name: one for group in GROUPS.values() for one in group}

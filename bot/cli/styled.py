@@ -1,0 +1,69 @@
+"""Colour, tables and links on a terminal. What people wrote is never read as rich's markup."""
+
+import re
+from collections.abc import Sequence
+
+from rich.console import Console
+from rich.table import Table
+from rich.text import Text
+from rich.theme import Theme
+
+from bot.cli.formatting import one_line, visible
+
+_STATUSES = {
+    "done": "magenta",
+    "dropped": "dim",
+    "on hold": "dim",
+    "blocked": "red",
+    "in review": "blue",
+    "in progress": "yellow",
+    "ready": "green",
+}
+_ITEM = re.compile(r"(?:[\w.-]+/)?[\w.-]+#[0-9]+")
+_FOLDED = re.compile(r"^<details>\s*<summary>(.*?)</summary>|^</details>", re.MULTILINE)
+_THEME = Theme({"markdown.code": "cyan"} | {f"markdown.h{level}": "bold" for level in "1234"})
+_CUT = "title"
+"""Such a column is cut at the end of the line; other long ones wrap."""
+_SHORT = 24
+"""A column of at most so many characters never wraps."""
+
+
+def console(*, err: bool = False) -> Console:
+    return Console(stderr=err, theme=_THEME, highlight=False, markup=False, emoji=False)
+
+
+def print_markdown(text: str) -> None:
+    from rich.markdown import Markdown  # noqa: PLC0415 tables do not need its parser and highlighter
+
+    unfolded = _FOLDED.sub(lambda found: f"{found[1] or ''}\n", visible(text))
+    console().print(Markdown(unfolded, code_theme="ansi_dark"))
+
+
+def cell(words: str | None, url: str | None = None) -> Text:
+    """One line. A status and an item have their colours."""
+    safe = visible(one_line(words or ""))
+    text = Text(safe, _STATUSES.get(safe, "cyan" if _ITEM.fullmatch(safe) else ""))
+    if url:
+        text.stylize(f"link {url}")
+    return text
+
+
+def print_table(
+    head: Sequence[str], rows: Sequence[Sequence[str | Text]], *, wrap: bool = True
+) -> None:
+    """Without ``wrap``, each row is one line. Empty columns are left out."""
+    cells = ([one if isinstance(one, Text) else cell(one) for one in row] for row in rows)
+    columns = {
+        name: column
+        for name, column in zip(head, zip(*cells, strict=True), strict=True)
+        if any(one.plain for one in column)
+    }
+    table = Table(box=None, pad_edge=False, header_style="dim")
+    for name, column in columns.items():
+        fixed = name == "item" or max(one.cell_len for one in column) <= _SHORT
+        table.add_column(name.upper(), no_wrap=fixed, overflow="fold")
+        for one in column if name == _CUT or not wrap else ():
+            one.no_wrap, one.overflow = True, "ellipsis"
+    for row in zip(*columns.values(), strict=True):
+        table.add_row(*row)
+    console().print(table)

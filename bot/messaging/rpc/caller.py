@@ -1,0 +1,107 @@
+"""Sends a request: up to three tries within one deadline, and again only where that does no harm."""
+
+import asyncio
+import json
+import random
+from abc import ABC, abstractmethod
+from dataclasses import dataclass, field
+from time import monotonic
+from typing import Any, NamedTuple
+
+from bot.errors import EcosError, Misconfigured, Outage, UserMistake
+from bot.messaging.rpc import wire
+from bot.messaging.rpc.wire import Method, Params, Result
+from bot.record.plain import from_plain
+from bot.vocabulary import Duration
+
+TRIES = 3
+PAUSE = 0.2
+"""Seconds before the second try, at most; twice as many before the third."""
+
+
+@dataclass(frozen=True, slots=True)
+class Address:
+    url: str
+    token: str = field(repr=False)
+
+
+class Answer(NamedTuple):
+    url: str
+    status: int
+    body: bytes
+
+
+class Unreachable(Outage):
+    """No answer came. ``sent``: the request may have arrived."""
+
+    def __init__(self, address: Address, error: Exception, *, sent: bool = True) -> None:
+        reason = str(error) or type(error).__name__
+        advice = (
+            "name its authority in SSL_CERT_FILE"
+            if "CERTIFICATE" in reason
+            else "does `ecos serve` run?"
+        )
+        super().__init__(f"ecos does not answer at {address.url} ({reason}): {advice}")
+        self.sent = sent
+
+
+class Caller(ABC):
+    def __init__(self, address: Address, deadline: Duration = wire.DEADLINE) -> None:
+        self.address = address
+        self.seconds = deadline / 1000
+
+    @abstractmethod
+    async def post(self, body: bytes, headers: dict[str, str]) -> Answer:
+        """One try. Raises Unreachable."""
+
+    async def call(self, method: Method[Params, Result], params: Params) -> Result:
+        """Raises UserMistake, Misconfigured (address or token), or Outage: then it may have been done all the same."""
+        request = wire.packed({"jsonrpc": "2.0", "id": 1, "method": method.name, "params": params})
+        try:
+            async with asyncio.timeout(self.seconds):
+                return await self._tries(method, *request)
+        except TimeoutError:
+            late = f"ecos at {self.address.url} did not answer within {self.seconds:g} s"
+            raise Outage(late) from None
+
+    async def _tries(
+        self, method: Method[Any, Result], body: bytes, headers: dict[str, str]
+    ) -> Result:
+        end = monotonic() + self.seconds
+        for nth in range(TRIES):
+            await asyncio.sleep(random.uniform(0, PAUSE * nth))  # noqa: S311 jitter
+            headers[wire.DEADLINE_HEADER] = str(max(1, int((end - monotonic()) * 1000)))
+            try:
+                return _result(method, await self.post(body, headers))
+            except Outage as outage:
+                failure = outage
+            sent = failure.sent if isinstance(failure, Unreachable) else True
+            if sent and not method.repeatable:
+                break
+        raise failure
+
+
+def _result(method: Method[Any, Result], answer: Answer) -> Result:
+    try:
+        return from_plain(method.result, json.loads(answer.body)["result"])
+    except (ValueError, LookupError, TypeError):
+        raise refusal(answer) from None
+
+
+def refusal(answer: Answer) -> EcosError:
+    """The error for an answer without a result: from ecos, from a proxy, or from another server."""
+    url, status, body = answer
+    try:
+        error = json.loads(body)["error"]
+        code, text = (None, error) if isinstance(error, str) else (error["code"], error["message"])
+    except (ValueError, LookupError, TypeError):
+        code, text = None, None
+    if status >= 500 or status in (408, 429) or code == wire.UNAVAILABLE:
+        return Outage(text or f"{url} answered {status}")
+    if text is None and status != 413:
+        return Misconfigured(
+            f"ECOS_URL: {url} answered {status}, and not as ecos does: check the address and the proxy"
+        )
+    if status in (401, 403) or code == wire.FORBIDDEN:
+        return Misconfigured(f"ECOS_TOKEN: {text}")
+    return UserMistake(text or f"the request is too large for the proxy at {url}")

@@ -1,0 +1,115 @@
+"""What a terminal shows, and what a pipe gets instead."""
+
+import os
+import pty
+import re
+import subprocess
+import sys
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from bot.cli import styled
+from bot.cli.scan import screen
+from tests.cli.conftest import Ecos
+from tests.cli.played import Played
+
+ESCAPES = re.compile(r"\x1b\]8;.*?\x1b\\|\x1b\[[0-9;]*m|\r")
+COLOUR = re.compile(r"\x1b\[(?:[0-9]+;)*3[0-7]")
+HOSTILE = "[red]a[/red] :smile: \x1b[2J\nb"
+
+
+@pytest.fixture
+def folder(small: Played) -> Path:
+    """It has a plan. These commands only read it."""
+    return small.folder
+
+
+def on_terminal(folder: Path, *arguments: str, **variables: str) -> str:
+    ours, theirs = pty.openpty()
+    given = {"ECOS_DATA_DIR": str(folder), "TERM": "xterm", "COLUMNS": "100", "NO_COLOR": ""}
+    command = [sys.executable, "-m", "bot", *arguments]
+    shown = b""
+    with subprocess.Popen(command, stdout=theirs, env=os.environ | given | variables):
+        os.close(theirs)
+        with suppress(OSError), os.fdopen(ours, "rb", 0) as output:  # Linux ends it with EIO
+            while more := output.read(4096):
+                shown += more
+    return shown.decode()
+
+
+def test_status_shows_the_plans_with_colour_and_links(folder: Path) -> None:
+    shown = on_terminal(folder, "status")
+
+    assert re.search(r"(?m)^docs#3 .* [█░]{10} \d+/\d+", ESCAPES.sub("", shown))
+    assert re.search(r"\x1b\]8;[^;]*;http://127.0.0.1:\d+/octo/docs/issues/3", shown)
+    assert COLOUR.search(shown)
+    assert "batched" not in shown
+
+
+def test_all_adds_the_links_to_a_roll_up_without_markdown(folder: Path) -> None:
+    shown = on_terminal(folder, "status", "docs#3", "--all", NO_COLOR="1")
+
+    assert re.match(r"docs#3 .*\n[█░]{10} ", ESCAPES.sub("", shown))
+    assert "• " in shown
+    assert "as of entry" in shown
+    assert not re.search(r"\*\*|`", shown)
+    assert not COLOUR.search(shown)
+
+
+def test_help_has_colour_unless_it_is_turned_off(folder: Path) -> None:
+    assert COLOUR.search(on_terminal(folder, "--help"))
+    assert "\x1b" not in on_terminal(folder, "--help", NO_COLOR="1")
+
+
+def test_a_pipe_gets_the_released_lines_first_and_then_the_progress(ecos: Ecos) -> None:
+    everything, plan = ecos("status").out, ecos("status", "docs#3").out
+
+    assert re.search(r"(?s)^ecos knows .*\n  batched .*\n  as of .*\nPlans .*docs#3", everything)
+    assert re.search(r"(?s)^docs#3 `.*as of entry \d+\n\n  docs#3 .*[█░]{10}", plan)
+    assert "\x1b" not in everything + plan
+
+
+def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(screen, "on_terminal", lambda: True)
+    monkeypatch.setenv("LINES", "24")
+    monkeypatch.setenv("COLUMNS", "80")
+    item = {"item": "acme/api#1", "url": "https://github.com/", "title": "Long " * 40}
+    sizes = {"in_progress": 1, "waiting": 200, "ready": 200, "on_hold": 1, "done": 50}
+    work = {
+        key: [item | {"status": key, "reasons": ["why " * 30]}] * sizes.get(key, 0)
+        for key in (*sizes, "tasks", "dropped")
+    }
+    counts = {key: len(rows) for key, rows in work.items()}
+
+    screen.show_roll_up(item | counts | {"total": 452, "state": "open", "work": work}, whole=False)
+
+    lines = capsys.readouterr().out.splitlines()
+    assert len(lines) < 24
+    assert {line[:7] for line in lines} >= {"in prog", "waiting", "ready  ", "on hold"}
+    assert lines[-1] == "436 more: ecos status 'api#1' --all"
+
+
+def test_what_people_wrote_stays_text(capsys: pytest.CaptureFixture[str]) -> None:
+    styled.print_table(("title",), [(HOSTILE,)])
+    styled.print_markdown(
+        f"`{HOSTILE}`\n\n<details><summary>More</summary>\n\nFolded\n\n</details>"
+    )
+
+    shown = capsys.readouterr().out
+    assert shown.count("[red]a[/red] :smile: ·[2J b") == 2
+    assert re.search(r"More\s+Folded", shown)
+
+
+@pytest.mark.parametrize("line", ["status", "brief", "ready", "why api#1", "track api#1", "drafts"])
+def test_an_empty_folder_leads_to_scan_or_demo(
+    ecos: Ecos, line: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+
+    told = ecos(*line.split(), ECOS_DATA_DIR="")
+
+    assert re.search("`ecos scan OWNER`.*`ecos demo`", told.err)
