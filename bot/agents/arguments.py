@@ -38,7 +38,7 @@ def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None
     """The pull request that ``words`` name. One that is hidden from the readers of ``item`` cannot hold it."""
     state, named = caller.state, caller.workable(words) if words else None
     if named is not None and not state.items[named].is_open_pull:
-        raise UserMistake(f"{caller.name(named)} is no open pull request")
+        raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
     links = (one for one in state.links_at(item) if one.relation is Relation.CLOSES)
     for pull in (named,) if named else (one.source for one in links):
         is_open = (

@@ -116,7 +116,9 @@ def _patient(ask: Ask) -> Ask:
         if not isinstance(outcome, Answer) or is_limit(outcome):
             return outcome
         if outcome.status == 401:
-            raise Misconfigured("GITHUB_TOKEN: GitHub refuses it; it may have expired")
+            raise Misconfigured(
+                "GITHUB_TOKEN: GitHub refuses it; it may have expired, so give a new one"
+            )
         if outcome.status == 403 and path.endswith("/permission"):
             return Answer(404)
         return outcome
@@ -142,7 +144,9 @@ def _checked(
             f"GitHub shows this token no {ref}: check the name, and whether the token may read pull requests there"
         )
     if item.kind is not ItemKind.PULL_REQUEST:
-        raise UserMistake(f"{ref} is an issue, and only pull requests have checks")
+        raise UserMistake(
+            f"{ref} is an issue, and only pull requests have checks: name a pull request"
+        )
     threads.dependencies(item.id)
     audience = Audience(rehearsal.state, rehearsal.text, settings.pages, home)
     runs = [*_wanted(item.id, home, audience)]

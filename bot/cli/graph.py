@@ -54,7 +54,9 @@ def _picture(item: IssueId, found: Opened) -> str:
     block = mermaid.graph(item, mermaid.neighbourhood(item, audience), audience, wording.verb)
     drawn = draw(block.removeprefix("```mermaid\n").removesuffix("\n```"))
     if drawn is None:
-        raise UserMistake(f"nothing to draw around {audience.name(item)}: it has no links yet")
+        raise UserMistake(
+            f"nothing to draw around {audience.name(item)}: it has no links yet. `ecos link` makes one"
+        )
     head, _, rest = drawn.partition(">")
     return f'{head} xmlns="http://www.w3.org/2000/svg">{_SHEET}{rest}\n'
 
@@ -65,4 +67,4 @@ def _write(path: Path, text: str) -> None:
             make_private(path)
         path.write_text(text, "utf-8")
     except OSError as error:
-        raise Misconfigured(f"--out: {path}: {error.strerror}") from None
+        raise Misconfigured(f"--out: {path}: {error.strerror}. Name another file") from None

@@ -46,7 +46,9 @@ def _read(path: Path, folder: Path) -> str:
     except FileNotFoundError:
         raise Outage(f"no bot runs in {folder} (ECOS_DATA_DIR): {_advice(folder)}") from None
     except PermissionError as error:
-        raise Outage(f"{path}: {error.strerror}: only the bot's own user may speak to it") from None
+        raise Outage(
+            f"{path}: {error.strerror}: only the bot's own user may speak to it; run this as that user"
+        ) from None
     except OSError as error:
         raise Misconfigured(
             f"ECOS_DATA_DIR: {path} cannot be read ({error.strerror}): name the bot's folder"

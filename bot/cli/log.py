@@ -145,7 +145,7 @@ def _write_whole(write: Callable[[Path], None], target: Path) -> None:
     except (OSError, apsw.Error) as error:
         part.unlink(missing_ok=True)
         reason = getattr(error, "strerror", None) or error
-        raise Outage(f"{target} cannot be written: {reason}") from None
+        raise Outage(f"{target} cannot be written: {reason}. Name another file") from None
 
 
 @click.command("rebuild")
@@ -218,4 +218,4 @@ def _opened(path: str, mode: str) -> BinaryIO:
             make_private(Path(path))
         return Path(path).open(mode)  # type: ignore[return-value]
     except OSError as error:
-        raise Misconfigured(f"{path}: {error.strerror}") from None
+        raise Misconfigured(f"{path}: {error.strerror}. Check the path") from None

@@ -115,7 +115,9 @@ def opened(
     with opened_ledger(environment) as history:
         index = None if at is None else history.at(at)
         if index == 0:
-            raise UserMistake(f"ecos had no data at that time: {_beginning(history)}")
+            raise UserMistake(
+                f"ecos had no data at that time: {_beginning(history)}. Give a later time"
+            )
         with resting_collector():
             state = recover(history, index)
         if scanned(state) and state.imports and not quiet:

@@ -89,7 +89,9 @@ def _payload(path: str) -> bytes:
 def _hand_over(environment: Environment, options: Options, delivery: str, body: bytes) -> int:
     secret = next(iter(webhook_secrets(environment)), None)
     if secret is None:
-        raise Misconfigured("ECOS_WEBHOOK_SECRET is not set: the payload cannot be signed")
+        raise Misconfigured(
+            "ECOS_WEBHOOK_SECRET is not set: the payload cannot be signed. Set it, or add --dry-run"
+        )
     headers = {
         "content-type": "application/json",
         "x-github-event": options.event,

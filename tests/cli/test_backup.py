@@ -24,7 +24,9 @@ def test_a_folder_that_is_missing_is_named(ecos: Ecos, tmp_path: Path) -> None:
     refused = ecos("log", "backup", str(tmp_path / "none/backup"))
 
     assert refused.code == 1
-    assert refused.err.endswith("none/backup cannot be written: No such file or directory\n")
+    assert refused.err.endswith(
+        "none/backup cannot be written: No such file or directory. Name another file\n"
+    )
 
 
 def test_a_damaged_ledger_is_copied_and_told(ecos: Ecos, folder: Path, tmp_path: Path) -> None:

@@ -21,7 +21,7 @@ PERMISSIONS = {"contents": "read", "issues": "read", "pull_requests": "read"}
 SETTINGS = "checks: gate\nrepositories: {WAZAA: [lib]}\n"
 WILD = "Depends-On: 100%##[error]x\n::error::x"
 ERRORS = (
-    "gerivdb/FLUENCE#20 is an issue, and only pull requests have checks",
+    "gerivdb/FLUENCE#20 is an issue, and only pull requests have checks: name a pull request",
     "'KIVA#12' names no pull request: write 'OWNER/REPO#12' or its URL",
     "name a pull request: ecos check 'OWNER/REPO#12'",
     "the event 'workflow_dispatch' is about no pull request",

@@ -16,7 +16,9 @@ def present(folder: Path) -> list[Path]:
     """The files that :func:`write` would make and that exist. Raises Misconfigured if it could write none."""
     make_folder(folder)
     if not os.access(folder, os.W_OK | os.X_OK):
-        raise Misconfigured(f"ECOS_DATA_DIR: this user may not write into {folder}")
+        raise Misconfigured(
+            f"ECOS_DATA_DIR: this user may not write into {folder}: name another folder"
+        )
     return [file for file in (key_in(folder), settings_in(folder)) if os.path.lexists(file)]
 
 

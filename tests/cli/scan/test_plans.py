@@ -32,7 +32,7 @@ def test_the_screen(run: Shell, hub: Hub) -> None:
 
     assert (told.code, told.err) == (0, "")
     assert "octo/api, octo/lib, octo/web: 14 issues and pull requests, 13 open" in told.out
-    assert "  api#1  Release\n    ░░░░░░░░░░ 0 of 7 done · 2 waiting" in told.out
+    assert "  api#1  Release\n    ░░░░░░░░░░ 0 of 7 done · 2 blocked" in told.out
     assert "https://github.com/octo/lib/issues/1" in told.out.partition("Ready to start")[2]
     assert "  api#3  Endpoint\n    waits for lib#1  " in told.out.partition("Blocked")[2]
     assert "Rights unknown" not in told.out

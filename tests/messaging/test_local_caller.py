@@ -1,0 +1,42 @@
+"""The terminal's call to the bot of this machine, against servers that answer badly."""
+
+import asyncio
+from contextlib import closing
+
+import pytest
+
+from bot.errors import Misconfigured, Outage
+from bot.messaging.rpc.caller import Address
+from bot.messaging.rpc.local import LocalCaller
+from bot.messaging.rpc.wire import Method, Nothing
+from tests.sandbox.conftest import anyio_backend as anyio_backend
+
+pytestmark = pytest.mark.anyio
+
+CHUNKED = (
+    b'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n5\r\n{"res\r\n7\r\nult":7}\r\n0\r\n\r\n'
+)
+CUT = b"HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n{"
+
+
+async def call(answers: list[bytes], *, repeatable: bool) -> int:
+    async def attend(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        with closing(writer):
+            await reader.readuntil(b"}}")
+            writer.write(answers.pop(0))
+
+    async with await asyncio.start_server(attend, "127.0.0.1", 0) as server:
+        address = Address(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", "token")
+        return await LocalCaller(address).call(Method("seven", Nothing, int, repeatable), Nothing())
+
+
+@pytest.mark.parametrize("broken", [b"", CUT, b"SSH-2.0\r\n\r\n"])
+async def test_after_a_broken_answer_only_a_harmless_request_is_sent_again(broken: bytes) -> None:
+    assert await call([broken, CHUNKED], repeatable=True) == 7
+    with pytest.raises(Outage, match="does `ecos serve` run"):
+        await call([broken, CHUNKED], repeatable=False)
+
+
+async def test_another_server_is_named() -> None:
+    with pytest.raises(Misconfigured, match="/rpc answered 404, and not as ecos does"):
+        await call([b"HTTP/1.0 404 Not Found\r\n\r\nno"], repeatable=True)
