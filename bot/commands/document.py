@@ -1,4 +1,4 @@
-"""``docs/commands.md`` from the catalogue: ``python -m bot.commands.document > docs/commands.md``."""
+"""The page of commands, from the catalogue: ``python -m bot.commands.document > docs/reference/commands.md``."""
 
 import sys
 from typing import Any
@@ -12,6 +12,11 @@ _HEAD = """\
 
 # Commands
 
+This page lists the commands for comments, such as `/ecos status`. Most also work on the terminal, as in
+`ecos status 'api#12'`. `ecos --help` lists all commands of the terminal, and `ecos help serve` explains one.
+
+## In a comment
+
 Write a command as a line of its own in a comment, or in the body of an issue or pull request when
 you open it. A line in a quote, list, table, heading, folded section or code block is not a command.
 `@ecos …` (with the App's own name) works like `/ecos …`, and `/ecos` alone like `/ecos help`. Editing
@@ -19,8 +24,24 @@ a comment runs only the command lines that the edit adds or changes, with the ri
 A line with invisible characters is refused. A thread gets 20 replies an hour; past them, commands that
 change something still work, and their reactions show it.
 
-An `<item>` is an issue or pull request: `#12`, `ALIAS#12`, `ALIAS #12`, `owner/name#12` or its URL.
-Options may be written bare (`as uses`) or with dashes (`--as uses`, `--as=uses`).
+An `<item>` is an issue or pull request: `#12`, `api#12`, `api #12`, `acme/api#12` or its URL. WAZAA and
+FLUENCE in the examples are repositories of the demo. Options may be written bare (`as uses`) or with
+dashes (`--as uses`, `--as=uses`).
+
+## On the terminal
+
+Commands run on the machine of `ecos serve`, and need no rights on GitHub. Those that only read the
+ledger also work while it is stopped. [Agents](../agents.md#add-an-agent) on other machines set
+`ECOS_URL` and `ECOS_TOKEN`.
+
+On a terminal, output has tables, colour and links; a pipe gets plain lines, and `NO_COLOR` turns colour
+off. For shell completion, add `eval "$(ecos completion bash)"` to `~/.bashrc`; `ecos help completion`
+has the lines for zsh, fish and PowerShell.
+
+While `ecos demo` runs, commands use it and say so on standard error, unless `ECOS_DATA_DIR` or `ECOS_URL`
+is set, or `.ecos` is a server's folder. Of two demos they use the newer, and they read a scan that is
+newer still. These never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `erase`,
+`backup`, `rebuild`, `leave`, `setup`, `agent setup`, and `group init`, `add` and `remove`.
 """
 
 _RELATIONS = """
@@ -29,7 +50,7 @@ _RELATIONS = """
 The same words state a link without a command: as a label (`Depends on: #12, ALIAS#3`), over a list or in a
 table, or said of the item itself in a sentence (`this is blocked by #12`). Case, accents and hyphens do not
 matter, and other usual wordings in English and French are understood. Other mentions *relate*.
-[Links in texts](links.md) has the rules.
+[Links](../links.md) has the rules.
 
 | relation | said of this item | said of the other item |
 |---|---|---|

@@ -1,0 +1,75 @@
+"""Each link of the documentation, and each page that the code names, leads somewhere."""
+
+import re
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from tests.test_tidy import ROOT, path_of, written_files
+
+DOCS = ROOT / "docs"
+NAMED = re.compile(r"(?:(?<![\w/])|/main/)(docs/[\w/.-]+\.(?:md|json)(?:#[\w-]+)?)")
+EXAMPLES = {"docs/index.md"}
+"""Paths in other people's repositories."""
+
+
+def without_blocks(text: str) -> str:
+    return re.sub(r"(?s)```.*?```", "", text)
+
+
+def links(page: Path) -> list[str]:
+    prose = re.sub(r"`[^`\n]*`", "", without_blocks(page.read_text("utf-8")))
+    found = re.findall(r'(?:\]\(|src=")([^)"\s]+)', prose)
+    return [target for target in found if "://" not in target]
+
+
+@cache
+def anchors(page: Path) -> set[str]:
+    """As GitHub makes them from the headings."""
+    headings = re.findall(r"(?m)^#+ (.+)$", without_blocks(page.read_text("utf-8")))
+    return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}
+
+
+def exists(page: Path, anchor: str) -> bool:
+    return page.exists() and (not anchor or anchor in anchors(page))
+
+
+def outside_tests() -> list[tuple[Path, str]]:
+    return [one for one in written_files() if "tests" not in one[0].relative_to(ROOT).parts]
+
+
+def test_links_lead_to_a_file_and_a_heading() -> None:
+    broken = [
+        f"{path_of(page)} → {target}"
+        for page, _ in outside_tests()
+        if page.suffix == ".md"
+        for target in links(page)
+        for path, _, anchor in [target.partition("#")]
+        if not exists(page.parent / path if path else page, anchor)
+    ]
+
+    assert broken == []
+
+
+def test_pages_that_are_named_by_their_path_exist() -> None:
+    named = {(file, path) for file, text in outside_tests() for path in NAMED.findall(text)}
+    broken = [
+        f"{path_of(file)} → {target}"
+        for file, target in sorted(named)
+        for path, _, anchor in [target.partition("#")]
+        if target not in EXAMPLES and not exists(ROOT / path, anchor)
+    ]
+
+    assert any(file.suffix == ".py" for file, _ in named)
+    assert broken == []
+
+
+@pytest.mark.parametrize(
+    ("folder", "patterns"), [(DOCS, ("*.md", "reference/*.md")), (DOCS / "dev", ("*.md",))]
+)
+def test_an_index_leads_to_every_page(folder: Path, patterns: tuple[str, ...]) -> None:
+    index = folder / "README.md"
+    pages = {page for pattern in patterns for page in folder.glob(pattern)}
+
+    assert pages - {folder / target for target in links(index)} == {index}
