@@ -1,4 +1,4 @@
 """Measures the speed and memory of ecos, and compares them with similar programs and with the limits of the machine.
 
-See ``docs/benchmarks.md``. Nothing here is part of the bot.
+See ``docs/dev/benchmarks.md``. Nothing here is part of the bot.
 """

@@ -60,7 +60,7 @@ REWRITTEN = (
 )
 """What ``REWRITE=1`` has something to write for."""
 WRITTEN = {
-    "docs/commands.md",
+    "docs/reference/commands.md",
     "tests/orchestrator/conversations/commands.txt",
     "tests/orchestrator/conversations/french.txt",
     "tests/record/golden/waved.json",
@@ -175,7 +175,7 @@ def test_the_page_names_every_edit_and_no_other_file() -> None:
         "bot/features/labels/",
         "bot/features/mute/",
         "bot/orchestrator/feature.py",
-        "docs/commands.md",
+        "docs/reference/commands.md",
         "tests/example/wave.py",
         "tests/test_contributing.py",
         "tests/test_features.py",

@@ -37,7 +37,7 @@ jobs:
           REDIS_SERVER: redis-server
           ETCD: etcd
 
-  # Built and started as docs/operations.md says; GitHub is not there, and ecos serves all the same.
+  # Built and started as docs/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
   container:
     runs-on: ubuntu-latest
     timeout-minutes: 15

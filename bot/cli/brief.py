@@ -32,7 +32,7 @@ def brief_command(
 ) -> None:
     """Say in at most seven lines what needs a person, the most urgent first.
 
-    Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it. docs/awareness.md explains the rules.
+    Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it. docs/plans.md explains the rules.
     """
     with opened(environment) as known:
         audience, now = known.audience(), known.state.recorded_at

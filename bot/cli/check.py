@@ -45,7 +45,7 @@ from bot.vocabulary import (
 Environment = Mapping[str, str]
 PAUSES = (1, 5)
 """Seconds before a call that failed is made again."""
-UNREAD = "What is named and not found may be hidden from this token: docs/action.md says which one can read it"
+UNREAD = "What is named and not found may be hidden from this token: docs/checks.md says which one can read it"
 """It does not depend on what the token can read, so it tells nobody what exists."""
 
 
@@ -65,7 +65,7 @@ def check_command(
 
     It says the same as the App's check `ecos / dependencies`, needs only a token in GITHUB_TOKEN, and writes nothing.
     In a workflow, the pull request is that of the event. The exit code is 1 if the level is `gate` and something is
-    open. docs/action.md has the GitHub Action.
+    open. docs/checks.md#without-the-app has the GitHub Action.
     """
     settings = _settings(environment)
     token = given_token(environment.get("GITHUB_TOKEN", ""), "GITHUB_TOKEN")

@@ -1,4 +1,4 @@
-"""Writes the table of settings into a page: ``python -m bot.cli.environment docs/running.md``."""
+"""Writes the table of settings into a page: ``python -m bot.cli.environment docs/reference/configuration.md``."""
 
 import sys
 from pathlib import Path

@@ -35,7 +35,7 @@ from bot.record import codec
 def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
     """Print what changed, the oldest first: links, blockers, plans, drafts and checks.
 
-    On another machine, set ECOS_URL and ECOS_TOKEN. docs/events.md describes the events.
+    On another machine, set ECOS_URL and ECOS_TOKEN. docs/reference/events.md describes the events.
     """
     types, names = (
         [one.strip() for listed in options[name] for one in listed.split(",")]

@@ -36,7 +36,7 @@ _NO_TRANSFER = "the replicas of a PBFT group choose their primary: restart the c
 def group_command() -> None:
     """Run ecos on several machines, so that it survives the loss of one.
 
-    All but `init` ask the running member of ECOS_DATA_DIR. See docs/replicas.md and docs/pbft.md.
+    All but `init` ask the running member of ECOS_DATA_DIR. See docs/machines.md.
     """
 
 

@@ -83,7 +83,8 @@ def init_command(
     Run it on the machine of the first member, while ecos is stopped. The ledger in ECOS_DATA_DIR becomes that member's,
     with all that is in it. HOST:PORT is where the other members reach each one; it is not the port for webhooks.
 
-    With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the ledger. See docs/pbft.md.
+    With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the ledger. See
+    docs/machines.md#pbft.
     """
     seats, etcd, files = [*map(seat_of, members)], etcd_of(options), GroupFolder(folder)
     data, pbft = data_dir(environment), algorithm_of(options) == "pbft"

@@ -41,8 +41,8 @@ def serve_command(
 ) -> None:
     """Run the bot until SIGTERM or Ctrl-C.
 
-    The settings come from the environment (see docs/running.md). A write to GitHub that is under way is finished first,
-    within ten seconds; everything else is in the log and continues at the next start.
+    The settings come from the environment (see docs/reference/configuration.md). A write to GitHub that is under way
+    is finished first, within ten seconds; everything else is in the log and continues at the next start.
     """
     file = None if group is None else read_member_file(Path(group))
     if isinstance(file, PbftFile) and file.executes:

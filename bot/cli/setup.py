@@ -293,7 +293,7 @@ def _tell_next(made: Made, new: NewApp, settings: Settings, exported: Mapping[st
     kept = f"ECOS_DATA_DIR={folder} " if exported.get("ECOS_DATA_DIR") else ""
     steps += [
         f"Start ecos: {kept}ecos serve",
-        f"Let your HTTPS proxy pass {new.hook} on to it (docs/proxy.md), and check all: {kept}ecos doctor",
+        f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all: {kept}ecos doctor",
         _RULESET,
     ]
     show(

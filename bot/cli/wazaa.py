@@ -46,7 +46,7 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
     """Check the design of this set-up: replicas, trust, deadlines, circles, queues and sessions.
 
     Exits with 1 if a finding is wrong and not accepted, and with 2 if a setting or a file cannot be used. See
-    docs/validate.md.
+    docs/machines.md#check-the-design.
     """
     if not options["validate_architecture"]:
         raise click.UsageError("Add --validate-architecture.")

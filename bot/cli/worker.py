@@ -40,7 +40,7 @@ from bot.messaging.rpc.wire import Nothing
 def worker_command(environment: Mapping[str, str], slots: int) -> None:
     """Run crews and read pages of imports for a bot, until SIGTERM or Ctrl-C.
 
-    It needs ECOS_URL, and ECOS_TOKEN from `ecos token add NAME --work crews`; not the App's key. See docs/workers.md.
+    It needs ECOS_URL, and ECOS_TOKEN from `ecos token add NAME --work crews`; not the App's key. See docs/machines.md.
     """
     if not texts_of(environment)["ECOS_TOKEN"]:
         raise Misconfigured(

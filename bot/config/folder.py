@@ -94,7 +94,7 @@ def refuse_emptied(folder: Path) -> None:
     """
     if local_group_in(folder).exists():
         raise Misconfigured(
-            f"{folder} has a group: start it with `ecos orchestrate`; docs/orchestrate.md says how to leave it"
+            f"{folder} has a group: start it with `ecos orchestrate`; docs/machines.md says how to leave it"
         )
     ledger, identity = ledger_in(folder), folder / _ID
     if all(path.exists() for path in (ledger, identity)) and not ledger.stat().st_size:

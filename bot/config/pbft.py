@@ -15,9 +15,7 @@ from bot.vocabulary import Index
 EXECUTOR_NAME = "executor"
 PREFIX = "pbft-"
 """Begins the name of each such group."""
-FIXED = (
-    "a PBFT group has fixed members: to change them, make a new group from a backup (docs/pbft.md)"
-)
+FIXED = "a PBFT group has fixed members: to change them, make a new group from a backup (docs/machines.md#pbft)"
 _KEY = "[0-9a-f]{64}"
 _KEYS = (
     "group",

@@ -22,7 +22,7 @@ _TRANSFER = "transfer"
 def check_seats(seats: Collection[Seat], *, etcd: bool) -> None:
     most = ETCD_MEMBERS if etcd else RAFT_MEMBERS
     if len(seats) > most:
-        raise UserMistake(f"this group can have {most} members at most: see docs/etcd.md")
+        raise UserMistake(f"this group can have {most} members at most: see docs/machines.md#etcd")
     for values in ([one.name for one in seats], [one.address for one in seats]):
         for value in values:
             if values.count(value) > 1:

@@ -11,7 +11,7 @@ from bot.group.member import Member
 from bot.record.group import Seat
 
 UP = ("leader", "follower", "primary", "backup", "executor")
-LOST = " If too many disks are lost, restore a backup: docs/replicas.md."
+LOST = " If too many disks are lost, restore a backup: docs/machines.md."
 
 
 @dataclass(frozen=True, slots=True)

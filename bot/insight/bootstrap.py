@@ -1,6 +1,6 @@
 """In how many days work will be done: a bootstrap of past weeks, with a pace that drifts. Pure and deterministic.
 
-Days are counted from 1970, in UTC. ``docs/forecast.md`` has the method and its backtest.
+Days are counted from 1970, in UTC. ``docs/dev/forecast.md`` has the method and its backtest.
 """
 
 from bisect import bisect_right

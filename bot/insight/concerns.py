@@ -1,4 +1,4 @@
-"""The awareness rules. docs/awareness.md gives their conditions."""
+"""The awareness rules. docs/plans.md#see-what-needs-a-person gives their conditions."""
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator

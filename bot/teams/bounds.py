@@ -1,4 +1,4 @@
-"""Upper bounds on what any team of a given size reaches. docs/teams.md says why they hold."""
+"""Upper bounds on what any team of a given size reaches. docs/dev/teams.md says why they hold."""
 
 import math
 from collections.abc import Iterable

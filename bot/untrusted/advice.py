@@ -22,10 +22,11 @@ def after_lies(status: GroupStatus) -> str:
     if len(status.lies) > (most := faulty(len(status.members) - 1)):
         return (
             f"{len(status.lies)} replicas have lied, and only {most} may: the log may have forged entries. Stop the "
-            "executor, check what ecos wrote, and make a new group without them from an earlier backup (docs/pbft.md)."
+            "executor, check what ecos wrote, and make a new group without them from an earlier backup "
+            "(docs/machines.md#pbft)."
         )
     return (
         f"Tell whoever runs {' and '.join(one.name for one in status.lies)}: the key was stolen, ecos was changed, or "
         "the ledger was lost or replaced by an older one. To replace a replica, make a new group from a backup of "
-        "the executor (docs/pbft.md)."
+        "the executor (docs/machines.md#pbft)."
     )

@@ -98,7 +98,7 @@ def check_start(file: PbftFile, head: Head, path: Path) -> None:
     if (head.index, head.hash) != (file.founded, file.founded_hash):
         advice = (
             f"with a log of {file.founded} entries: put the ledger.sqlite from `ecos group init` in its place. "
-            "If no member has kept it, make a new group from a backup (docs/pbft.md)"
+            "If no member has kept it, make a new group from a backup (docs/machines.md#pbft)"
             if file.founded
             else "with an empty log: give this member a folder of its own in ECOS_DATA_DIR"
         )

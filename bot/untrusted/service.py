@@ -156,7 +156,7 @@ class PbftService:
                 await self.catch_up()
             elif act.get("group", "status") != "status":
                 raise UserMistake(
-                    "a PBFT group has fixed members, which choose their primary: see docs/pbft.md to replace one"
+                    "a PBFT group has fixed members, which choose their primary: see docs/machines.md to replace one"
                 )
             if act.keys() & {"words", "erase", "unpark"} and not has_quorum(
                 status := self.status()

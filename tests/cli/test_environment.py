@@ -1,4 +1,4 @@
-"""The table of settings in docs/running.md is the one that the settings are read by."""
+"""The table of settings in docs/reference/configuration.md is the one that the settings are read by."""
 
 import runpy
 import sys
@@ -9,7 +9,7 @@ import pytest
 from bot.cli.environment import END, START, environment_markdown, with_table
 from bot.config.settings import VARIABLES
 
-PAGE = Path(__file__).parents[2] / "docs/running.md"
+PAGE = Path(__file__).parents[2] / "docs/reference/configuration.md"
 
 
 def test_every_variable_has_a_row() -> None:
@@ -21,17 +21,17 @@ def test_every_variable_has_a_row() -> None:
     assert "| `ECOS_APP_ID` | **needed** |" in table
 
 
-def test_the_table_in_the_readme_is_fresh(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_table_in_the_manual_is_fresh(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     page = PAGE.read_text("utf-8")
-    if START not in page:
-        pytest.skip(f"docs/running.md has no {START}")
-    copy = tmp_path / "running.md"
+    copy = tmp_path / PAGE.name
     copy.write_text(page, "utf-8")
     monkeypatch.setattr(sys, "argv", ["environment", str(copy)])
     monkeypatch.delitem(sys.modules, "bot.cli.environment")
     runpy.run_module("bot.cli.environment", run_name="__main__")
 
-    assert copy.read_text("utf-8") == page, "python -m bot.cli.environment docs/running.md"
+    assert copy.read_text("utf-8") == page, (
+        "python -m bot.cli.environment docs/reference/configuration.md"
+    )
 
 
 def test_only_what_stands_between_the_marks_changes() -> None:

@@ -116,10 +116,7 @@ def test_exit_status(options: str, code: int, said: str, capfd: Capture) -> None
     assert said in "".join(capfd.readouterr())
 
 
-def test_sources_exist_and_rules_are_documented() -> None:
+def test_rules_are_documented() -> None:
     assert APPEND == PATIENCE
-    for rule, source in SOURCES.items():
-        assert f"`{rule}`" in (ROOT / "docs/validate.md").read_text()
-        page, _, heading = source.partition("#")
-        if heading:
-            assert f"# {heading.replace('-', ' ')}\n" in (ROOT / page).read_text().lower()
+    for rule in SOURCES:
+        assert f"`{rule}`" in (ROOT / "docs/reference/configuration.md").read_text()

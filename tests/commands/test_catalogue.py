@@ -19,7 +19,7 @@ from bot.features.drafts.meanings import KEEPING
 from bot.text.relations import grammar
 from bot.vocabulary import Permission
 
-PAGE = Path(__file__).parents[2] / "docs" / "commands.md"
+PAGE = Path(__file__).parents[2] / "docs/reference/commands.md"
 GRAMMAR = grammar(aliases=("FLUENCE", "WAZAA"))
 
 # Said twice on purpose, here and in the row, so that no right slips. Those of a new feature stand in its conversations.

@@ -55,7 +55,7 @@ def test_the_parser_takes_what_a_schema_shows_as_examples(name: str) -> None:
 
 
 def test_the_examples_in_the_documentation_are_valid() -> None:
-    examples = EXAMPLE.findall((DOCS / "running.md").read_text("utf-8"))
+    examples = EXAMPLE.findall((DOCS / "reference/configuration.md").read_text("utf-8"))
 
     assert [name for _, name in examples] == [*NAMES]
     for text, name in examples:

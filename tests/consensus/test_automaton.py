@@ -11,7 +11,7 @@ from bot.consensus.raft.automaton import AUTOMATON, Role, Why, after
 from bot.consensus.raft.document import automaton_markdown
 from bot.errors import BrokenInvariant
 
-PAGE = Path(__file__).parents[2] / "docs" / "consensus.md"
+PAGE = Path(__file__).parents[2] / "docs/dev/consensus.md"
 BLOCK = re.compile(r"^<!-- Written by [^\n]*\n```mermaid\n.*?^```\n", re.MULTILINE | re.DOTALL)
 
 

@@ -1,4 +1,4 @@
-"""The GitHub Action, as the workflow in docs/action.md uses it."""
+"""The GitHub Action, as the workflow in docs/checks.md uses it."""
 
 import json
 import re
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.anyio
 
 def workflow() -> dict[str, Any]:
     """The first example of the page."""
-    page = (ROOT / "docs/action.md").read_text("utf-8")
+    page = (ROOT / "docs/checks.md").read_text("utf-8")
     found: dict[str, Any] = yaml.safe_load(page.partition("```yaml\n")[2].partition("```")[0])
     return found
 
@@ -145,7 +145,7 @@ async def test_the_action_installs_what_it_runs(tmp_path: Path, observer: Observ
 def test_the_action_and_its_examples_name_each_action_by_commit() -> None:
     action = yaml.safe_load(ACTION.read_text("utf-8"))
     used = [step["uses"] for step in action["runs"]["steps"] if "uses" in step]
-    used += re.findall(r"uses: (\S+)", (ROOT / "docs/action.md").read_text("utf-8"))
+    used += re.findall(r"uses: (\S+)", (ROOT / "docs/checks.md").read_text("utf-8"))
 
     assert used
     assert all(re.search(r"@[0-9a-f]{40}$", one) for one in used)

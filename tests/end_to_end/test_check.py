@@ -75,7 +75,7 @@ def token(life: Life, **narrow: Any) -> dict[str, str]:
 
 
 def job(life: Life) -> dict[str, str]:
-    """Those of a job in KIVA with the permissions in docs/action.md."""
+    """Those of a job in KIVA with the permissions in docs/checks.md."""
     return token(life, repositories=["KIVA"], permissions=PERMISSIONS)
 
 

@@ -1,4 +1,4 @@
-"""The nginx of ``docs/proxy.md``, as published but for its addresses and paths, in front of ``ecos serve``."""
+"""The nginx of ``docs/running.md``, as published but for its addresses and paths, in front of ``ecos serve``."""
 
 import asyncio
 import re
@@ -18,7 +18,7 @@ from tests.end_to_end.process import GLANCE, serving
 from tests.webhooks.deliveries import comment_created, headers
 
 NGINX = shutil.which("nginx", path="/usr/sbin:/usr/bin:/usr/local/bin:/opt/homebrew/bin")
-PAGE = Path(__file__).parents[2] / "docs/proxy.md"
+PAGE = Path(__file__).parents[2] / "docs/running.md"
 NAME = "your.host"
 AROUND = """
 daemon off;

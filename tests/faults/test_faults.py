@@ -59,7 +59,7 @@ def test_a_frozen_leader_finishes_at_most_the_call_in_flight(
 
 @pytest.mark.long
 def test_a_duplicate_that_arrives_after_the_last_check_stays(tmp_path: Path) -> None:
-    """A known limit, see docs/consensus.md. Nothing else may go wrong."""
+    """A known limit, see docs/dev/consensus.md. Nothing else may go wrong."""
     failures, tally = run(Plan("frozen", ("leaving", "late"), 5, setting="namespaces"), tmp_path)
 
     assert "0 lost, 1 twice" in tally, failures

@@ -37,7 +37,9 @@ def _texts(target: str) -> list[str]:
     if target == "commands":
         return [example for row in catalogue() for example in row.examples]
     if target == "configuration":
-        pages = "".join(page.read_text("utf-8") for page in sorted(TESTS.parent.glob("docs/*.md")))
+        pages = "".join(
+            page.read_text("utf-8") for page in sorted(TESTS.parent.glob("docs/**/*.md"))
+        )
         needed = "ECOS_APP_ID=1\nECOS_PRIVATE_KEY=k\nECOS_WEBHOOK_SECRET=s\n"
         settings = (f"{needed}{one.name}='{one.default}'" for one in VARIABLES[4:])
         return [*re.findall(r"(?s)```ya?ml\n(.*?)```", pages), *settings]

@@ -124,7 +124,7 @@ def configuration(data: bytes) -> None:
 
 
 def updates(data: bytes) -> None:
-    """``data``: updates by one agent, each after its length. Pads are not compared: see docs/sessions.md."""
+    """``data``: updates by one agent, each after its length. Pads are not compared: see docs/dev/formats.md."""
     document, reader = Document(), Reader(data)
     accepted: list[bytes] = []
     with suppress(UserMistake):

@@ -58,7 +58,7 @@ STRINGS = {
     "ReadyShown.labels": "digests",
     "ReadyShown.without": "digests",
     "ReadyShown.worker": "an account, or a registered agent",
-    "DraftAsked.domain": "typed, but only a short name of a field; docs/research.md says that it stays",
+    "DraftAsked.domain": "typed, but only a short name of a field; docs/drafts.md says that it stays",
     "LabelRemoved.label": "the label that the policy names",
     "InstallationObserved.login": "an account's name",
     "HeadObserved.commit": "the hash of a commit",

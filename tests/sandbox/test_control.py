@@ -107,7 +107,7 @@ def test_an_unknown_control_is_told_so(world: World) -> None:
 
 
 def test_the_documentation_has_the_fields_of_acts() -> None:
-    page = (Path(__file__).parents[2] / "docs" / "sandbox.md").read_text("utf-8")
+    page = (Path(__file__).parents[2] / "docs/dev/sandbox.md").read_text("utf-8")
     rows = re.findall(r"^\| (`[A-Z].*?) \| (.*?) \| (.*?)\|$", page, re.MULTILINE)
     for names, *told in rows:
         for name in re.findall(r"`(\w+)`", names):

@@ -172,7 +172,7 @@ def test_an_act_that_github_refuses_ends_the_play() -> None:
 
 
 def test_the_documented_story_is_one() -> None:
-    page = (Path(__file__).parents[2] / "docs" / "story.md").read_text("utf-8")
+    page = (Path(__file__).parents[2] / "docs/dev/story.md").read_text("utf-8")
     written = page.split("```yaml\n", 1)[1].split("```", 1)[0]
     assert parse_story(written, "story.md").ecosystem.repositories[0].items[0].number == 3
     for word in (*stories.VERBS, *stories.KINDS):

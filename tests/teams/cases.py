@@ -1,4 +1,4 @@
-"""Small seeded cases with many ties, and the fit as docs/teams.md defines it."""
+"""Small seeded cases with many ties, and the fit as docs/dev/teams.md defines it."""
 
 import math
 from random import Random

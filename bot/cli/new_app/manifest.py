@@ -130,7 +130,7 @@ def hook_at(address: str, github: str) -> str:
     if _is_here(whole) and not _is_here(github):
         raise Misconfigured(
             f"--url: {urlsplit(github).netloc} cannot reach {whole}: give the address at which the internet "
-            "reaches ecos, such as https://ecos.example.org (docs/proxy.md)"
+            "reaches ecos, such as https://ecos.example.org (docs/running.md#put-a-proxy-in-front)"
         )
     return whole if whole.endswith(HOOK) else whole + HOOK
 

@@ -70,7 +70,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
 
     Each agent is an `ecos serve` process, which is restarted when it dies. It takes first the jobs of the repository
     with its name. With pbft, 4 to 7 agents only decide, and an `ecos executor` does the rest. The settings are
-    those of `ecos serve`. See docs/orchestrate.md.
+    those of `ecos serve`. See docs/machines.md#on-one-machine.
     """
     more, fewer = options.pop("add"), options.pop("remove")
     if more or fewer:

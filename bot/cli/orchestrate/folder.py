@@ -80,7 +80,7 @@ def old_pbft(data: Path, algorithm: str | None) -> PbftFile | None:
     if algorithm not in (None, used := "pbft" if pbft else "raft"):
         raise Misconfigured(
             f"the group in {data} has --consensus-algorithm {used}: keep that, "
-            "or restore a backup (docs/orchestrate.md)"
+            "or restore a backup (docs/machines.md#on-one-machine)"
         )
     return pbft
 
@@ -110,7 +110,7 @@ def check_old(
     etcd = next(iter(files.values())).etcd
     if sync not in (None, used := "etcd" if etcd else "distributed"):
         raise Misconfigured(
-            f"the group in {data} has --state-sync {used}: keep that, or restore a backup (docs/orchestrate.md)"
+            f"the group in {data} has --state-sync {used}: keep that, or restore a backup (docs/machines.md)"
         )
     if asked and etcd and _settings(asked) != _settings(etcd):
         raise Misconfigured(

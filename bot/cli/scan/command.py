@@ -47,7 +47,7 @@ def scan_command(terminal: Terminal, targets: Sequence[str], as_json: bool, web:
     git checkout. The token comes from GH_TOKEN, GITHUB_TOKEN or `gh auth token`. A scan never writes on GitHub.
 
     Afterwards `ecos status`, `ready`, `brief`, `graph` and `plan` answer from the data folder. The next scan reads only
-    what changed. docs/scan.md has more.
+    what changed. docs/try.md#scan-your-repositories has more.
     """
     # Never the settings file: it must not say where the token goes.
     environment = terminal.environment

@@ -220,7 +220,7 @@ class Mirror:
         return Misconfigured(
             f"etcd {what} under {self._gateway.prefix} (this ledger has {self.tail.head} entries). "
             "If the endpoints are right, stop all members, run `ecos backup FILE` on the longest "
-            "ledger, and restore that as a new group (docs/replicas.md, docs/orchestrate.md)"
+            "ledger, and restore that as a new group (docs/machines.md)"
         )
 
 

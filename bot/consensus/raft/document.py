@@ -1,4 +1,4 @@
-"""Prints the diagram of roles in ``docs/consensus.md``: ``python -m bot.consensus.raft.document``."""
+"""Prints the diagram of roles in ``docs/dev/consensus.md``: ``python -m bot.consensus.raft.document``."""
 
 import sys
 

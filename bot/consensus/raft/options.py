@@ -13,7 +13,7 @@ class Options:
     ``entry_size`` limits a command: an entry of ecos (at most 256 KB) with its texts.
 
     ``pre_vote``, ``check_quorum`` and ``check_changes`` are off only when transcripts of another implementation are
-    replayed. ``lease_reads`` may return old data, as in etcd/raft: see "Reads by lease" in docs/consensus.md.
+    replayed. ``lease_reads`` may return old data, as in etcd/raft: see "Reads by lease" in docs/dev/consensus.md.
     """
 
     election_ticks: int = 10

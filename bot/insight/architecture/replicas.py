@@ -17,7 +17,7 @@ _NAME_THE_FILES = "Name the folder of the group's files with --group."
 _THREE_MEMBERS = "Run three members; or give the ruleset a bypass, and accept this finding."
 _ONE_PARTY = (
     "Let one party run all members, give each its own App and its own ecos, "
-    "or use PBFT, which tolerates replicas that lie: see docs/pbft.md."
+    "or use PBFT, which tolerates replicas that lie: see docs/machines.md#pbft."
 )
 
 
@@ -69,7 +69,7 @@ def _pbft(group: Group) -> Iterator[Finding]:
         yield Finding(
             f"shared-machine:{_EXECUTOR}",
             f"The executor shares its machine with {', '.join(beside)}. Whoever controls it has the App's key.",
-            "Give the executor a machine of its own: see docs/pbft.md.",
+            "Give the executor a machine of its own: see docs/machines.md#pbft.",
         )
     if group.voting is not None and _EXECUTOR not in group.voting:
         reason = "The executor is down, so nothing is written."
@@ -123,7 +123,7 @@ def _machines(group: Group, spare: int) -> Iterator[Finding]:
             f"shared-machine:{host}",
             f"{names} run on {host} and fail with it. "
             + (effect if survived else "The loss of one machine can stop the group."),
-            "Give each member a machine of its own: see docs/replicas.md.",
+            "Give each member a machine of its own: see docs/machines.md.",
         )
 
 

@@ -1,6 +1,6 @@
 """Checks a story's expectations one by one, and returns a sentence for each that fails.
 
-The kinds are those of ``docs/story.md``. An unknown kind is an error; it is never skipped.
+The kinds are those of ``docs/dev/story.md``. An unknown kind is an error; it is never skipped.
 """
 
 import re

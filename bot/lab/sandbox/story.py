@@ -1,7 +1,7 @@
 """Stories: a YAML file with an ecosystem, acts with dates, and expectations.
 
-The schema is in ``docs/story.md``. The loader checks the structure, and names the line of a mistake. The auditor checks
-the expectations.
+The schema is in ``docs/dev/story.md``. The loader checks the structure, and names the line of a mistake. The auditor
+checks the expectations.
 """
 
 from collections.abc import Iterator, Mapping

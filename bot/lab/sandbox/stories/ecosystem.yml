@@ -1,5 +1,5 @@
 # ECOSYSTEM-1: twenty-two repositories, five master issues, and three weeks of what people do with them.
-# The schema is in docs/story.md. {web} is the address of the sandbox.
+# The schema is in docs/dev/story.md. {web} is the address of the sandbox.
 name: ecosystem
 
 ecosystem:

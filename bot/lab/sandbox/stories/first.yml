@@ -1,5 +1,5 @@
 # The first story: a plan, what people write about it, and which links ecos must and must not find.
-# The schema is in docs/story.md. {web} is the address of the sandbox.
+# The schema is in docs/dev/story.md. {web} is the address of the sandbox.
 name: first
 
 ecosystem:
