@@ -171,6 +171,7 @@ def test_the_page_names_every_edit_and_no_other_file() -> None:
         *(name for name, _, _ in EDITS),
         *folders,
         f"{FOLDER}/",
+        "bot/cli/index.py",
         "bot/features/",
         "bot/features/labels/",
         "bot/features/mute/",

@@ -34,9 +34,9 @@ Commands run on the machine of `ecos serve`, and need no rights on GitHub. Those
 ledger also work while it is stopped. [Agents](../agents.md#add-an-agent) on other machines set
 `ECOS_URL` and `ECOS_TOKEN`.
 
-On a terminal, output has tables, colour and links; a pipe gets plain lines, and `NO_COLOR` turns colour
-off. For shell completion, add `eval "$(ecos completion bash)"` to `~/.bashrc`; `ecos help completion`
-has the lines for zsh, fish and PowerShell.
+On a terminal, output has tables, colour and links; `NO_COLOR` turns colour off. A pipe gets plain lines,
+and scripts should use `--json`. For shell completion, add `eval "$(ecos completion bash)"` to `~/.bashrc`;
+`ecos help completion` has the lines for zsh, fish and PowerShell.
 
 While `ecos demo` runs, commands use it and say so on standard error, unless `ECOS_DATA_DIR` or `ECOS_URL`
 is set, or `.ecos` is a server's folder. Of two demos they use the newer, and they read a scan that is
