@@ -60,7 +60,7 @@ REWRITTEN = (
 )
 """What ``REWRITE=1`` has something to write for."""
 WRITTEN = {
-    "docs/commands.md",
+    "docs/reference/commands.md",
     "tests/orchestrator/conversations/commands.txt",
     "tests/orchestrator/conversations/french.txt",
     "tests/record/golden/waved.json",
@@ -171,11 +171,12 @@ def test_the_page_names_every_edit_and_no_other_file() -> None:
         *(name for name, _, _ in EDITS),
         *folders,
         f"{FOLDER}/",
+        "bot/cli/index.py",
         "bot/features/",
         "bot/features/labels/",
         "bot/features/mute/",
         "bot/orchestrator/feature.py",
-        "docs/commands.md",
+        "docs/reference/commands.md",
         "tests/example/wave.py",
         "tests/test_contributing.py",
         "tests/test_features.py",
