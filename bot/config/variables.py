@@ -14,7 +14,7 @@ KEY, KEY_PATH = "ECOS_PRIVATE_KEY", "ECOS_PRIVATE_KEY_PATH"
 
 @dataclass(frozen=True, slots=True)
 class Variable:
-    """One row of the table in docs/running.md. ``default``: ``None`` if the variable must be set."""
+    """One row of the table in docs/reference/configuration.md. ``default``: ``None`` if the variable must be set."""
 
     name: str
     default: str | None
