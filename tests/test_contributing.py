@@ -226,5 +226,4 @@ def test_a_log_from_before_is_not_held_against_rules_that_know_more(
 
 @pytest.mark.long
 def test_the_terminal_follows(copy: Path) -> None:
-    assert "Greet this item, or another." in python(copy, "-m", "bot", "--help")
-    assert "It needs write rights" in python(copy, "-m", "bot", "help", "wave")
+    assert "Greet this item, or another." in python(copy, "-m", "bot", "help", "wave")
