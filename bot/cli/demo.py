@@ -1,4 +1,4 @@
-"""``ecos demo``: plays a story on a simulated GitHub, checks the result, and then serves a page to try ecos on.
+"""``ecos demo``: shows ecos on a simulated GitHub, or plays a story there and checks the result.
 
 This module only connects the parts and prints; the audit decides what is correct.
 """
@@ -19,10 +19,11 @@ import apsw
 import click
 import structlog
 
-from bot.cli.stories import SHOWN, TEAM, read_story, story_path, wrong_story
+from bot.cli.stories import AUDITED, SHOWCASE, TEAM, read_story, story_path, wrong_story
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.event_loop import new_event_loop
 from bot.lab.audit.projection import Projection
+from bot.lab.demo import showcase
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.chaos import Chaos
 from bot.lab.demo.dashboard import dashboard_line
@@ -31,7 +32,7 @@ from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.demo.theatre import Theatre, Variant, journal_of, ledger_of, theatre
-from bot.lab.sandbox.story import Story, StoryAct
+from bot.lab.sandbox.story import Story
 
 Result = TypeVar("Result")
 
@@ -67,7 +68,7 @@ class Programme:
 @click.command("demo")
 @click.option("--once", is_flag=True, help="Play, check the result, and end.")
 @click.option("--json", "as_json", is_flag=True, help="Print the audit as one JSON object.")
-@click.option("--story", metavar="FILE", default=SHOWN, help="Play `agents`, `first` or a file.")
+@click.option("--story", metavar="FILE", help="Play `ecosystem`, `agents`, `first` or a file.")
 @click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
 @click.option(
@@ -77,15 +78,18 @@ class Programme:
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="First port to try.")
 @click.option("--keep", metavar="FOLDER", help="Keep ledger and journal there.")
 def demo_command(**chosen: Any) -> int:
-    """Play a story on a simulated GitHub, check the result, and let you try ecos there.
+    """Try ecos on a simulated GitHub with 22 repositories.
 
-    Exits with 0 only if everything is as the story expects.
+    With other options than --port and --keep, it plays a story act by act, by default `ecosystem`, and checks the
+    result. It then exits with 0 only if everything is as the story expects.
     """
     calm = chosen["chaos"] is None and chosen["replicas"] == 1 and not chosen["pbft"]
     level = logging.WARNING if calm else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
-    programme = Programme(**(chosen | {"story": story_path(chosen["story"])}))
+    plain = calm and not (chosen["once"] or chosen["as_json"] or chosen["sabotage"])
+    story = story_path(chosen["story"] or (SHOWCASE if plain else AUDITED))
+    programme = Programme(**(chosen | {"story": story}))
     if programme.has_team and programme.chaos is not None:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
@@ -100,17 +104,31 @@ def demo_command(**chosen: Any) -> int:
         )
     try:
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
-            return runner.run(_give(programme))
+            shows = plain and story.resolve() == story_path(SHOWCASE).resolve()
+            return runner.run(_show(programme) if shows else _give(programme))
     except UserMistake as mistake:
         raise wrong_story(programme.story, mistake) from mistake
 
 
+async def _show(programme: Programme) -> int:
+    """Print the addresses, load the showcase, and serve it until Ctrl-C."""
+    stop, story = _on_ctrl_c(), read_story(programme.story)
+    with _folder(programme.keep) as folder:
+        async with theatre(story, folder, programme.port, Variant(dashboard=True)) as audience:
+
+            async def serve() -> None:
+                _tell(f"{showcase.invitation(audience)}\nLoading…")
+                await showcase.load(audience, story.acts)
+                _tell("Ready. Ctrl-C ends it.")
+                await audience.bot.broken()
+
+            await _unless(stop, serve())
+    return 0
+
+
 async def _give(programme: Programme) -> int:
-    """Run the whole demo and return the exit code. Raises UserMistake if the story is wrong."""
-    stop = asyncio.Event()
-    for sign in (signal.SIGINT, signal.SIGTERM):
-        asyncio.get_running_loop().add_signal_handler(sign, stop.set)
-    story, began = read_story(programme.story), time.monotonic()
+    """Play and audit a story, and return the exit code. Raises UserMistake if the story is wrong."""
+    stop, story, began = _on_ctrl_c(), read_story(programme.story), time.monotonic()
     with _folder(programme.keep) as folder:
         peace = await _unless(stop, _calm(programme, story, folder / "calm"))
         if peace is None:
@@ -176,7 +194,7 @@ async def _play(
             if number == (len(scenes) + 1) // 2:
                 await _arm(audience)
             for act in scene:
-                await _perform(cast, act)
+                await cast.perform(act)
             await audience.rest()
             count = f"{number:>{len(str(len(scenes)))}}/{len(scenes)}"
             _tell(f"{count}  {_said(scene):<36} {time.monotonic() - began:5.2f} s")
@@ -206,14 +224,11 @@ def _said(scene: Scene) -> str:
     return f"{first.by}: {first.verb} {first.subject}" + (f" and {more} more" if more else "")
 
 
-async def _perform(cast: Cast, act: StoryAct) -> None:
-    """Raises UserMistake with the line number if the act is impossible."""
-    try:
-        await cast.perform(act)
-    except UserMistake as refused:
-        said = str(refused)
-        line = "" if said.startswith("line ") else f"line {act.line}: "
-        raise UserMistake(f"{line}{said}") from refused
+def _on_ctrl_c() -> asyncio.Event:
+    stop = asyncio.Event()
+    for sign in (signal.SIGINT, signal.SIGTERM):
+        asyncio.get_running_loop().add_signal_handler(sign, stop.set)
+    return stop
 
 
 async def _unless(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:

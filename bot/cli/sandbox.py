@@ -17,7 +17,7 @@ from immutables import Map
 
 from bot.cli import sandbox_folder as files
 from bot.cli.formatting import show
-from bot.cli.stories import SHOWN, read_story, story_path, wrong_story
+from bot.cli.stories import AUDITED, read_story, story_path, wrong_story
 from bot.config.clock import wall_clock
 from bot.config.folder import key_in, ledger_in, local_group_in
 from bot.config.values import http_address, key_file
@@ -54,7 +54,9 @@ class Options:
 
 @click.command("sandbox")
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="8030; 0 for any.")
-@click.option("--story", metavar="FILE", default=SHOWN, help="Take the accounts of another story.")
+@click.option(
+    "--story", metavar="FILE", default=AUDITED, help="Take the accounts of another story."
+)
 @click.option(
     "--data", metavar="FOLDER", default=".ecos/sandbox", help="Folder of the key and the tokens."
 )
@@ -65,7 +67,7 @@ def sandbox_command(
 ) -> None:
     """Run a simulated GitHub, to try other tools or ecos with.
 
-    It has the accounts and repositories of the demo, an App, and tokens of people with different rights. What is
+    It has the accounts and repositories of a story, an App, and tokens of people with different rights. What is
     written to it is lost when it ends.
     """
     if webhook is not None:

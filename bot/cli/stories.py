@@ -7,7 +7,10 @@ import click
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.story import Story, load_story
 
-SHOWN = "ecosystem"
+SHOWCASE = "showcase"
+"""What a plain ``ecos demo`` shows."""
+AUDITED = "ecosystem"
+"""What is played to check ecos, and what ``ecos sandbox`` has."""
 TEAM = "agents"
 """After the acts of this story, a team works through its plan."""
 _OURS = Path(__file__).parent.parent / "lab" / "sandbox" / "stories"

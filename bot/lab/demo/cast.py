@@ -26,14 +26,23 @@ TRIES = 30
 
 @dataclass(slots=True)
 class Cast:
-    """An agent remembers nothing but its token."""
+    """An agent remembers nothing but its token, and those of its claims."""
 
     stage: Theatre
     tell: Callable[[str], None] = lambda line: None
     _tokens: dict[str, str] = field(default_factory=dict)
+    _claims: dict[tuple[str, str], int] = field(default_factory=dict)
 
     async def perform(self, act: StoryAct) -> None:
-        """Raises UserMistake if GitHub or ecos refuses."""
+        """Raises UserMistake, with the line of the act, if GitHub or ecos refuses."""
+        try:
+            await self._perform(act)
+        except UserMistake as refused:
+            said = str(refused)
+            line = "" if said.startswith("line ") else f"line {act.line}: "
+            raise UserMistake(f"{line}{said}") from refused
+
+    async def _perform(self, act: StoryAct) -> None:
         if act.verb not in AGENT_VERBS:
             self.stage.perform(act)
             return
@@ -41,11 +50,23 @@ class Cast:
         agent, item = act.by, self._item(act.subject)
         if agent not in self._tokens:
             self._tokens[agent] = await self._retried(partial(self._token, agent))
-        if act.verb == "take-over":
-            await self._take_over(agent, item)
-            return
+        match act.verb:
+            case "claim":
+                lasting = act.fields.get("for")
+                claim = partial(self._call, agent, "claim", item=item, lasting=lasting)
+                self._claims[agent, item] = (await self._retried(claim))["token"]
+            case "done":
+                token = self._claims.get((agent, item))
+                await self._retried(partial(self._call, agent, "done", item=item, token=token))
+            case "take-over":
+                await self._take_over(agent, item)
+            case _:
+                await self._session(act, item)
+
+    async def _session(self, act: StoryAct, item: str) -> None:
+        agent = act.by
         asked = {"item": item, "sync_strategy": act.fields.get("strategy")}
-        await self._retried(partial(self._call, agent, "create", **asked))
+        await self._retried(partial(self._call, agent, "session_create", **asked))
         for kind, text in act.fields["notes"]:
             await self._write(agent, item, kind, text)
         if act.fields.get("dies"):
@@ -53,13 +74,15 @@ class Cast:
 
     async def _take_over(self, agent: str, item: str) -> None:
         """Finish the open tasks, and report them with the newest note. Every text comes from the session."""
-        seen = await self._retried(partial(self._call, agent, "join", session=item))
+        seen = await self._retried(partial(self._call, agent, "session_join", session=item))
         hints = [f"the note of {one['by']}: {one['text']}" for one in seen["notes"][:1]]
         self.tell(" and reads ".join((f"{agent} joins", *hints)))
         for task in seen["tasks"]:
             if task["status"] != "done":
                 await self._write(agent, item, "done", task["text"])
-        board = (await self._retried(partial(self._call, agent, "show", session=item)))["tasks"]
+        board = (await self._retried(partial(self._call, agent, "session_show", session=item)))[
+            "tasks"
+        ]
         done = [one["text"] for one in board if (one["status"], one["by"]) == ("done", agent)]
         report = f"Finished: {'; '.join(done) or 'nothing'}."
         await self._write(agent, item, "finding", " Followed ".join((report, *hints)))
@@ -67,11 +90,11 @@ class Cast:
     async def _write(self, agent: str, item: str, kind: str, text: str) -> None:
         async def once() -> None:
             """A try without an answer may have written it."""
-            seen = await self._call(agent, "show", session=item)
+            seen = await self._call(agent, "session_show", session=item)
             rows = seen["tasks" if kind in TASK_KINDS else f"{kind}s"]
             there = {(one["by"], one.get("status", kind), one["text"]) for one in rows}
             if (agent, kind, text) not in there:
-                await self._call(agent, "note", session=item, kind=kind, text=text)
+                await self._call(agent, "session_note", session=item, kind=kind, text=text)
 
         self.stage.clock.leap(Instant(self.stage.clock() + 1_000))
         await self._retried(once)
@@ -88,7 +111,7 @@ class Cast:
         return (await operator.call(ADD, AgentRow(agent))).token
 
     async def _call(self, agent: str, tool: str, **asked: Any) -> Result:
-        method = TOOLS[f"session_{tool}"]
+        method = TOOLS[tool]
         result = await self.stage.client(self._tokens[agent]).call(method, method.params(**asked))
         if not result["ok"]:
             raise (Outage if result["reason"] == "unavailable" else UserMistake)(result["message"])

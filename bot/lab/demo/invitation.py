@@ -34,7 +34,7 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
     cast = [login for role, login in sorted(able, key=lambda one: -one[0].value) if role.value]
     typed = f"{repo.name}#{item.number}"  # some shells read # as a pattern
     return (
-        f"Look at  {_page(store, store.issues[item], url)}\n"
+        f"Look at  {page_of(store, store.issues[item], url)}\n"
         f"Be       {' or '.join(cast[:1] + cast[1:][-1:]) or 'anybody'}, below the comment box\n"
         "Type     /ecos help  (then /ecos status, /ecos why, /ecos link …) and watch the answer arrive\n"
         f"{_about_replicas(world, folder)}"
@@ -44,14 +44,14 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         f"{_reader(folder, 'ready')}\n"
         f"{_reader(folder, 'brief')}\n"
         "Or type  /ecos research --papers-sync --domain multi-agent-systems  (arXiv and Crossref are stand-ins)\n"
-        f"Next     {shlex.quote(_called())} demo --story agents  (agents and people share a plan; you can join)\n"
+        f"Next     {shlex.quote(called())} demo --story agents  (agents and people share a plan; you can join)\n"
         "Ctrl-C ends it."
     )
 
 
 def team_invitation(page: str, folder: Path, token: str) -> str:
     """``token``: that of the guest agent."""
-    place, ecos = shlex.quote(str(folder.absolute())), shlex.quote(_called())
+    place, ecos = shlex.quote(str(folder.absolute())), shlex.quote(called())
     return (
         f"Look at  {page}  (the comment of ecos shows who works on what)\n"
         "Join     as the agent guest, in another terminal:\n"
@@ -75,7 +75,7 @@ def _about_replicas(world: World, folder: Path) -> str:
     )
 
 
-def _page(store: Store, item: Issue, url: str) -> str:
+def page_of(store: Store, item: Issue, url: str = "") -> str:
     room = "pull" if item.kind is ItemKind.PULL_REQUEST else "issues"
     return f"{url}/{store.full_name(store.repositories[item.at.repo])}/{room}/{item.at.number}"
 
@@ -88,8 +88,8 @@ def _turning_green(store: Store, url: str) -> str:
                 awaited = _named_last(store, pull, run.output.title or "")
                 if awaited is not None and awaited.open and awaited.kind is ItemKind.ISSUE:
                     return (
-                        f"Or close {_page(store, awaited, url)}\n"
-                        f"and see  {_page(store, pull, url)}  (its check turns green)\n"
+                        f"Or close {page_of(store, awaited, url)}\n"
+                        f"and see  {page_of(store, pull, url)}  (its check turns green)\n"
                     )
     return ""
 
@@ -107,11 +107,11 @@ def _reader(folder: Path, command: str) -> str:
     """How to reach this bot from another terminal: with its folder, and the ``ecos`` that runs here."""
     place = shlex.quote(str(folder.absolute()))
     return (
-        f"Or       ECOS_DATA_DIR={place} {shlex.quote(_called())} {command}  (in another terminal)"
+        f"Or       ECOS_DATA_DIR={place} {shlex.quote(called())} {command}  (in another terminal)"
     )
 
 
-def _called() -> str:
+def called() -> str:
     """The command that started this program, so that it can be used again."""
     name = sys.argv[0]
     return name if Path(name).name == "ecos" else "ecos"

@@ -11,7 +11,15 @@ from bot.lab.sandbox.repetition import each
 from bot.lab.sandbox.table import Table
 from bot.vocabulary import ROLES, Instant, Permission, RepoName, Visibility
 
-_OF_PULLS = ("base", "head", "fork")
+_OF_PULLS = ("base", "head", "fork", "merged")
+_PAST = ("opened", "closed", "completed", "labels", "assignees", "comments")
+
+
+@dataclass(frozen=True, slots=True)
+class SeedComment:
+    at: Instant
+    by: str
+    body: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +36,11 @@ class SeedItem:
     base: str = MAIN
     head: str | None = None
     fork: bool = False
+    merged: bool = False
+    completed: bool = True
+    labels: tuple[str, ...] = ()
+    assignees: tuple[str, ...] = ()
+    comments: tuple[SeedComment, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,15 +132,36 @@ def _items(one: Table) -> Iterator[SeedItem]:
 
 
 def _item(one: Table) -> SeedItem:
-    one.allow(("number", "by", "title"), ("body", "pull", "opened", "closed", *_OF_PULLS))
+    one.allow(("number", "by", "title"), ("body", "pull", *_PAST, *_OF_PULLS))
     body, pull = one.maybe("body") or "", one.flag("pull", default=False)
-    opened, closed = (one.date(name) if name in one else None for name in ("opened", "closed"))
-    if closed is not None and (opened is None or closed < opened):
-        raise one["closed"].mistake("needs an earlier date under `opened`")
     for name in _OF_PULLS:
         if name in one and not pull:
             raise one[name].mistake("needs `pull: true`")
+    if "merged" in one and "closed" in one:
+        raise one["merged"].mistake("closes it too: leave out `closed`")
+    if "completed" in one and (pull or "closed" not in one):
+        raise one["completed"].mistake("is for issues with `closed`")
+    opened = one.date("opened") if "opened" in one else None
+    end = "merged" if "merged" in one else "closed"
     return SeedItem(
-        one.whole("number"), one.text("by"), one.text("title"), body, pull, opened, closed,
+        one.whole("number"), one.text("by"), one.text("title"), body, pull,
+        opened, _after(opened, one, end) if end in one else None,
         one.maybe("base") or MAIN, one.maybe("head"), one.flag("fork", default=False),
+        merged="merged" in one,
+        completed=one.flag("completed", default=True),
+        labels=tuple(row.text() for row in one["labels"].rows("[bug]")),
+        assignees=tuple(row.text() for row in one["assignees"].rows("[anna]")),
+        comments=tuple(_comment(row, opened) for row in one.tables("comments")),
     )  # fmt: skip
+
+
+def _comment(one: Table, opened: Instant | None) -> SeedComment:
+    one.allow(("at", "by", "body"), ())
+    return SeedComment(_after(opened, one, "at"), one.text("by"), one.text("body"))
+
+
+def _after(opened: Instant | None, one: Table, name: str) -> Instant:
+    at = one.date(name)
+    if opened is None or at < opened:
+        raise one[name].mistake("needs an earlier date under `opened`")
+    return at

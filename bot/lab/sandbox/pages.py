@@ -23,6 +23,7 @@ from bot.lab.sandbox.relatives import relatives, state_of
 from bot.lab.sandbox.rights import role_of
 from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.timeline import timeline
+from bot.lab.sandbox.tour import Stop
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission, RepoName
 
 HERE = Path(__file__).parent
@@ -49,10 +50,14 @@ class View:
         return replace(self, mistake=mistake)
 
 
-def home(view: View) -> str:
+def home(view: View, stops: Sequence[Stop] = ()) -> str:
     repos = sorted(view.store.repositories.values(), key=view.store.full_name)
     rows = [(repo, view.store.full_name(repo), *_counts(view.store, repo)) for repo in repos]
-    return _page("home.html", view, rows=rows)
+    return _page("home.html", view, rows=rows, stops=stops)
+
+
+def loading(view: View) -> str:
+    return _page("loading.html", view)
 
 
 def repository(view: View, name: RepoName, *, closed: bool = False) -> str:

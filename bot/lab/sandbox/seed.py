@@ -14,11 +14,21 @@ from cryptography.hazmat.primitives.serialization import (
 from bot.errors import UserMistake
 from bot.github.grant import EVENTS, PERMISSIONS
 from bot.lab.sandbox.branches import NewBranch, with_branch
-from bot.lab.sandbox.ecosystem import Ecosystem, SeedRepository
-from bot.lab.sandbox.records import App, Installation, Issue, Links, Permissions, Repository, User
+from bot.lab.sandbox.ecosystem import Ecosystem, SeedItem, SeedRepository
+from bot.lab.sandbox.records import (
+    App,
+    Comment,
+    Installation,
+    Issue,
+    Label,
+    Links,
+    Permissions,
+    Repository,
+    User,
+)
 from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.story import Story
-from bot.vocabulary import InstallationId, Instant, IssueId, ItemKind, RepoId, UserId
+from bot.vocabulary import CommentId, InstallationId, Instant, IssueId, ItemKind, RepoId, UserId
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,22 +106,56 @@ def _with_repository(store: Store, one: SeedRepository, born: Instant) -> Store:
         roles = roles.set((repo.id, _known(store, login).id), role)
     store = replace(store, roles=roles)
     for item in one.items:
-        store, fresh = store.fresh()
-        kind = ItemKind.PULL_REQUEST if item.pull else ItemKind.ISSUE
-        at, author = IssueId(repo.id, item.number), _known(store, item.by).id
-        opened = item.opened or born
-        changed = item.closed or opened
-        if changed > born:
+        if max(_dates(item), default=born) > born:
             raise UserMistake(f"date {one.name}#{item.number} at least a day before the first act")
-        made = Issue(fresh, at, kind, item.title, item.body or None, author, opened, changed)
-        if item.closed:
-            made = replace(made, open=False, closed_at=item.closed, closed_by=author)
-            made = made if item.pull else replace(made, reason="completed")
-        if item.pull:
-            branch = NewBranch({}, item.head, item.base, author if item.fork else None)
-            store, made = with_branch(store, made, branch)
-        store = store.with_issue(made)
+        store = _with_item(store, IssueId(repo.id, item.number), item, item.opened or born)
     return store
+
+
+def _dates(item: SeedItem) -> list[Instant]:
+    return [at for at in (item.opened, item.closed, *(one.at for one in item.comments)) if at]
+
+
+def _with_item(store: Store, at: IssueId, item: SeedItem, opened: Instant) -> Store:
+    store, fresh = store.fresh()
+    kind = ItemKind.PULL_REQUEST if item.pull else ItemKind.ISSUE
+    author, changed = _known(store, item.by).id, max(_dates(item), default=opened)
+    store, labels = _with_labels(store, at.repo, item.labels)
+    made = Issue(
+        fresh, at, kind, item.title, item.body or None, author, opened, changed,
+        labels=labels, assignees=tuple(_known(store, login).id for login in item.assignees),
+    )  # fmt: skip
+    if item.closed:
+        made = replace(made, open=False, closed_at=item.closed, closed_by=author)
+        if not item.pull:
+            made = replace(made, reason="completed" if item.completed else "not_planned")
+    if item.pull:
+        branch = NewBranch({}, item.head, item.base, author if item.fork else None)
+        store, made = with_branch(store, made, branch)
+    if item.merged and made.branch is not None:
+        forwarded = replace(made.branch, merged=made.branch.head)
+        made = replace(made, merged_at=item.closed, branch=forwarded)
+    store = store.with_issue(made)
+    for one in item.comments:
+        store, fresh = store.fresh()
+        writer = _known(store, one.by).id
+        store = store.with_comment(Comment(CommentId(fresh), at, writer, one.body, one.at, one.at))
+    return store
+
+
+def _with_labels(
+    store: Store, repo: RepoId, names: tuple[str, ...]
+) -> tuple[Store, tuple[int, ...]]:
+    """The ids of these labels. Those that the repository lacks are made."""
+    ids: dict[int, None] = {}
+    for name in names:
+        label = store.label_named(repo, name)
+        if label is None:
+            store, fresh = store.fresh()
+            label = Label(fresh, repo, name)
+            store = replace(store, labels=store.labels.set(fresh, label))
+        ids[label.id] = None
+    return store, tuple(ids)
 
 
 def _with_installations(store: Store, eco: Ecosystem, born: Instant) -> Store:

@@ -33,6 +33,9 @@ Page = Callable[[World, Request, Instant, Args], Response]
 
 def respond(world: World, request: Request, now: Instant) -> Response:
     """A 404 is a page with a sentence. A mistake in a form shows the page again, with an error message."""
+    if world.tour.loading:
+        waiting = _html(pages.loading(_view(world, request, now)), 503)
+        return replace(waiting, headers={**waiting.headers, "refresh": "1", "retry-after": "1"})
     try:
         for method, pattern, page in _PAGES:
             found = re.fullmatch(pattern, request.path)
@@ -79,7 +82,15 @@ def _onward(url: str, form: Args) -> Response:
 
 
 def _home(world: World, request: Request, now: Instant, args: Args) -> Response:
-    return _html(pages.home(_view(world, request, now)))
+    return _html(pages.home(_view(world, request, now), world.tour.stops))
+
+
+def _stop(world: World, request: Request, now: Instant, args: Args) -> Response:
+    """An account may be called like the path of the stops, and keeps its repositories."""
+    for stop in world.tour.stops:
+        if stop.name == args["repo"]:
+            return Response(303, {"location": stop.address}, b"")
+    return _repository(world, request, now, args)
 
 
 def _activity(world: World, request: Request, now: Instant, args: Args) -> Response:
@@ -224,6 +235,7 @@ _PAGES: tuple[tuple[str, str, Page], ...] = (
     ("GET", "/activity", _activity),
     ("GET", "/replicas", _replicas),
     ("GET", r"/avatars/u/(?P<number>[0-9]{1,18})", _avatar),
+    ("GET", "/(?P<owner>try)/(?P<repo>[^/]+)", _stop),
     ("GET", _REPOSITORY, _repository),
     ("POST", _REPOSITORY, _open),
     ("GET", _ITEM, _issue),

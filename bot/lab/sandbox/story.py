@@ -129,7 +129,12 @@ VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "rename-account": (("login",), ()),
 }
 """Each verb of an act, with its required and optional fields."""
-AGENT_VERBS = {"session": (("notes",), ("strategy", "dies")), "take-over": ((), ())}
+AGENT_VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
+    "claim": ((), ("for",)),
+    "done": ((), ()),
+    "session": (("notes",), ("strategy", "dies")),
+    "take-over": ((), ()),
+}
 """The same for the acts of agents, which call ecos and not GitHub."""
 
 KINDS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {

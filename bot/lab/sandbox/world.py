@@ -25,6 +25,7 @@ from bot.lab.sandbox.refusal import Refusal, not_found
 from bot.lab.sandbox.routes import Route, route_of
 from bot.lab.sandbox.shapes.json import decode
 from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.tour import Tour
 from bot.lab.sandbox.wire import Answer, Answered, NoAnswer, Observer, Request, Response, Webhook
 from bot.vocabulary import Duration, Instant, RepoId
 
@@ -46,6 +47,7 @@ class World:
         self.faults = plan
         self.journal: list[Entry] = []
         self.replicas: tuple[tuple[str, str], ...] = ()
+        self.tour = Tour()
         self._limits = allowance or Limits()
         self._observer = observer
         self._outbound = Outbound(str(store.app.id), Duration(0))
