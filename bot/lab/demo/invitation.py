@@ -2,6 +2,7 @@
 
 import re
 import shlex
+import shutil
 import sys
 from itertools import chain
 from pathlib import Path
@@ -114,4 +115,4 @@ def _reader(folder: Path, command: str) -> str:
 def called() -> str:
     """The command that started this program, so that it can be used again."""
     name = sys.argv[0]
-    return name if Path(name).name == "ecos" else "ecos"
+    return name if Path(name).name == "ecos" and name != shutil.which("ecos") else "ecos"

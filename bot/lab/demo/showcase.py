@@ -1,7 +1,7 @@
 """The story ``showcase``: the pages that visitors are sent to, and how it is loaded for them."""
 
 import shlex
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.lab.audit.teamwork import issue_named
@@ -21,55 +21,56 @@ PLAN = Stop(
 )
 GATE = Stop(
     "gate",
-    "A pull request that cannot merge yet",
+    "A pull request that is held",
     "Merge FLUENCE#47, which it waits for, and its check passes.",
 )
 DRAFT = Stop(
     "draft",
-    "A draft that compares a plan with its issues",
-    "Approve it with the thumbs-up button, and it becomes part of the description.",
+    "A draft to approve",
+    "It compares a plan with its issues. A thumbs-up adds it to the description.",
 )
 DASHBOARD = Stop(
     "dashboard",
     "The dashboard",
-    "Five master issues with forecasts, and the agents at work. Sign in as gerivdb to see all pages.",
+    "Forecasts for five plans, and agents at work. Sign in as gerivdb for more.",
 )
-COMMANDS = ("status WAZAA#29", "ready", "brief")
+COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
 
 
 def invitation(stage: Theatre) -> str:
-    url, ecos = stage.box.url, shlex.quote(called())
-    lines = [f"Look at  {url}/try/{PLAN.name}", f"         {PLAN.title}. {PLAN.hint}", ""]
-    lines.append("Three things to try:")
-    addresses = (f"{url}/try/{GATE.name}", f"{url}/try/{DRAFT.name}", stage.run.dashboard)
-    for nth, (stop, address) in enumerate(zip((GATE, DRAFT, DASHBOARD), addresses, strict=True)):
-        lines += (f"  {nth + 1}. {stop.title}: {address}", f"     {stop.hint}")
-    typed = "; ".join(f"{ecos} {shlex.join(one.split())}" for one in COMMANDS)
-    return "\n".join((
-        *lines,
-        "",
-        f"In another terminal:  {typed}",
-        "",
-        "This GitHub is simulated, its issues are invented, and its date is 6 November 2025.",
-    ))  # fmt: skip
+    url, ecos = f"{stage.box.url}/try", shlex.quote(called())
+    return (
+        f"Look at  {url}/{PLAN.name}\n"
+        f"         {PLAN.title}, on a simulated GitHub.\n"
+        "         Its issues are invented, and its date is 6 November 2025.\n\n"
+        "Three things to try:\n"
+        f"  1. {GATE.title}: {url}/{GATE.name}\n     {GATE.hint}\n"
+        f"  2. {DRAFT.title}: {url}/{DRAFT.name}\n     {DRAFT.hint}\n"
+        f"  3. {DASHBOARD.title}: {stage.run.dashboard}\n     {DASHBOARD.hint}\n\n"
+        f"In another terminal:\n  {'; '.join(f'{ecos} {one}' for one in COMMANDS)}\n"
+    )
 
 
-async def load(stage: Theatre, acts: Iterable[StoryAct]) -> None:
-    """Let ecos import the repositories, play the acts, and open the pages."""
-    stage.world.tour = Tour(loading=True)
-    cast = Cast(stage)
+async def load(stage: Theatre, acts: Sequence[StoryAct]) -> None:
+    """Let ecos import the repositories, and play the acts.
+
+    The last one asks for the draft. Its crew takes seconds to start, so the other pages open before.
+    """
+    world, cast = stage.world, Cast(stage)
+    world.tour = Tour(loading=True)
     await stage.rest()
-    for act in acts:
+    for act in acts[:-1]:
         await cast.perform(act)
         await stage.rest()
-    store = stage.world.store
-    stops = (
-        replace(PLAN, address=_comment(store, "gerivdb/WAZAA#29")),
-        replace(GATE, address=page_of(store, issue_named(store, "gerivdb/KIVA#58")) + "#checks"),
-        replace(DRAFT, address=_comment(store, "gerivdb/Extension#1")),
-        replace(DASHBOARD, address=stage.run.dashboard or ""),
-    )
-    stage.world.tour = Tour(stops)
+    await cast.perform(acts[-1])
+    held = page_of(world.store, issue_named(world.store, "gerivdb/KIVA#58"))
+    plan = replace(PLAN, address=_comment(world.store, "gerivdb/WAZAA#29"))
+    gate = replace(GATE, address=f"{held}#checks")
+    dashboard = replace(DASHBOARD, address=stage.run.dashboard)
+    world.tour = Tour((plan, gate, DRAFT, dashboard))
+    await stage.rest()
+    draft = replace(DRAFT, address=_comment(world.store, "gerivdb/KIVA#48"))
+    world.tour = Tour((plan, gate, draft, dashboard))
     stage.clock.run()
 
 

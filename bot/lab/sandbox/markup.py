@@ -28,6 +28,7 @@ _LINKED = re.compile(
     r"#(?P<number>[0-9]{1,9})\b"
 )
 _NO_PROSE = re.compile(r"<!--.*?(?:-->|\Z)|<(code|pre)\b.*?(?:</\1>|\Z)", re.DOTALL | re.IGNORECASE)
+_DATE = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _TASK = re.compile(r"\[( |x|X)\] ")
 
 
@@ -68,6 +69,7 @@ def _reader() -> MarkdownIt:
         ["table", "strikethrough"]
     )
     made.core.ruler.push("references", _references)
+    made.core.ruler.before("references", "classes", _classes)
     made.add_render_rule("html_block", _raw)
     made.add_render_rule("html_inline", _raw)
     made.add_render_rule("fence", _fence)
@@ -98,6 +100,17 @@ def _sieve(text: str) -> str:
             kept.append(str(escape(found[0])))
         end = found.end()
     return "".join([*kept, str(escape(text[end:]))])
+
+
+def _classes(state: StateCore) -> None:
+    """For the style sheet: a task has no bullet, and a date in a table stays on one line."""
+    for nth, token in enumerate(state.tokens):
+        if token.type == "td_open" and _DATE.fullmatch(state.tokens[nth + 1].content):
+            token.attrSet("class", "date")
+        elif token.type == "list_item_open":
+            opening = state.tokens[nth + 1 : nth + 3]
+            if opening[0].type == "paragraph_open" and _TASK.match(opening[1].content):
+                token.attrSet("class", "task")
 
 
 def _references(state: StateCore) -> None:

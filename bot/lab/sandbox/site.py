@@ -34,8 +34,7 @@ Page = Callable[[World, Request, Instant, Args], Response]
 def respond(world: World, request: Request, now: Instant) -> Response:
     """A 404 is a page with a sentence. A mistake in a form shows the page again, with an error message."""
     if world.tour.loading:
-        waiting = _html(pages.loading(_view(world, request, now)), 503)
-        return replace(waiting, headers={**waiting.headers, "refresh": "1", "retry-after": "1"})
+        return _loading(world, request, now)
     try:
         for method, pattern, page in _PAGES:
             found = re.fullmatch(pattern, request.path)
@@ -48,6 +47,12 @@ def respond(world: World, request: Request, now: Instant) -> Response:
 
 def _html(text: str, status: int = 200) -> Response:
     return Response(status, {"content-type": "text/html; charset=utf-8"}, text.encode())
+
+
+def _loading(world: World, request: Request, now: Instant) -> Response:
+    """The browser asks again each second, also without JavaScript."""
+    page = _html(pages.loading(_view(world, request, now)), 503)
+    return replace(page, headers={**page.headers, "refresh": "1"})
 
 
 def _view(world: World, request: Request, now: Instant, form: Args | None = None) -> pages.View:
@@ -89,6 +94,8 @@ def _stop(world: World, request: Request, now: Instant, args: Args) -> Response:
     """An account may be called like the path of the stops, and keeps its repositories."""
     for stop in world.tour.stops:
         if stop.name == args["repo"]:
+            if stop.address is None:
+                return _loading(world, request, now)
             return Response(303, {"location": stop.address}, b"")
     return _repository(world, request, now, args)
 

@@ -5,12 +5,12 @@ from bot.frozen import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Stop:
-    """``/try/NAME`` leads to ``address``. So it can be printed before the comment that it shows exists."""
+    """``/try/NAME`` leads to ``address``, or waits while that is None. So it can be printed before its page exists."""
 
     name: str
     title: str
     hint: str
-    address: str = ""
+    address: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

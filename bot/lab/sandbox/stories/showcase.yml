@@ -62,7 +62,7 @@ ecosystem:
             - [ ] #38 One task through all master issues
             - [ ] Resolve conflicts in under 2 s on average
 
-            ## Other master issues
+            ## Related master issues
 
             - Coordinates: ECOYSTEM#236
             - Uses: FLUENCE#20
@@ -225,26 +225,45 @@ ecosystem:
 
             We are done when p99 latency stays under 100 ms at 2,000 messages a second, and an agent can be upgraded while the others run.
 
-            To add work, write `Part of FLUENCE#20` in its description.
+            ## Tasks
+
+            - [ ] KIVA#55 Send large task results compressed
+            - [x] #21 Time out requests after 5 s, and retry three times
+            - [x] #23 Keep connections between agents open
+            - [x] #26 Authenticate agents with mutual TLS
+            - [x] #29 Detect dead peers with heartbeats
+            - [x] #33 Spread notifications by gossip
+            - [x] #37 Carry a trace id through every hop
+            - [ ] #42 Compress frames above 4 kB
+            - [ ] #44 Slow down senders when a receiver falls behind
+            - [ ] #45 Rotate certificates without dropping connections
+            - [x] Protocols#1 Specify the message envelope
+            - [x] Protocols#3 Generate Python and Go types from the schemas
+            - [x] Protocols#5 Fail CI on a breaking change to a schema
+            - [x] Protocols#8 Reserve a flag for compressed frames
+            - [x] Bus#1 Publish ecosystem events on Redis Streams
+            - [x] Bus#2 Keep queued messages across a Redis restart
+            - [x] Bus#4 Move messages that keep failing to a dead-letter queue
+            - [ ] Bus#6 Add a command that replays dead letters
           by: marie
           opened: 2025-06-30T07:30:00Z
         - number: 21
           title: Time out requests after 5 s, and retry three times
-          body: "Add jitter to the pauses. Retry only what is marked as safe to repeat.\n\nPart of #20."
+          body: "Add jitter to the pauses. Retry only what is marked as safe to repeat."
           by: marie
           opened: 2025-06-30T12:04:00Z
           closed: 2025-07-09T17:59:00Z
           labels: [networking]
         - number: 23
           title: Keep connections between agents open
-          body: "The handshake is two thirds of the time of a small request. Keep one connection for each peer.\n\nPart of #20."
+          body: "The handshake is two thirds of the time of a small request. Keep one connection for each peer."
           by: marie
           opened: 2025-06-30T11:04:00Z
           closed: 2025-07-23T15:05:00Z
           labels: [networking]
         - number: 26
           title: Authenticate agents with mutual TLS
-          body: "Each agent gets a certificate from our own CA. Its name in the certificate is its identity.\n\nPart of #20."
+          body: "Each agent gets a certificate from our own CA. Its name in the certificate is its identity."
           by: marie
           opened: 2025-06-30T11:59:00Z
           closed: 2025-08-07T17:21:00Z
@@ -258,21 +277,21 @@ ecosystem:
           merged: 2025-08-07T17:21:00Z
         - number: 29
           title: Detect dead peers with heartbeats
-          body: "One a second. A peer is suspect after three missed ones, and dead after ten.\n\nPart of #20."
+          body: "One a second. A peer is suspect after three missed ones, and dead after ten."
           by: marie
           opened: 2025-07-01T11:31:00Z
           closed: 2025-08-26T18:34:00Z
           labels: [networking]
         - number: 33
           title: Spread notifications by gossip
-          body: "Tell three random peers in each round. Notifications may arrive twice, so give each an id.\n\nPart of #20."
+          body: "Tell three random peers in each round. Notifications may arrive twice, so give each an id."
           by: marie
           opened: 2025-07-01T09:31:00Z
           closed: 2025-09-16T15:09:00Z
           labels: [networking]
         - number: 37
           title: Carry a trace id through every hop
-          body: "Use the W3C `traceparent` header, also in messages on the bus.\n\nPart of #20."
+          body: "Use the W3C `traceparent` header, also in messages on the bus."
           by: marie
           opened: 2025-07-01T09:13:00Z
           closed: 2025-10-08T18:27:00Z
@@ -286,13 +305,13 @@ ecosystem:
           merged: 2025-10-08T18:27:00Z
         - number: 42
           title: Compress frames above 4 kB
-          body: "Use gzip, and only if both sides announced it in the handshake.\n\nPart of #20."
+          body: "Use gzip, and only if both sides announced it in the handshake."
           by: marie
           opened: 2025-07-02T12:57:00Z
           labels: [networking]
         - number: 44
           title: Slow down senders when a receiver falls behind
-          body: "A slow receiver makes the sender buffer without limit: 1.9 GB in yesterday's run. Let the receiver grant credits.\n\nPart of #20."
+          body: "A slow receiver makes the sender buffer without limit: 1.9 GB in yesterday's run. Let the receiver grant credits."
           by: marie
           opened: 2025-07-02T10:59:00Z
           labels: [networking, P1]
@@ -301,7 +320,7 @@ ecosystem:
             - {at: 2025-10-30T12:02:00Z, by: marie, body: "Credits for each stream then, not for each connection. Otherwise one slow consumer stops the heartbeats too."}
         - number: 45
           title: Rotate certificates without dropping connections
-          body: "The first certificates expire in February. Accept the old and the new one for a day.\n\nPart of #20."
+          body: "The first certificates expire in February. Accept the old and the new one for a day."
           by: marie
           opened: 2025-07-02T11:18:00Z
           labels: [networking]
@@ -330,18 +349,37 @@ ecosystem:
             Every repository has its own copy of the workflows, and a release takes an afternoon of manual steps.
 
             We are done when a new repository gets tests, secret scanning and signed releases from a template, and one command releases everything in the right order.
+
+            ## Tasks
+
+            - [x] #163 Share one test workflow between all repositories
+            - [x] #165 Cache dependencies by the hash of the lock file
+            - [x] #167 Pin third-party actions to a commit
+            - [x] #169 Scan each push for secrets
+            - [x] #171 Write release notes from merged pull requests
+            - [x] #174 Run the tests of dependents before a release
+            - [ ] #176 Quarantine flaky tests
+            - [ ] #178 Release several repositories in dependency order
+            - [ ] #179 Sign release artifacts
+            - [x] Runners#1 Start a fresh container for each job
+            - [x] Runners#2 Add a Windows runner
+            - [x] Runners#4 Prune old images before the disk is full
+            - [ ] Runners#6 Shut down idle runners at night
+            - [x] Templates#1 Make a template for Python services
+            - [x] Templates#2 Make a template for Go services
+            - [x] Templates#4 Open a pull request when a template changes
           by: paul
           opened: 2025-07-07T07:30:00Z
         - number: 163
           title: Share one test workflow between all repositories
-          body: "We have 22 copies in 9 variants. Make it a reusable workflow with the language as its input.\n\nPart of #162."
+          body: "We have 22 copies in 9 variants. Make it a reusable workflow with the language as its input."
           by: paul
           opened: 2025-07-07T10:28:00Z
           closed: 2025-07-14T16:29:00Z
           labels: [ci]
         - number: 165
           title: Cache dependencies by the hash of the lock file
-          body: "Installing takes 3 of the 5 minutes of a typical run.\n\nPart of #162."
+          body: "Installing takes 3 of the 5 minutes of a typical run."
           by: paul
           opened: 2025-07-07T08:36:00Z
           closed: 2025-07-28T18:34:00Z
@@ -355,28 +393,28 @@ ecosystem:
           merged: 2025-07-28T18:34:00Z
         - number: 167
           title: Pin third-party actions to a commit
-          body: "A tag can be moved. Keep the version in a comment, so that updates still find it.\n\nPart of #162."
+          body: "A tag can be moved. Keep the version in a comment, so that updates still find it."
           by: paul
           opened: 2025-07-07T09:13:00Z
           closed: 2025-08-11T15:49:00Z
           labels: [ci]
         - number: 169
           title: Scan each push for secrets
-          body: "Agents paste logs into commits. Fail the run, and name the file but not the secret.\n\nPart of #162."
+          body: "Agents paste logs into commits. Fail the run, and name the file but not the secret."
           by: paul
           opened: 2025-07-08T10:36:00Z
           closed: 2025-08-27T17:46:00Z
           labels: [ci]
         - number: 171
           title: Write release notes from merged pull requests
-          body: "Group them by label, and put breaking changes first.\n\nPart of #162."
+          body: "Group them by label, and put breaking changes first."
           by: paul
           opened: 2025-07-08T12:43:00Z
           closed: 2025-09-17T15:15:00Z
           labels: [ci]
         - number: 174
           title: Run the tests of dependents before a release
-          body: "A change in the schemas broke two agents, and we only saw it after the release.\n\nPart of #162."
+          body: "A change in the schemas broke two agents, and we only saw it after the release."
           by: paul
           opened: 2025-07-08T08:59:00Z
           closed: 2025-10-10T15:33:00Z
@@ -390,19 +428,19 @@ ecosystem:
           merged: 2025-10-10T15:33:00Z
         - number: 176
           title: Quarantine flaky tests
-          body: "A test that fails and then passes on the same commit gets an issue, and stops blocking merges for a week.\n\nPart of #162."
+          body: "A test that fails and then passes on the same commit gets an issue, and stops blocking merges for a week."
           by: paul
           opened: 2025-07-09T08:10:00Z
           labels: [ci, testing]
         - number: 178
           title: Release several repositories in dependency order
-          body: "Tag, wait for the package, update the next lock file, and go on. Stop at the first failure.\n\nPart of #162."
+          body: "Tag, wait for the package, update the next lock file, and go on. Stop at the first failure."
           by: paul
           opened: 2025-07-09T12:30:00Z
           labels: [ci]
         - number: 179
           title: Sign release artifacts
-          body: "Use keyless signing from the workflow, and verify the signature in the installer.\n\nPart of #162. Depends on #178."
+          body: "Use keyless signing from the workflow, and verify the signature in the installer.\n\nDepends on #178."
           by: paul
           opened: 2025-07-09T08:56:00Z
           labels: [ci]
@@ -561,6 +599,18 @@ ecosystem:
           opened: 2025-09-04T09:48:00Z
           pull: true
           merged: 2025-09-10T17:51:00Z
+        - number: 48
+          title: Run on Windows without WSL
+          body: "The laptop runs Windows, and WSL doubles the memory that each task needs.\n\n## Plan\n\n- [x] Shorten worktree paths\n- [ ] Stop child processes with a job object\n- [ ] Test with PowerShell 5"
+          by: gerivdb
+          opened: 2025-09-15T12:05:00Z
+        - number: 49
+          title: Stop child processes with a job object on Windows
+          body: "There are no process groups, so a test runner survives its task and keeps the worktree locked.\n\nPart of #48."
+          by: marie
+          opened: 2025-09-16T11:35:00Z
+          closed: 2025-10-21T14:00:00Z
+          labels: [python]
         - number: 50
           title: Give failed checks back to the agent
           body: "Pass on the name of the job and the end of its log. After three tries, ask a person."
@@ -568,6 +618,19 @@ ecosystem:
           opened: 2025-06-24T09:17:00Z
           closed: 2025-10-07T18:47:00Z
           labels: [python]
+        - number: 51
+          title: Shorten worktree paths to 260 characters
+          body: "`git worktree add` fails with \"Filename too long\" when the task has a long title. Windows 11, git 2.47.\n\nPart of #48."
+          by: paul
+          opened: 2025-10-11T11:29:00Z
+          labels: [bug]
+        - number: 52
+          title: Put each task into a job object
+          body: "Closes #49.\n\nClosing the handle ends all its processes, also when KIVA itself crashes."
+          by: marie
+          opened: 2025-10-16T08:09:00Z
+          pull: true
+          merged: 2025-10-21T14:00:00Z
         - number: 53
           title: Ask before a task deletes files or force-pushes
           body: "Pause the task, show the exact command, and go on only after a yes. No answer within an hour means no."
@@ -576,15 +639,16 @@ ecosystem:
           labels: [python]
         - number: 55
           title: Send large task results compressed
-          body: "A diff with its test log can reach 6 MB, and holds up the heartbeats behind it.\n\nPart of FLUENCE#20."
+          body: "A diff with its test log can reach 6 MB, and holds up the heartbeats behind it."
           by: marie
           opened: 2025-07-01T11:05:00Z
           labels: [networking]
         - number: 56
-          title: Worktree paths are too long on Windows
-          body: "`git worktree add` fails with \"Filename too long\" when the task has a long title. Windows 11, git 2.47."
-          by: sam
+          title: Patches fail on files with CRLF
+          body: "The agent writes LF, and `git apply` rejects every hunk. Keep the line endings that the file has.\n\nPart of #48."
+          by: paul
           opened: 2025-10-24T09:13:00Z
+          closed: 2025-10-28T14:46:00Z
           labels: [bug]
 
     gerivdb/Consensus:
@@ -605,6 +669,13 @@ ecosystem:
           opened: 2025-06-16T12:23:00Z
           closed: 2025-07-22T15:05:00Z
           labels: [go]
+        - number: 3
+          title: Append entries in batches
+          body: "Closes #2.\n\nTested with 10,000 random partitions: no committed entry was lost."
+          by: marie
+          opened: 2025-07-14T11:01:00Z
+          pull: true
+          merged: 2025-07-22T15:05:00Z
         - number: 4
           title: Compact the log with snapshots
           body: "After a week the log has 400,000 entries, and a restart takes 50 s. Write a snapshot every 10,000 entries."
@@ -660,6 +731,13 @@ ecosystem:
           opened: 2025-06-16T12:42:00Z
           closed: 2025-08-06T18:42:00Z
           labels: [python, storage]
+        - number: 3
+          title: Keep notes in a grow-only set
+          body: "Closes #2.\n\nNotes are ordered by their hybrid clock, then by the name of the agent."
+          by: gerivdb
+          opened: 2025-07-30T09:08:00Z
+          pull: true
+          merged: 2025-08-06T18:42:00Z
         - number: 4
           title: Restore a session as of a given time
           body: "When a crew goes wrong, I want to see what it knew just before. Take a timestamp in UTC."
@@ -681,6 +759,13 @@ ecosystem:
           opened: 2025-06-18T11:16:00Z
           closed: 2025-09-24T17:59:00Z
           labels: [storage]
+        - number: 7
+          title: Send missing events to peers by gossip
+          body: "Closes #6.\n\nPeers compare version vectors, and exchange only what the other lacks."
+          by: marie
+          opened: 2025-09-17T12:37:00Z
+          pull: true
+          merged: 2025-09-24T17:59:00Z
         - number: 9
           title: Sync sessions across repositories within 500 ms
           body: "We poll every 2 s today. Push each change over the bus, and keep polling only as a fallback."
@@ -735,6 +820,13 @@ ecosystem:
           opened: 2025-06-18T08:30:00Z
           closed: 2025-10-22T17:16:00Z
           labels: [python]
+        - number: 7
+          title: Add the performance report
+          body: "Closes #6.\n\nIt reads the task log, so it also works for past weeks."
+          by: paul
+          opened: 2025-10-16T09:25:00Z
+          pull: true
+          merged: 2025-10-22T17:16:00Z
         - number: 8
           title: Re-form a team when a member stops answering
           body: "After three missed heartbeats, give its tasks to the others. Keep the assignments that still fit."
@@ -790,6 +882,13 @@ ecosystem:
           opened: 2025-06-23T08:56:00Z
           closed: 2025-07-24T14:00:00Z
           labels: [python]
+        - number: 2
+          title: Accept the chat completions format for all providers
+          body: "Closes #1.\n\nTool calls are translated in both directions. Images are not supported yet."
+          by: gerivdb
+          opened: 2025-07-18T11:37:00Z
+          pull: true
+          merged: 2025-07-24T14:00:00Z
         - number: 3
           title: Fall back to a second provider on 429 and 5xx
           body: "Obey Retry-After if it is under 5 s. Otherwise switch, and record which model answered."
@@ -868,6 +967,13 @@ ecosystem:
           opened: 2025-07-07T09:08:00Z
           closed: 2025-07-25T16:07:00Z
           labels: [python]
+        - number: 3
+          title: The update skill reopens pull requests that were rejected
+          body: "I closed the one for the new major version of pydantic three times. Remember the rejected version."
+          by: paul
+          opened: 2025-08-11T10:31:00Z
+          closed: 2025-08-15T14:06:00Z
+          labels: [bug]
         - number: 4
           title: Add an example for the code review skill
           body: "It is the only skill without one. A small diff with one real bug would do."
@@ -881,28 +987,28 @@ ecosystem:
       issues:
         - number: 1
           title: Specify the message envelope
-          body: "Id, sender, type, version and deadline. Receivers must ignore fields that they do not know.\n\nPart of FLUENCE#20."
+          body: "Id, sender, type, version and deadline. Receivers must ignore fields that they do not know."
           by: marie
           opened: 2025-06-30T10:54:00Z
           closed: 2025-07-16T17:16:00Z
           labels: [docs]
         - number: 3
           title: Generate Python and Go types from the schemas
-          body: "The types were written twice, and already disagree about `deadline`.\n\nPart of FLUENCE#20."
+          body: "The types were written twice, and already disagree about `deadline`."
           by: marie
           opened: 2025-06-30T08:00:00Z
           closed: 2025-08-14T18:54:00Z
           labels: [python]
         - number: 5
           title: Fail CI on a breaking change to a schema
-          body: "Compare with the last release. A removed field or a new required one needs a new major version.\n\nPart of FLUENCE#20."
+          body: "Compare with the last release. A removed field or a new required one needs a new major version."
           by: marie
           opened: 2025-07-01T10:53:00Z
           closed: 2025-09-30T15:26:00Z
           labels: [testing]
         - number: 8
           title: Reserve a flag for compressed frames
-          body: "Bit 0 of the flags byte. The length in the header is that of the compressed payload.\n\nPart of FLUENCE#20."
+          body: "Bit 0 of the flags byte. The length in the header is that of the compressed payload."
           by: marie
           opened: 2025-07-02T12:32:00Z
           closed: 2025-10-28T16:49:00Z
@@ -921,14 +1027,14 @@ ecosystem:
       issues:
         - number: 1
           title: Publish ecosystem events on Redis Streams
-          body: "One stream, and a consumer group for each agent. Trim it to seven days.\n\nPart of FLUENCE#20."
+          body: "One stream, and a consumer group for each agent. Trim it to seven days."
           by: gerivdb
           opened: 2025-06-30T12:31:00Z
           closed: 2025-07-30T16:32:00Z
           labels: [storage]
         - number: 2
           title: Keep queued messages across a Redis restart
-          body: "Turn on the append-only file, with a sync each second. Test it with `kill -9`.\n\nPart of FLUENCE#20."
+          body: "Turn on the append-only file, with a sync each second. Test it with `kill -9`."
           by: gerivdb
           opened: 2025-07-01T11:04:00Z
           closed: 2025-09-03T17:13:00Z
@@ -942,14 +1048,21 @@ ecosystem:
           completed: false
         - number: 4
           title: Move messages that keep failing to a dead-letter queue
-          body: "One malformed event held up its consumer for a weekend. Give up after five deliveries.\n\nPart of FLUENCE#20."
+          body: "One malformed event held up its consumer for a weekend. Give up after five deliveries."
           by: gerivdb
           opened: 2025-07-01T08:42:00Z
           closed: 2025-10-16T14:49:00Z
           labels: [python]
+        - number: 5
+          title: Count deliveries, and give up after five
+          body: "Closes #4.\n\nThe dead letter keeps the last error and the name of the consumer."
+          by: gerivdb
+          opened: 2025-10-13T12:24:00Z
+          pull: true
+          merged: 2025-10-16T14:49:00Z
         - number: 6
           title: Add a command that replays dead letters
-          body: "Select them by type or by time, and show what would be sent before sending it.\n\nPart of FLUENCE#20."
+          body: "Select them by type or by time, and show what would be sent before sending it."
           by: gerivdb
           opened: 2025-07-02T09:48:00Z
           labels: [python]
@@ -960,14 +1073,14 @@ ecosystem:
       issues:
         - number: 1
           title: Start a fresh container for each job
-          body: "Jobs see each other's files on the self-hosted runner.\n\nPart of DevTools#162."
+          body: "Jobs see each other's files on the self-hosted runner."
           by: paul
           opened: 2025-07-07T09:19:00Z
           closed: 2025-07-21T16:36:00Z
           labels: [ci]
         - number: 2
           title: Add a Windows runner
-          body: "The agents run on a Windows laptop, but are tested only on Linux.\n\nPart of DevTools#162."
+          body: "The agents run on a Windows laptop, but are tested only on Linux."
           by: paul
           opened: 2025-07-08T11:11:00Z
           closed: 2025-09-02T16:32:00Z
@@ -981,14 +1094,14 @@ ecosystem:
           merged: 2025-09-02T16:32:00Z
         - number: 4
           title: Prune old images before the disk is full
-          body: "Remove what was not used for a week, whenever less than 20 GB is free.\n\nPart of DevTools#162."
+          body: "Remove what was not used for a week, whenever less than 20 GB is free."
           by: paul
           opened: 2025-07-08T10:37:00Z
           closed: 2025-10-01T14:39:00Z
           labels: [ci]
         - number: 6
           title: Shut down idle runners at night
-          body: "Keep one for the nightly tests. Wake the others when a job has waited for a minute.\n\nPart of DevTools#162."
+          body: "Keep one for the nightly tests. Wake the others when a job has waited for a minute."
           by: paul
           opened: 2025-07-09T08:02:00Z
           labels: [ci]
@@ -999,21 +1112,21 @@ ecosystem:
       issues:
         - number: 1
           title: Make a template for Python services
-          body: "With the shared workflow, a health endpoint and a lock file.\n\nPart of DevTools#162."
+          body: "With the shared workflow, a health endpoint and a lock file."
           by: paul
           opened: 2025-07-07T09:13:00Z
           closed: 2025-08-04T18:30:00Z
           labels: [ci]
         - number: 2
           title: Make a template for Go services
-          body: "The same layout as for Python, with `go vet` and the race detector in CI.\n\nPart of DevTools#162."
+          body: "The same layout as for Python, with `go vet` and the race detector in CI."
           by: paul
           opened: 2025-07-08T08:00:00Z
           closed: 2025-09-23T16:14:00Z
           labels: [ci, go]
         - number: 4
           title: Open a pull request when a template changes
-          body: "Repositories drift from their template within weeks. Leave out files that they changed on purpose.\n\nPart of DevTools#162."
+          body: "Repositories drift from their template within weeks. Leave out files that they changed on purpose."
           by: paul
           opened: 2025-07-09T09:47:00Z
           closed: 2025-10-27T14:57:00Z
@@ -1216,7 +1329,8 @@ acts:
       Results above 4 kB now go out as gzip frames, so heartbeats no longer wait behind a large diff.
 
       Closes #55
-      Depends-On: FLUENCE#47, Protocols#9
+      Depends-On: FLUENCE#47
+      Depends-On: Protocols#9
 
   # Thursday: today.
   - {at: 2025-11-06T08:20:00Z, by: fluence, claim: "FLUENCE#44", for: 7d}
@@ -1228,17 +1342,18 @@ acts:
       - doing: Grant credits for each stream
   - {at: 2025-11-06T09:05:00Z, by: kiva, claim: "ECOYSTEM#249", for: 7d}
   - {at: 2025-11-06T09:20:00Z, by: devtools, claim: "DevTools#176", for: 7d}
-  - {at: 2025-11-06T09:40:00Z, by: gerivdb, comment: "Extension#1", body: /ecos docs --link-theory}
+  - {at: 2025-11-06T09:40:00Z, by: gerivdb, comment: "KIVA#48", body: /ecos docs --link-theory}
 
 expect:
   - {kind: link, from: "WAZAA#29", to: "ECOYSTEM#236", relation: coordinates}
   - {kind: link, from: "WAZAA#29", to: "FLUENCE#20", relation: uses}
   - {kind: link, from: "WAZAA#29", to: "DevTools#162", relation: integrates}
   - {kind: link, from: "WAZAA#29", to: "Extension#1", relation: feeds}
+  - {kind: no-link, from: "FLUENCE#20", to: "WAZAA#29", because: the plan only uses it}
   - {kind: pinned, on: "WAZAA#29"}
   - {kind: state, of: "Sessions#11", is: closed}
   - {kind: check, on: "KIVA#58", is: failure, contains: "FLUENCE#47"}
   - {kind: no-mergeable, on: "KIVA#58"}
   - {kind: mergeable, on: "FLUENCE#47"}
-  - {kind: text, on: "Extension#1", contains: /ecos approve}
-  - {kind: no-section, on: "Extension#1", because: nobody has approved the draft}
+  - {kind: text, on: "KIVA#48", contains: /ecos approve}
+  - {kind: no-section, on: "KIVA#48", because: nobody has approved the draft}
