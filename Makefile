@@ -83,7 +83,7 @@ $(CREW)/.locked: requirements/crew.txt | $(UV)
 	@$(BIN)/python -m venv --clear --without-pip $(CREW)
 	$(INSTALL)
 
-demo: setup ## play a story on a simulated GitHub, and show where to look
+demo: setup ## try ecos on a simulated GitHub
 	@$(BIN)/ecos demo
 
 test: setup ## everything that must hold: lint, format, types, layers, tests
@@ -131,7 +131,7 @@ test-faults: setup ## groups of processes under kills, freezes, bad disks and cu
 test-sessions: setup clients ## Yjs clients edit a session while replicas are cut off and killed (needs npm); SEED=2 for other faults
 	ECOS_LONG=1 $(PYTEST) tests/sessions/test_under_faults.py
 
-test-browser: setup $(CLIENTS)/browser/.installed ## the dashboard in Chromium (needs npm); PICTURES=docs writes README's pictures
+test-browser: setup $(CLIENTS)/browser/.installed ## the demo and its dashboard in Chromium (needs npm); PICTURES=docs writes the pictures
 	ECOS_LONG=1 CHROMIUM="$${CHROMIUM:-chromium}" $(BIN)/pytest -q tests/dashboard/test_browser.py
 
 $(CLIENTS)/browser/.installed: Makefile

@@ -1,10 +1,10 @@
-// Signs in, follows links to a page of each kind, and checks it. PICTURES: a folder for README's pictures; SHOTS: for all.
+// Signs in, follows links to a page of each kind, and checks it. SHOTS: a folder for pictures of all.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 
 const { chromium } = createRequire(import.meta.url)("playwright-core");
 const [executablePath, baseURL, operator, issue, ...paths] = process.argv.slice(2);
-const { PICTURES, SHOTS } = process.env;
+const { SHOTS } = process.env;
 const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
 const faults = [];
 
@@ -42,8 +42,10 @@ async function onIssue(fields) {
 async function checkLive(page) {
   await page.goto("/agents");
   await page.getByRole("status").getByText("Live").waitFor();
+  const sessions = page.locator('main a[href^="/sessions/"]');
+  const before = await sessions.count();
   await onIssue({ do: "comment", body: "/ecos session --create-distributed" });
-  await page.locator('main a[href^="/sessions/"]').first().waitFor();
+  await sessions.nth(before).waitFor();
 }
 
 async function checkInputStays(page, address) {
@@ -66,7 +68,7 @@ async function checkInputStays(page, address) {
 async function checkSignalStays(page, address) {
   await page.goto(address);
   const signals = page.locator(".signals > li");
-  if ((await signals.count()) < 2) return assert(!PICTURES, "the whole story has several signals");
+  assert((await signals.count()) > 1, "the master issue has several signals");
   const text = await signals.nth(1).locator("summary").textContent();
   await signals.nth(1).locator("summary").press("Enter");
   await onIssue({ do: "comment", body: await signals.first().locator("code").textContent() });
@@ -120,12 +122,6 @@ async function checkLayout(page, name) {
   }
 }
 
-async function picture(page, address, colorScheme, name) {
-  await page.emulateMedia({ colorScheme });
-  await page.goto(address);
-  await page.screenshot({ path: `${PICTURES}/${name}.png`, caret: "initial" });
-}
-
 try {
   const [live, plain] = [await signedIn(), await signedIn({ javaScriptEnabled: false })];
   await checkLive(live);
@@ -138,14 +134,6 @@ try {
     if (address.endsWith(".svg")) continue;
     await checkLayout(live, nth);
     await checkKeyboard(plain);
-  }
-  if (PICTURES) {
-    await live.setViewportSize({ width: 1100, height: 760 });
-    await live.goto("/");
-    const card = await live.locator("section.card", { hasText: "with a chance of" }).first().boundingBox();
-    await live.setViewportSize({ width: 1100, height: Math.max(760, Math.ceil(card.y + card.height) + 8) });
-    await picture(live, "/", "light", "dashboard");
-    await picture(live, master, "dark", "dashboard-master");
   }
   await checkSignalStays(live, master);
   await checkInputStays(live, master);

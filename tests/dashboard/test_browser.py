@@ -1,4 +1,4 @@
-"""The demo's dashboard in Chromium. The checks are in browser.mjs."""
+"""The demo in Chromium. The checks are in showcase.mjs and browser.mjs."""
 
 import os
 import shutil
@@ -8,27 +8,38 @@ from pathlib import Path
 import pytest
 
 from bot.dashboard.registry import all_pages
-from tests.end_to_end.test_demo import staying
+from tests.end_to_end.test_showcase import showing
 
 HERE = Path(__file__).parent
 MODULES = HERE.parents[1] / ".clients/browser/node_modules"
 
+pytestmark = pytest.mark.long
 
-@pytest.mark.long
-def test_every_page_in_a_browser() -> None:
-    chromium = shutil.which(os.environ.get("CHROMIUM", "chromium"))
-    if "CHROMIUM" not in os.environ and not (chromium and MODULES.exists()):
+
+@pytest.fixture
+def chromium() -> str:
+    found = shutil.which(os.environ.get("CHROMIUM", "chromium"))
+    if "CHROMIUM" not in os.environ and not (found and MODULES.exists()):
         pytest.skip("needs chromium, and `make clients`")
-    assert chromium, "install chromium, or name its program in CHROMIUM"
-    story = () if "PICTURES" in os.environ else ("--story", "first")
-    with staying("--port", "0", *story) as demo:
-        assert demo.stderr is not None
-        words = next(line for line in demo.stderr if line.startswith("Dashboard")).split()
-        url, operator = words[1], words[words.index("as") + 1]
-        issue = next(line for line in demo.stderr if line.startswith("Look at")).split()[2]
+    assert found, "install chromium, or name its program in CHROMIUM"
+    return found
+
+
+def browse(script: str, *arguments: str) -> int:
+    command = ["node", str(HERE / script), *arguments]
+    environment = {**os.environ, "NODE_PATH": str(MODULES)}
+    return subprocess.run(command, env=environment, check=False).returncode
+
+
+def test_each_address_of_the_demo_opens_on_what_it_shows(chromium: str) -> None:
+    with showing() as shown:
+        assert browse("showcase.mjs", chromium, *shown.addresses) == 0
+
+
+def test_every_page_in_a_browser(chromium: str) -> None:
+    with showing() as shown:
+        plan, *_, dashboard = shown.addresses
+        shown.wait()
+        issue = str(shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None))
         paths = [page.path for page in all_pages()]
-        script = ["node", str(HERE / "browser.mjs"), chromium, url, operator, issue, *paths]
-        ended = subprocess.run(script, env={**os.environ, "NODE_PATH": str(MODULES)}, check=False)
-        demo.terminate()
-        demo.communicate()
-    assert ended.returncode == 0
+        assert browse("browser.mjs", chromium, dashboard, "gerivdb", issue, *paths) == 0

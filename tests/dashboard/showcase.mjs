@@ -1,0 +1,57 @@
+// Opens the addresses that `ecos demo` prints, and checks what is on the first screen.
+// PICTURES: a folder for the pictures of README and the manual; SHOTS: for each screen.
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+
+const { chromium } = createRequire(import.meta.url)("playwright-core");
+const [executablePath, plan, gate, draft, dashboard] = process.argv.slice(2);
+const { PICTURES, SHOTS } = process.env;
+const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
+const page = await browser.newPage();
+page.setDefaultTimeout(300_000);
+
+// What must be visible without scrolling: on a phone, and also on a laptop.
+const SCREENS = {
+  plan: [plan, "Progress of", "Without an issue"],
+  gate: [gate, "Waits for FLUENCE#47", "Merging is blocked"],
+  draft: [draft, "Plan and work disagree", "discards it"],
+  dashboard: [dashboard, "Needs a person", "with a chance of"],
+};
+
+async function checkScreen(name, width, [address, ...texts]) {
+  await page.setViewportSize({ width, height: 800 });
+  await page.goto("about:blank");
+  await page.goto(address);
+  for (const text of width < 800 ? texts.slice(0, 1) : texts) {
+    const seen = await page.getByText(text).first().evaluate((one) => { // waits while the demo loads
+      const box = one.getClientRects()[0];
+      return one.contains(document.elementFromPoint(box.left + 2, box.top + box.height / 2));
+    });
+    assert(seen, `${name} at ${width} px does not open on "${text}"`);
+  }
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} is too wide`);
+  if (SHOTS) await page.screenshot({ path: `${SHOTS}/${name}-${width}.png` });
+}
+
+async function picture(name, address, { part, colorScheme = "light", width = 1100, height = 800 }) {
+  await page.emulateMedia({ colorScheme });
+  await page.setViewportSize({ width, height });
+  await page.goto(address, { waitUntil: "load" });
+  await (part ? page.locator(part) : page).screenshot({ path: `${PICTURES}/${name}.png` });
+}
+
+try {
+  await page.goto(draft);
+  await page.getByText("Plan and work disagree").first().waitFor(); // the last page to be ready
+  for (const width of [1280, 375]) {
+    for (const [name, screen] of Object.entries(SCREENS)) await checkScreen(name, width, screen);
+  }
+  if (PICTURES) {
+    await picture("issue", plan, { part: ".card.pinned article", height: 1200 });
+    await picture("check", gate, { part: "section.checks" });
+    await picture("dashboard", dashboard, {});
+    await picture("dashboard-master", `${dashboard}/masters/gerivdb/WAZAA/29`, { colorScheme: "dark" });
+  }
+} finally {
+  await browser.close();
+}
