@@ -5,7 +5,7 @@ its command.
 """
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from difflib import get_close_matches
@@ -57,8 +57,11 @@ KEYWORDS = {
 
 _REPEATED = (Slot.LABEL, Slot.WITHOUT_LABEL)
 
-RELATION_WORDS = 4
-"""Words of a relation, at most: ``met en œuvre par``."""
+RELATION_WORDS = 5
+"""Words of a relation, at most: ``is based on top of``."""
+NAME_WORDS = 3
+"""Words of a command's name, at most: ``assign to me``."""
+_COPULA = re.compile(r"^(?:is|est) ")
 
 _NEAR = 40
 """Code points of a word for which a similar one is searched, at most."""
@@ -111,17 +114,40 @@ def likeness(word: str, known: Iterable[str]) -> str | None:
     return near[0] if near else None
 
 
+def name_at(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] | None:
+    """The command that ``words`` begin with, and in how many of them."""
+    for count in range(min(NAME_WORDS, len(words)), 0, -1):
+        said = " ".join(word.text for word in words[:count])
+        if said.isascii() and said.lower() in names:
+            return names[said.lower()], count
+    return None
+
+
+def relation_at(words: Sequence[Word], grammar: Grammar) -> tuple[RelationWord, int] | None:
+    """The relation that ``words`` begin with, and in how many of them."""
+    for count in range(min(RELATION_WORDS, len(words)), 0, -1):
+        said = folded(" ".join(word.text for word in words[:count]).rstrip(":"))
+        for key in (said, _COPULA.sub("", said)):
+            if known := grammar.words.get(key) or PHRASES.get(key):
+                return known, count
+    return None
+
+
 @dataclass(slots=True)
 class Filling:
-    """One pass over the words of one command, which are written in ``line``."""
+    """One pass over the words of one command, which are written in ``line``.
+
+    ``topics``: the commands, by each of their names. ``object_at``: where ``B`` would be in ``A depends on B``.
+    """
 
     command: str
     slots: frozenset[Slot]
-    topics: Sequence[str]
+    topics: Mapping[str, str]
     grammar: Grammar
     words: Sequence[Word]
     line: Remark
     at: int = 0
+    object_at: int | None = None
     filled: Arguments = field(default_factory=Arguments)
 
     def run(self) -> Arguments:
@@ -192,6 +218,8 @@ class Filling:
         untold = self.filled.target is None and self.filled.trace is None
         if Slot.TARGET in self.slots and untold and (item := self._item()):
             self.filled.target = item
+        elif self.at == self.object_at and self.filled.source is None:
+            self.filled.source, self.filled.target = self.filled.target, self._named_item(word)
         elif (
             Slot.RELATION in self.slots and not self.filled.relation and (said := self._relation())
         ):
@@ -223,13 +251,16 @@ class Filling:
         elif Slot.TRACE in self.slots and untold and _TRACE.fullmatch(word.text):
             self.filled.trace = word.text
             self.at += 1
-        elif Slot.TARGET in self.slots and untold:
-            near = self._near_relation(word) if Slot.RELATION in self.slots else None
-            if near is not None and not self.filled.relation:
-                raise self.refusal(MistakeKind.UNKNOWN_RELATION, word, near)
-            raise self._bad_reference(word)
         else:
-            raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+            raise self._unfit(word, untold)
+
+    def _unfit(self, word: Word, untold: bool) -> Refusal:
+        unrelated = Slot.RELATION in self.slots and not self.filled.relation
+        if unrelated and (near := self._near_relation(word)):
+            return self.refusal(MistakeKind.UNKNOWN_RELATION, word, near)
+        if Slot.TARGET in self.slots and untold:
+            return self._bad_reference(word)
+        return self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
 
     def _duration(self) -> Duration | None:
         """``2d``, or ``2 days`` in two words."""
@@ -254,12 +285,12 @@ class Filling:
             raise self.refusal(MistakeKind.BAD_DURATION, word, "YYYY-MM-DD") from None
 
     def _topic(self, word: Word) -> str:
-        topic = word.text.lower()
-        if topic not in self.topics:
-            near = likeness(topic, self.topics)
+        found = name_at(self.words[self.at :], self.topics)
+        if found is None:
+            near = likeness(word.text, self.topics)
             raise self.refusal(MistakeKind.UNKNOWN_COMMAND, word, near)
-        self.at += 1
-        return topic
+        self.at += found[1]
+        return found[0]
 
     def _item(self) -> Mention | None:
         """The item named here, in one word, or in two if the first is an alias."""
@@ -279,14 +310,12 @@ class Filling:
 
     def _relation(self) -> RelationWord | None:
         """The relation named here, in one or more words."""
-        for count in range(RELATION_WORDS, 0, -1):
-            words = self.words[self.at : self.at + count]
-            key = folded(" ".join(word.text for word in words))
-            known = self.grammar.words.get(key) or PHRASES.get(key)
-            if len(words) == count and known is not None:
-                self.at += count
-                return known
-        return None
+        found = relation_at(self.words[self.at :], self.grammar)
+        if found is None:
+            return None
+        self.at += found[1]
+        self.object_at = self.at if self.filled.target else None
+        return found[0]
 
     def _near_relation(self, word: Word) -> str | None:
         near = likeness(word.text, canonical_words())

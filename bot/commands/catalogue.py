@@ -3,6 +3,7 @@
 The core's rows are here, those of features in their folders. A row only describes its command.
 """
 
+from collections.abc import Mapping
 from functools import cache
 from typing import Any
 
@@ -87,6 +88,12 @@ def catalogue() -> tuple[Row[Any], ...]:
 @cache
 def names() -> tuple[str, ...]:
     return tuple(row.name for row in catalogue())
+
+
+@cache
+def spellings() -> Mapping[str, str]:
+    """The name of each command, by that name and by its aliases."""
+    return {one: row.name for row in catalogue() for one in (row.name, *row.aliases)}
 
 
 @cache

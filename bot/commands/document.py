@@ -26,6 +26,7 @@ Options may be written bare (`as uses`) or with dashes (`--as uses`, `--as=uses`
 _RELATIONS = """
 ## Relations
 
+A relation is a command by itself (`/ecos blocked by #12`), unless it reads as an order, as `close` and `fix` do.
 The same words state a link without a command: as a label (`Depends on: #12, ALIAS#3`), over a list or in a
 table, or said of the item itself in a sentence (`this is blocked by #12`). Case, accents and hyphens do not
 matter, and other usual wordings in English and French are understood. Other mentions *relate*.
@@ -42,7 +43,7 @@ def catalogue_markdown() -> str:
 
 
 def _section(row: Row[Any]) -> str:
-    examples = "".join(f"    {example}\n" for example in row.examples)
+    examples = "".join(f"    {example}\n" for example in (*row.examples, *row.natural))
     places = " and ".join(place.value for place in Place if place in row.said_in)
     more = f"{row.more()}; " if row.has_more else ""
     return (

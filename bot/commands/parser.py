@@ -7,10 +7,12 @@ its meaning is not guessed. Mistakes are values: nothing that a person writes ra
 import re
 from collections.abc import Iterator, Sequence
 from itertools import islice
+from typing import Any
 
-from bot.commands.arguments import Filling, Refusal, likeness
-from bot.commands.catalogue import canonical, names, row_named
+from bot.commands.arguments import Filling, Refusal, likeness, name_at, relation_at
+from bot.commands.catalogue import canonical, catalogue, row_named, spellings
 from bot.commands.command import Command, Help, Mistake, Remark
+from bot.commands.row import Row
 from bot.commands.words import Unclosed, Word, arguments, split, unpunctuated
 from bot.frozen import dataclass
 from bot.record.mistake import MistakeKind
@@ -18,7 +20,7 @@ from bot.text.address import address, is_addressed, visible, whole_row
 from bot.text.document import Document
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.reader import read
-from bot.text.relations import Grammar
+from bot.text.relations import Grammar, folded
 
 COMMAND_LIMIT = 10
 """Commands and mistakes of one text, at most; one more mistake represents the rest."""
@@ -28,6 +30,12 @@ ROW_LIMIT = 1_000
 _ROW = re.compile(r"(?<![^\r\n])(?! {4}| {0,3}\t)[^\r\n]+")
 """A line that is not code by its indentation."""
 _FENCE = re.compile(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})(.*)")
+_ORDERS = {
+    *("block", "close", "closed", "coordinate", "duplicate", "fix", "fixed", "implement"),
+    *("integrate", "resolve", "resolved", "unblock", "use", "clot", "cloture", "coordonne"),
+    *("corrige", "debloque", "duplique", "ferme", "implemente", "integre"),
+}
+"""Words of relations that do not begin a command: ``/ecos close #3`` asks for something else than a link."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,11 +132,11 @@ def _command(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command |
         return Help()
     words = unpunctuated(words)
     first = words[0]
-    row = row_named(first.text)
+    row, rest = _opening(words, grammar)
     if row is None:
-        near = likeness(first.text, names())
+        near = _meant(first.text, grammar)
         return _mistake(MistakeKind.UNKNOWN_COMMAND, first.start, first.end, near)
-    filling = Filling(row.name, frozenset(row.slots), names(), grammar, words[1:], line)
+    filling = Filling(row.name, frozenset(row.slots), spellings(), grammar, rest, line)
     command: Command
     try:
         if row.read is not None:
@@ -144,6 +152,21 @@ def _command(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command |
         )
     command = row.build(filled)
     return command
+
+
+def _opening(words: Sequence[Word], grammar: Grammar) -> tuple[Row[Any] | None, Sequence[Word]]:
+    """The command that ``words`` begin with, and its arguments."""
+    if named := name_at(words, spellings()):
+        return row_named(named[0]), words[named[1] :]
+    related = relation_at(words, grammar)
+    if related is None or (related[1] == 1 and folded(words[0].text.rstrip(":")) in _ORDERS):
+        return None, words
+    return next((row for row in catalogue() if row.nameless), None), words
+
+
+def _meant(word: str, grammar: Grammar) -> str | None:
+    relations = () if folded(word) in _ORDERS else grammar.words.keys() - _ORDERS
+    return likeness(word, (*spellings(), *relations))
 
 
 def _mistake(kind: MistakeKind, start: int, end: int, suggestion: str | None = None) -> Mistake:

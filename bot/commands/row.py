@@ -68,6 +68,12 @@ class Row(Generic[Said]):
     """Parses a command that has options of its own, in place of ``build``. It may end in free text."""
     only_asks: Callable[[Said], bool] = lambda _: False
     """Which forms of an acting command only answer. They need read rights."""
+    aliases: tuple[str, ...] = ()
+    """Other names in comments, in lower case; one may have several words."""
+    nameless: bool = False
+    """Whether a line that begins with a relation means this command: ``/ecos blocked by #3``."""
+    natural: tuple[str, ...] = ()
+    """Examples of the forms that ``usage`` does not show."""
 
     @property
     def name(self) -> str:

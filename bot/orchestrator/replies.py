@@ -104,7 +104,7 @@ def _help(said: HelpShown, audience: Audience) -> str:
         help=row.help(language),
         right=row.permission.name.lower(),
         more=row.more(language),
-        examples=Markdown("\n".join(row.examples)),
+        examples=Markdown("\n".join((*row.natural, *row.examples))),
     )
 
 

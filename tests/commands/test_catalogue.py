@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from bot.commands.arguments import Arguments, Slot
-from bot.commands.catalogue import canonical, catalogue, names, row_named, row_of
+from bot.commands.catalogue import canonical, catalogue, names, row_named, row_of, spellings
 from bot.commands.command import Help
 from bot.commands.document import catalogue_markdown
 from bot.commands.parser import parse, parse_line
@@ -48,11 +48,15 @@ def test_who_may_only_read_may_only_ask() -> None:
 
 @pytest.mark.parametrize("row", catalogue(), ids=names())
 def test_a_rows_examples_are_its_commands_everywhere(row: Row[Any]) -> None:
-    for example in row.examples:
+    for example in (*row.examples, *row.natural):
         (placed,) = parse(example, GRAMMAR)
         assert row_of(placed.command) is row  # type: ignore[arg-type]
         assert parse_line(example.split()[1:], GRAMMAR) == placed.command
         assert parse(f"/ecos {canonical(placed.command)}", GRAMMAR)[0].key == placed.key  # type: ignore[arg-type]
+
+
+def test_no_alias_hides_another_name() -> None:
+    assert len(spellings()) == sum(1 + len(row.aliases) for row in catalogue())
 
 
 def test_a_row_is_found_in_any_case_but_not_by_lookalikes() -> None:

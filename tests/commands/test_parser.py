@@ -30,6 +30,13 @@ def test_the_terminal_speaks_the_same_language(argv: list[str]) -> None:
     assert parse_line(argv, GRAMMAR) == Link(fluence(20), Relation.DEPENDS_ON)
 
 
+@pytest.mark.parametrize("relation", ["depends-on", "blocked by", "is blocked by", "as needs"])
+def test_a_link_may_be_written_as_a_sentence(relation: str) -> None:
+    meant = parse_line(["link", "FLUENCE#1", *relation.split(), "FLUENCE#2"], GRAMMAR)
+
+    assert meant == Link(fluence(2), Relation.DEPENDS_ON, source=fluence(1))
+
+
 def test_nothing_on_the_terminal_is_help() -> None:
     assert parse_line([], GRAMMAR) == Help()
 

@@ -69,7 +69,7 @@ class Agent(Command):
 OnIssue = Claim | Release | Done
 
 
-def _row(value: Any) -> Row[Any]:
+def _row(value: Any, *aliases: str) -> Row[Any]:
     typed = f"/ecos {value.__name__.lower()}"
     return Row(
         value=value,
@@ -82,6 +82,8 @@ def _row(value: Any) -> Row[Any]:
         usage=f"{typed} [<item>]",
         examples=(typed, f"{typed} WAZAA#31"),
         has_more=value is Release,
+        aliases=aliases,
+        natural=tuple(f"/ecos {one}" for one in aliases[:1]),
     )
 
 
@@ -100,6 +102,8 @@ ROWS = (
         ),
         usage="/ecos ready [<item>] [--label <name>] [--without-label <name>]",
         examples=("/ecos ready", "/ecos ready WAZAA#29", "/ecos ready --without-label docs"),
+        aliases=("next",),
+        natural=("/ecos next",),
     ),
     Row(
         value=Claim,
@@ -111,8 +115,10 @@ ROWS = (
         words=lambda said: (*item_words(said.target), *lasting_for(said.lasting)),
         usage="/ecos claim [<item>] [for <hours>h|<days>d]",
         examples=("/ecos claim", "/ecos claim WAZAA#31 for 2d"),
+        aliases=("assign me", "assign @me", "assign me to", "assign to me"),
+        natural=("/ecos assign me",),
     ),
-    _row(Release),
+    _row(Release, "unassign me", "unassign @me"),
     _row(Done),
     Row(
         value=Agent,

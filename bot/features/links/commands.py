@@ -91,6 +91,12 @@ ROWS = (
             "/ecos link https://github.com/octo/docs/issues/3 as part-of",
             "/ecos link #12 as needed-by from octo/docs#3",
         ),
+        nameless=True,
+        natural=(
+            "/ecos blocked by FLUENCE#20",
+            "/ecos part of WAZAA#29",
+            "/ecos link #12 depends-on FLUENCE#20",
+        ),
     ),
     Row(
         value=Unlink,
@@ -108,6 +114,7 @@ ROWS = (
             "/ecos unlink #12 as depends-on",
             "/ecos unlink #12 as needed-by from octo/docs#3",
         ),
+        natural=("/ecos unlink #12 depends-on FLUENCE#20",),
     ),
     Row(
         value=Confirm,
