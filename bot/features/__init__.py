@@ -7,6 +7,7 @@ from bot.features.checks import CHECKS
 from bot.features.claims import CLAIMING
 from bot.features.config_files import CONFIG_FILES
 from bot.features.drafts import DRAFTS
+from bot.features.folding import FOLDING
 from bot.features.imports import IMPORTS
 from bot.features.labels import LABELS
 from bot.features.links import LINKS
@@ -37,4 +38,5 @@ FEATURES: tuple[Feature, ...] = (
     IMPORTS,
     PLANS,
     MERGES,
+    FOLDING,
 )

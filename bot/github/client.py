@@ -21,7 +21,7 @@ from githubkit.exception import RequestError
 
 from bot.github.app_auth import ANONYMOUS, AppAuth, Token, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
-from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, NoToken, Outcome
 from bot.github.veto import SENDING, Vetoed, watch
 
 API_VERSION = "2022-11-28"
@@ -190,8 +190,9 @@ class GithubkitClient:
 
     async def _follow(self, call: Call, token: Token, progress: _Progress) -> Outcome:
         """Send a call; a read follows redirects to the new place of a transferred issue or a renamed repository."""
+        base = self._base.removesuffix("/v3") if call.path == GRAPHQL else self._base
         try:
-            url = httpx.URL(self._base + call.path)
+            url = httpx.URL(base + call.path)
             url = url.copy_merge_params(call.query) if call.query else url
         except httpx.InvalidURL:
             return NoAnswer("the path is no URL", sent=False)
@@ -201,7 +202,7 @@ class GithubkitClient:
             if onward is None:
                 return outcome
             url = onward
-        return NoAnswer("redirected in circles", sent=False)
+        return NoAnswer("too many redirects", sent=False)
 
     def _onward(self, call: Call, url: httpx.URL, outcome: Outcome) -> httpx.URL | None:
         """The target of a redirect, if ecos may follow it: its token must not reach another server."""

@@ -6,6 +6,9 @@ from typing import Any, Protocol
 
 from bot.vocabulary import InstallationId, RepoName
 
+GRAPHQL = "/graphql"
+"""The path of the GraphQL API. GitHub Enterprise Server has it beside ``/api/v3``, not below."""
+
 
 @dataclass(frozen=True, slots=True)
 class Call:

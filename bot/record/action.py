@@ -62,12 +62,13 @@ class Reply(Action):
     """One comment in the thread of ``item`` that answers all commands of one text.
 
     ``mistaken``: digests of the commands, if the reply does nothing but explain their mistakes. Once all are corrected,
-    it is withdrawn.
+    it is withdrawn. ``folds``: earlier replies to the same questions are folded; false in older logs.
     """
 
     item: IssueId
     messages: tuple[Message, ...]
     mistaken: tuple[str, ...] = ()
+    folds: bool = False
 
 
 @kind("react")

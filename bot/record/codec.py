@@ -229,7 +229,7 @@ def _wire(noun: Any) -> Any:
             noun.cause, noun.based_on, noun.observed, noun.policy, noun.rules, facts, actions
         )
     if shape is Reply:
-        return WrittenReply(noun.item, _tag_all(noun.messages), noun.mistaken)
+        return WrittenReply(noun.item, _tag_all(noun.messages), noun.mistaken, noun.folds)
     return WrittenAnswer(_tag_all(noun.messages)) if shape is OperatorAnswered else noun
 
 
@@ -242,7 +242,7 @@ def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
 
 
 def _reply(wire: WrittenReply) -> Reply:
-    return Reply(wire.item, _untag_all(wire.messages), wire.mistaken)
+    return Reply(wire.item, _untag_all(wire.messages), wire.mistaken, wire.folds)
 
 
 def _answered(wire: WrittenAnswer) -> OperatorAnswered:

@@ -22,6 +22,11 @@ class Message:
     waits: ClassVar[bool] = False
     failed: ClassVar[bool] = False
 
+    @property
+    def question(self) -> str:
+        """Identifies what it answers, if a newer answer to the same makes it outdated."""
+        return ""
+
 
 @kind("help-shown")
 @dataclass(frozen=True, slots=True)
@@ -36,6 +41,10 @@ class HelpShown(Message):
 class StatusShown(Message):
     item: IssueId
 
+    @property
+    def question(self) -> str:
+        return f"status {self.item.repo}/{self.item.number}"
+
 
 @kind("graph-shown")
 @dataclass(frozen=True, slots=True)
@@ -49,6 +58,10 @@ class WhyShown(Message):
     """Where each link of ``item`` comes from."""
 
     item: IssueId
+
+    @property
+    def question(self) -> str:
+        return f"why {self.item.repo}/{self.item.number}"
 
 
 @kind("doctor-shown")

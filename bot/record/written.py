@@ -24,6 +24,7 @@ class WrittenReply(msgspec.Struct, omit_defaults=True):
     item: IssueId
     messages: tuple[Tagged, ...]
     mistaken: tuple[str, ...] = ()
+    folds: bool = False
 
 
 class WrittenAnswer(msgspec.Struct):

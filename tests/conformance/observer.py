@@ -19,6 +19,8 @@ class GitHubObserver:
         self.checked = 0
 
     def exchanged(self, request: Request, response: Response) -> None:
+        if request.path == "/graphql":  # the description is that of REST
+            return
         self.checked += 1
         path = ALIAS.sub("/repos/owner/name", request.path)
         if response.status < 400:

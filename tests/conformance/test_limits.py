@@ -10,7 +10,7 @@ from bot.github.port import Call
 from bot.lab.sandbox.routes import ROUTES, Route
 from tests.conformance.github_schema import Conformance
 
-WRITES = [route for route in ROUTES if route.method != "GET"]
+WRITES = [route for route in ROUTES if route.method != "GET" and route.path != "/graphql"]
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ import pytest
 
 from bot.github.client import API_VERSION, NOT_MODIFIED
 from bot.github.listing import read_comments
-from bot.github.port import Answer, Call, NoAnswer, Outcome
+from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, Outcome
 from bot.vocabulary import DAY
 from tests.github.app import INSTALLATION, client, comment, get, is_mint, key, token
 from tests.github.test_listing import COMMENT
@@ -64,6 +64,11 @@ def test_query_and_quoted_path_arrive_as_written() -> None:
     call = Call(INSTALLATION, "GET", "/users/a%2Fb", (("q", "é&=1"), ("page", "2")))
     _, server = ask(answers(Say()), call)
     assert server.asked[-1].path == "/users/a%2Fb?q=%C3%A9%26%3D1&page=2"
+
+
+def test_an_enterprise_server_has_graphql_beside_rest() -> None:
+    _, server = ask(answers(Say()), Call(INSTALLATION, "POST", GRAPHQL, body={"query": "{}"}))
+    assert server.asked[-1].path == "/api/graphql"
 
 
 def test_a_lone_surrogate_in_a_text_can_be_sent() -> None:

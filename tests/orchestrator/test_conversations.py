@@ -98,7 +98,7 @@ def _deeds(village: Village, deeds: list[Effect]) -> Iterator[str]:
         place = (
             f"{village.world.store.repositories[deed.repo].name}#{deed.number or ' in its queue'}"
         )
-        if deed.kind.endswith("pinned"):
+        if deed.kind.endswith(("pinned", "minimized")):
             heading = _ADDRESS.sub(r"[\1]", unmarked(text_of(deed.content))).splitlines()[0]
             yield f"  {deed.kind} on {place}: {heading}"
         elif deed.kind.startswith("comment"):

@@ -23,6 +23,7 @@ from bot.features.config_files.check import ToRead
 from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.drafts.section import Plan
+from bot.features.folding.write import Minimize
 from bot.features.native.facts import Mirror
 from bot.features.rollup import comment as roll_up
 from bot.features.rollup.comment import ROLL_UP
@@ -131,6 +132,16 @@ def a_withdrawal(stage: Stage) -> Task:
     assert isinstance(done, Performed)
     assert done.comment
     return stage.task(Withdraw(stage.item, done.comment))
+
+
+def an_outdated_reply(stage: Stage) -> Task:
+    stage.do(a_reply(stage))
+    (reply,) = stage.world.store.comments_on(stage.item)
+    return stage.task(Minimize(stage.item, reply.id))
+
+
+def shown_and_folded(stage: Stage) -> list[tuple[str, bool]]:
+    return [(text_of(one.body), one.minimized) for one in stage.world.store.comments_on(stage.item)]
 
 
 def brought_along(stage: Stage) -> Task:
@@ -337,6 +348,9 @@ CASES = {
         (Unreact, None), "DELETE", a_reaction_taken_back, Stage.reactions, []
     ),
     "a withdrawal": Case((Withdraw, None), "DELETE", a_withdrawal, Stage.comments, []),
+    "a folded reply": Case(
+        (Minimize, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]
+    ),
     "a closed proposal": Case(
         (CloseProposal, None),
         "PATCH",

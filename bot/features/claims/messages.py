@@ -51,6 +51,12 @@ class ReadyShown(Message):
     labels: tuple[str, ...] = ()
     without: tuple[str, ...] = ()
 
+    @property
+    def question(self) -> str:
+        """The same whoever asks."""
+        plan = f"{self.plan.repo}/{self.plan.number}" if self.plan else ""
+        return f"ready {plan}+{','.join(sorted(self.labels))}-{','.join(sorted(self.without))}"
+
 
 @kind("claimed-early")
 @dataclass(frozen=True, slots=True)

@@ -135,6 +135,7 @@ class Comment:
     updated_at: Instant
     via_app: bool = False
     pin: Stamp | None = None
+    minimized: bool = False
 
 
 Target = IssueId | CommentId

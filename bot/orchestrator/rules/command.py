@@ -85,7 +85,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     if messages and may_reply:
         # edits of a body run no commands, so its mistakes are not corrected there
         explains = not more and origin.comment and all(map(_failed, answers))
-        actions.append(Reply(origin.item, messages, wrong if explains else ()))
+        actions.append(Reply(origin.item, messages, wrong if explains else (), folds=True))
     elif messages:
         facts.append(ReplyWithheld(origin.item))
         actions += reply_limit.notice(origin.item, situation)

@@ -137,3 +137,9 @@ def unpin_comment(store: Store, by: By, one: Comment) -> Change:
     after = replace(one, pin=None)
     store = store.with_comment(after)
     return Change(store, effect, _told(store, by, after, "unpinned"))
+
+
+def minimize_comment(store: Store, by: By, one: Comment) -> Change:
+    """GitHub sends no webhook for it."""
+    after = store if one.minimized else store.with_comment(replace(one, minimized=True))
+    return Change(after, _effect(store, "comment-minimized", one, by))

@@ -128,6 +128,7 @@ def comment(store: Store, one: Comment) -> Json:
         "reactions": rollup(store, one.id, url),
         "performed_via_github_app": integration_in_a_thread(store) if one.via_app else None,
         "pin": None if one.pin is None else pin(store, one.pin),
+        **({"minimized": {"reason": "outdated"}} if one.minimized else {}),
     }
 
 

@@ -1,0 +1,121 @@
+"""Which replies are outdated. That follows from the receipt of the newer reply, so none is folded before it is there."""
+
+from bot.features.folding.write import Minimize
+from bot.frozen import dataclass
+from bot.orchestrator.context import Context
+from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.feature_worker import FeatureWorker
+from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.log_text import Sentence
+from bot.orchestrator.situation import Situation
+from bot.record.action import Reply
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.record.payload import Done, Received
+from bot.state.facts import Fold
+from bot.state.model import State
+from bot.state.owed import Pending
+from bot.state.receipts import Receipt
+from bot.state.tables import FeatureTable
+from bot.vocabulary import CommentId, Index, Instant, IssueId
+
+MOST = 20
+"""Replies of one thread that are remembered; older ones stay as they are."""
+
+
+@dataclass(frozen=True, slots=True)
+class Answered:
+    """A reply that does nothing but answer questions, with those that no newer reply answers."""
+
+    comment: CommentId
+    questions: tuple[str, ...]
+
+
+ANSWERED = FeatureTable("answered", IssueId, tuple[Answered, ...])
+OUTDATED = FeatureTable("outdated-replies", CommentId, IssueId, item=lambda _, item: item)
+"""The replies that are outdated, until it is decided to fold them."""
+
+
+@kind("reply-outdated")
+@dataclass(frozen=True, slots=True)
+class ReplyOutdated(FeatureInbound):
+    item: IssueId
+    comment: CommentId
+
+
+@kind("reply-retired")
+@dataclass(frozen=True, slots=True)
+class ReplyRetired(Fact):
+    item: IssueId
+    comment: CommentId
+
+
+def _replied(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+    reply = pending.action
+    assert isinstance(reply, Reply)
+    questions = {one.question for one in reply.messages}
+    if done.comment is None or not any(questions) or reply.item not in branch.items:
+        return
+    kept = []
+    for one in ANSWERED.of(branch).get(reply.item, ()):
+        if left := tuple(question for question in one.questions if question not in questions):
+            kept.append(Answered(one.comment, left))
+        elif reply.folds:
+            OUTDATED.put(branch, one.comment, reply.item, None)
+    if all(questions):
+        kept.append(Answered(done.comment, tuple(sorted(questions))))
+    if kept:
+        ANSWERED.put(branch, reply.item, tuple(kept[-MOST:]), None)
+    else:
+        ANSWERED.discard(branch, reply.item)
+
+
+class OutdatedWatcher(FeatureWorker):
+    """Each reply has one cause, so it counts once however many leaders propose it."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._proposed: set[CommentId] = set()
+
+    @property
+    def busy(self) -> bool:
+        return bool(self._due())
+
+    def _due(self) -> list[CommentId]:
+        waiting = () if self._context.upgrading else OUTDATED.of(self._context.state)
+        return sorted({*waiting} - self._proposed)
+
+    async def run(self) -> None:
+        context = self._context
+        changed = context.watch(OUTDATED.of)
+        context.watch(lambda _: context.upgrading, changed)
+        while True:
+            waiting = OUTDATED.of(context.state)
+            self._proposed.intersection_update(waiting)
+            for comment in self._due():
+                found = ReplyOutdated(waiting[comment], comment)
+                await context.propose(Received(found), f"outdated:{comment}")
+                self._proposed.add(comment)
+            await changed.wait()
+
+
+def outdated(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, ReplyOutdated):
+        return NOTHING
+    item, comment = inbound.item, inbound.comment
+    if comment not in OUTDATED.of(situation.known):  # its issue is gone
+        return NOTHING
+    return Decision((ReplyRetired(item, comment),), (Minimize(item, comment),))
+
+
+RECEIPT = Receipt(Reply, _replied)
+FOLD = Fold(ReplyRetired, lambda branch, fact, *_: OUTDATED.discard(branch, fact.comment))
+SENTENCES = (
+    Sentence(
+        ReplyOutdated,
+        lambda one, log: f"a newer reply in {log.item(one.item)} repeats comment {one.comment}",
+    ),
+    Sentence(
+        ReplyRetired, lambda one, log: f"comment {one.comment} of {log.item(one.item)} is outdated"
+    ),
+)

@@ -1,0 +1,69 @@
+"""Hides a reply as outdated. GitHub keeps its text, and shows it at a click. Only GraphQL offers this.
+
+https://docs.github.com/graphql/reference/mutations#minimizecomment
+"""
+
+from functools import partial
+from typing import Any
+
+from bot.frozen import dataclass
+from bot.github.classify import Denied, Success, ask, failure
+from bot.github.fields import Fields
+from bot.github.graphql import mutate
+from bot.github.own_comments import comment_path, read_comment
+from bot.github.planned import send_again
+from bot.github.port import Call
+from bot.github.task import Performed, Result, Task
+from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.record.action import Action
+from bot.record.kind import kind
+from bot.vocabulary import CommentId, IssueId, UserId
+
+MUTATION = (
+    "mutation($id: ID!) {"
+    " minimizeComment(input: {subjectId: $id, classifier: OUTDATED}) { clientMutationId } }"
+)
+
+
+@kind("minimize")
+@dataclass(frozen=True, slots=True)
+class Minimize(Action):
+    item: IssueId
+    comment: CommentId
+
+
+async def minimize(task: Task) -> Result:
+    assert isinstance(task.action, Minimize), "no other action is written here"
+    call = Call(task.installation, "GET", comment_path(task, task.action.comment))
+    meaning = await ask(task, call, partial(_node, task.me))
+    if isinstance(meaning, Success):
+        if meaning.body is None:
+            return Performed(meaning.status, already=True)
+        meaning = await mutate(task, MUTATION, id=meaning.body)
+    match meaning:
+        case Success():
+            return Performed(meaning.status, request_id=meaning.request_id)
+        case Denied(status=404 | 410):
+            return Performed(meaning.status, already=True)
+        case _:
+            return failure(task, meaning)
+
+
+def _node(me: UserId, body: Any) -> str | None:
+    """The id of the comment in GraphQL; ``None`` if it is somebody else's, pinned, or hidden already."""
+    seen, fields = read_comment(body), Fields.of(body, "comment")
+    stays = seen.author != me or seen.pinned or fields.has("minimized")
+    return None if stays else fields.text("node_id")
+
+
+WRITE = WriteKind(
+    action=Minimize,
+    target=place("outdated"),
+    urgency=Urgency.KEPT,
+    late_duplicate=Harm.NONE,
+    lookup="the comment, by its id",
+    already="it is hidden, pinned or gone",
+    perform=minimize,
+    settle=send_again,
+    told=lambda action, log: f"fold our comment {action.comment} of {log.item(action.item)}",
+)
