@@ -78,6 +78,7 @@ def _target(filled: Arguments) -> Mention:
 ROWS = (
     Row(
         value=Link,
+        common=True,
         group=Group.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
@@ -91,9 +92,16 @@ ROWS = (
             "/ecos link https://github.com/octo/docs/issues/3 as part-of",
             "/ecos link #12 as needed-by from octo/docs#3",
         ),
+        nameless=True,
+        natural=(
+            "/ecos blocked by #12",
+            "/ecos part of WAZAA#29",
+            "/ecos link #12 depends-on FLUENCE#20",
+        ),
     ),
     Row(
         value=Unlink,
+        common=True,
         group=Group.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
@@ -108,6 +116,7 @@ ROWS = (
             "/ecos unlink #12 as depends-on",
             "/ecos unlink #12 as needed-by from octo/docs#3",
         ),
+        natural=("/ecos unlink #12 depends-on #3",),
     ),
     Row(
         value=Confirm,
