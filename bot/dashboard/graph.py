@@ -65,7 +65,7 @@ def _node(row: Data, *, critical: bool) -> Data:
     under_way = row["status"] == "in progress"
     status = (row["stage"] or row["work_status"]) if under_way else row["status"]
     marks = "critical" if critical else "", status, "indirect" if row["indirect"] else "", row["by"]
-    note = " · ".join(filter(None, marks))
+    note = " · ".join(filter(None, dict.fromkeys(marks)))
     number = f"#{item['number']}"
     name = _fitted(item["name"].removesuffix(number), LINE - 4 - len(number)) + number
     return row | {

@@ -34,10 +34,11 @@ async function checkScreen(name, width, [address, ...texts]) {
 }
 
 async function picture(name, address, { part, colorScheme = "light", width = 1100, height = 800 }) {
-  await page.emulateMedia({ colorScheme });
-  await page.setViewportSize({ width, height });
-  await page.goto(address, { waitUntil: "load" });
-  await (part ? page.locator(part) : page).screenshot({ path: `${PICTURES}/${name}.png` });
+  const own = await browser.newPage({ colorScheme, viewport: { width, height }, bypassCSP: true });
+  await own.goto(address);
+  const style = ".card footer { display: none }"; // reactions need a font with emoji
+  await (part ? own.locator(part) : own).screenshot({ path: `${PICTURES}/${name}.png`, style });
+  await own.close();
 }
 
 try {

@@ -40,6 +40,8 @@ def test_every_page_in_a_browser(chromium: str) -> None:
     with showing() as shown:
         plan, *_, dashboard = shown.addresses
         shown.wait()
-        issue = str(shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None))
+        issue = str(
+            shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None)
+        )
         paths = [page.path for page in all_pages()]
         assert browse("browser.mjs", chromium, dashboard, "gerivdb", issue, *paths) == 0

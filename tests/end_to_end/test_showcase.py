@@ -3,7 +3,6 @@
 import re
 import signal
 import subprocess
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -42,14 +41,13 @@ class Shown:
         """Wait until ``text`` is on the page, above any comments."""
         while text not in self.visitor.get(page).text.partition('id="issuecomment')[0]:
             assert self.process.poll() is None
-            time.sleep(0.05)
 
 
 @contextmanager
 def showing() -> Iterator[Shown]:
     with (
         staying("--port", "0") as process,
-        httpx.Client(trust_env=False, follow_redirects=True, timeout=120) as visitor,
+        httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as visitor,
     ):
         assert process.stderr is not None
         printed = "".join(takewhile(lambda line: line != "Loading…\n", process.stderr))

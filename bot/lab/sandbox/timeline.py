@@ -71,6 +71,7 @@ class Card:
     text: str | None
     pinned: str
     reactions: tuple[Seen, ...]
+    minimized: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +115,7 @@ def _cards(store: Store, item: Issue) -> list[Card]:
                 anchor(one.id).removeprefix("#"), f"/comments/{one.id}", author, role(author),
                 one.created_at, one.updated_at != one.created_at, one.body,
                 "" if one.pin is None else store.users[one.pin.by].login,
-                _reactions(store, one.id),
+                _reactions(store, one.id), one.minimized,
             )
         )  # fmt: skip
     return cards

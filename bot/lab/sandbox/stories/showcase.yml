@@ -240,7 +240,7 @@ ecosystem:
             - [x] Protocols#1 Specify the message envelope
             - [x] Protocols#3 Generate Python and Go types from the schemas
             - [x] Protocols#5 Fail CI on a breaking change to a schema
-            - [x] Protocols#8 Reserve a flag for compressed frames
+            - [x] Protocols#8 Specify how a frame says that it is compressed
             - [x] Bus#1 Publish ecosystem events on Redis Streams
             - [x] Bus#2 Keep queued messages across a Redis restart
             - [x] Bus#4 Move messages that keep failing to a dead-letter queue
@@ -1007,14 +1007,14 @@ ecosystem:
           closed: 2025-09-30T15:26:00Z
           labels: [testing]
         - number: 8
-          title: Reserve a flag for compressed frames
+          title: Specify how a frame says that it is compressed
           body: "Bit 0 of the flags byte. The length in the header is that of the compressed payload."
           by: marie
           opened: 2025-07-02T12:32:00Z
           closed: 2025-10-28T16:49:00Z
           labels: [docs]
         - number: 9
-          title: Add the COMPRESSED flag to the frame header
+          title: Add a flag for compressed frames
           body: "Closes #8.\n\nOlder peers reject unknown flags, so senders must ask first."
           by: marie
           opened: 2025-10-23T09:10:00Z
