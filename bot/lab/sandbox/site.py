@@ -33,6 +33,8 @@ Page = Callable[[World, Request, Instant, Args], Response]
 
 def respond(world: World, request: Request, now: Instant) -> Response:
     """A 404 is a page with a sentence. A mistake in a form shows the page again, with an error message."""
+    if world.tour.loading:
+        return _loading(world, request, now)
     try:
         for method, pattern, page in _PAGES:
             found = re.fullmatch(pattern, request.path)
@@ -45,6 +47,12 @@ def respond(world: World, request: Request, now: Instant) -> Response:
 
 def _html(text: str, status: int = 200) -> Response:
     return Response(status, {"content-type": "text/html; charset=utf-8"}, text.encode())
+
+
+def _loading(world: World, request: Request, now: Instant) -> Response:
+    """The browser asks again each second, also without JavaScript."""
+    page = _html(pages.loading(_view(world, request, now)), 503)
+    return replace(page, headers={**page.headers, "refresh": "1"})
 
 
 def _view(world: World, request: Request, now: Instant, form: Args | None = None) -> pages.View:
@@ -79,7 +87,17 @@ def _onward(url: str, form: Args) -> Response:
 
 
 def _home(world: World, request: Request, now: Instant, args: Args) -> Response:
-    return _html(pages.home(_view(world, request, now)))
+    return _html(pages.home(_view(world, request, now), world.tour.stops))
+
+
+def _stop(world: World, request: Request, now: Instant, args: Args) -> Response:
+    """An account may be called like the path of the stops, and keeps its repositories."""
+    for stop in world.tour.stops:
+        if stop.name == args["repo"]:
+            if stop.address is None:
+                return _loading(world, request, now)
+            return Response(303, {"location": stop.address}, b"")
+    return _repository(world, request, now, args)
 
 
 def _activity(world: World, request: Request, now: Instant, args: Args) -> Response:
@@ -224,6 +242,7 @@ _PAGES: tuple[tuple[str, str, Page], ...] = (
     ("GET", "/activity", _activity),
     ("GET", "/replicas", _replicas),
     ("GET", r"/avatars/u/(?P<number>[0-9]{1,18})", _avatar),
+    ("GET", "/(?P<owner>try)/(?P<repo>[^/]+)", _stop),
     ("GET", _REPOSITORY, _repository),
     ("POST", _REPOSITORY, _open),
     ("GET", _ITEM, _issue),
