@@ -44,7 +44,8 @@ _TOPICS = (
     (
         Topic.REMARKS,
         _words(
-            r"""related, ^\W*(see|voir), discussions?, suggestions, references?,
+            r"""related, (other|sibling|linked) (master issues|plans|epics), autres (plans|epics), ^\W*(see|voir),
+            discussions?, suggestions, references?,
             background, context, prior, previous, earlier, history, notes?,
             links?, resources, similar, duplicates?, alternatives?, questions?, risks?, motivation, why,
             inspiration, reproduce, known, future, later, lie(e|s|es), liens?, contexte,

@@ -25,7 +25,7 @@ class Role(Enum):
     BLOCKED = "blocked"
     """``(blocks #3)``."""
     NOT_MEANT = "not meant"
-    """``part of #3``, ``unlike #3``."""
+    """``part of #3``, ``uses #3``, ``unlike #3``."""
 
 
 _KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
@@ -61,6 +61,8 @@ _CITES = re.compile(
 _ONLY_THIS = re.compile(
     r"\W*(?:(?:this|it|ceci|cette)(?: issue| work| pr)?(?: is| est)?\W*)?", re.IGNORECASE
 )
+
+_NO_WORK = (Relation.USES, Relation.INTEGRATES, Relation.FEEDS)
 
 Named = tuple[Mention, Role]
 
@@ -130,12 +132,14 @@ def _last_words(text: str, begin: int) -> list[str]:
 
 
 def _relation(words: list[str], grammar: Grammar) -> tuple[Role, int] | None:
-    """If the last ``words`` say "depends on" or "part of": the role, and how many words say it."""
+    """If the last ``words`` say "depends on", "part of" or "uses": the role, and how many words say it."""
     for length in range(min(LONGEST, len(words)), 0, -1):
         tail = " ".join(words[-length:]).lstrip("[,;")
         known = grammar.words.get(tail) or PHRASES.get(tail) or LABELS.get(tail)
         if _REQUIRES.fullmatch(tail):
             return Role.REQUIRED, length
+        if tail in grammar.words and grammar.words[tail].relation in _NO_WORK:
+            return Role.NOT_MEANT, length
         if known is not None and not known.inverse:
             if known.relation is Relation.DEPENDS_ON:
                 return Role.REQUIRED, length

@@ -76,6 +76,8 @@ def test_an_entry_of_a_checklist(entry: str, found: str) -> None:
         ("We need these:\n- #1\n- #2", "1? 2?"),
         ("See these threads:\n- #1\n\nSuggestions in open PRs:\n- #2", ""),
         ("## Related\n- [ ] #1", ""),
+        ("## Other master issues\n- #1", ""),
+        ("## Tasks\n- Uses: #1\n- Feeds: #2\n- Integrate #3\n- Coordinates: #4", "3 4"),
         ("- #1\n- #2 The lexer", "1 2"),
         ("Now:\n## In progress\n- #1\n## Blocked\n- #2", "1? 2?"),
         (
