@@ -35,6 +35,7 @@ ROWS: tuple[Row[Any], ...] = (
     ),
     Row(
         value=said.Status,
+        common=True,
         group=Group.VIEWS,
         permission=Permission.READ,
         acting=False,
@@ -57,6 +58,7 @@ ROWS: tuple[Row[Any], ...] = (
     ),
     Row(
         value=said.Why,
+        common=True,
         group=Group.VIEWS,
         permission=Permission.READ,
         acting=False,

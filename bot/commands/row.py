@@ -68,6 +68,8 @@ class Row(Generic[Said]):
     """Parses a command that has options of its own, in place of ``build``. It may end in free text."""
     only_asks: Callable[[Said], bool] = lambda _: False
     """Which forms of an acting command only answer. They need read rights."""
+    common: bool = False
+    """Whether ``/ecos help`` shows it unfolded."""
     aliases: tuple[str, ...] = ()
     """Other names in comments, in lower case; one may have several words."""
     nameless: bool = False
@@ -78,6 +80,11 @@ class Row(Generic[Said]):
     @property
     def name(self) -> str:
         return self.value.__name__.lower()
+
+    @property
+    def shortest(self) -> str:
+        """``usage`` without what is optional."""
+        return self.usage.partition(" [")[0]
 
     def help(self, language: Language = Language.ENGLISH) -> Markdown:
         """One line."""

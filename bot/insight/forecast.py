@@ -99,7 +99,7 @@ def forecast(master: IssueId, audience: Audience) -> Forecast:
     try:
         chain = _longest_chain(waits)
     except CycleError:
-        return Forecast("No forecast: items wait for one another in a circle.")
+        return Forecast("No forecast: items wait for one another in a cycle.")
     today = (audience.now or audience.state.recorded_at) // DAY
     counts = len(left), unticked, len(waits.keys() - left - {master})
     said = _forecast(_history(zip(work), audience), today, counts, chain)

@@ -1,4 +1,4 @@
-"""The proposal: one comment that shows what ecos would write if it were adopted.
+"""The proposal: what ecos would write if it were adopted, and how to adopt it.
 
 Pure. It counts and names only what may be read both here and in the place where it would be written, so that it reveals
 nothing hidden. Each feature adds one line on what it would keep there.
@@ -20,15 +20,12 @@ from bot.vocabulary import IssueId, RepoId
 class Reach:
     """What adoption would affect: everything in the same installation, as far as ``audience`` may know of it.
 
-    ``links``: the links that exist. ``shows``: whether an affected item would show one of its links.
+    ``links``: the confirmed ones. ``shows``: whether an affected item would show one of its links.
     """
 
     audience: Audience
     links: tuple[Link, ...]
     shows: Callable[[IssueId, Link], bool]
-
-    def confirmed(self) -> list[Link]:
-        return [link for link in self.links if self.audience.state.links[link].confirmed]
 
 
 Preview = Callable[[Reach], Markdown | None]
@@ -36,21 +33,11 @@ Preview = Callable[[Reach], Markdown | None]
 
 
 def proposal(item: IssueId, audience: Audience) -> str:
-    """The text at ``item``."""
+    """The text at ``item``, below its roll-up."""
     reach = _reach(item, audience)
-    # not all known items: some are known only because a hidden one names them
-    items = {end for link in reach.links for end in (link.source, link.target)}
-    unconfirmed = len(reach.links) - len(reach.confirmed())
     previews: tuple[Preview, ...] = with_features((), "previews")
-    kept = [preview(reach) for preview in previews]
-    return str(
-        TEXTS[audience.language].proposal(
-            items=len(items),
-            links=len(reach.links),
-            unconfirmed=unconfirmed,
-            previews=[line for line in kept if line is not None],
-        )
-    )
+    kept = (preview(reach) for preview in previews)
+    return str(TEXTS[audience.language].proposal(previews=[line for line in kept if line]))
 
 
 def _reach(item: IssueId, audience: Audience) -> Reach:
@@ -73,6 +60,7 @@ def _reach(item: IssueId, audience: Audience) -> Reach:
     links = tuple(
         link
         for link, record in state.links.items()
-        if record.stands and (shows(link.source, link) or shows(link.target, link))
+        if record.stands and record.confirmed
+        if shows(link.source, link) or shows(link.target, link)
     )
     return Reach(audience, links, shows)

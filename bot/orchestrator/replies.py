@@ -10,6 +10,7 @@ from functools import cache, partial
 from typing import Any
 
 from bot.commands.catalogue import catalogue, row_named
+from bot.commands.row import Row
 from bot.github.classify import REASON_LENGTH
 from bot.orchestrator import adoption, gates, mermaid
 from bot.orchestrator.audience import Audience, Wording, other_end
@@ -49,7 +50,7 @@ from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, Language
 from bot.work.plan import progress
 from bot.work.texts import reasons_words, status_words
 
@@ -96,9 +97,15 @@ def _named(noun: object) -> Iterator[IssueId]:
 def _help(said: HelpShown, audience: Audience) -> str:
     language = audience.language
     row = row_named(said.topic) if said.topic else None
-    if row is None:
+    if row is None and audience.where is None:
         commands = [{"usage": row.usage, "help": row.help(language)} for row in catalogue()]
         return TEXTS[language].help_list(commands=commands)
+    if row is None:
+        common, others = (
+            [_help_line(row, language) for row in catalogue() if row.common is wanted]
+            for wanted in (True, False)
+        )
+        return TEXTS[language].help_folded(common=common, others=others)
     return TEXTS[language].help_one(
         usage=row.usage,
         help=row.help(language),
@@ -108,22 +115,28 @@ def _help(said: HelpShown, audience: Audience) -> str:
     )
 
 
+def _help_line(row: Row[Any], language: Language) -> dict[str, str]:
+    natural = row.natural[0] if row.aliases or row.nameless else ""
+    return {"form": row.shortest, "natural": natural, "help": row.help(language)}
+
+
 def _doctor(said: DoctorShown, audience: Audience) -> str:
     item, state, say = said.item, audience.state, TEXTS[audience.language]
-    known, name = state.repositories[item.repo], audience.name(item)
-    account = state.installations.get(known.installation) if known.installation else None
-    muted = audience.silent_until(item)
+    known, muted = state.repositories[item.repo], audience.silent_until(item)
     stuck = [one for one in state.waiting.values() if one.repo == item.repo and one.parked]
-    rows = (
-        say.installed(account=account.login) if account else say.not_installed(),
-        *_granted(said.lacks, audience),
-        say.adopted() if adoption.adopted(item.repo, state) else say.not_adopted(),
-        (say.master if item in repo_settings.masters(state) else say.no_master)(name=name),
-        say.not_muted() if muted is None else say.muted(until=end_of(muted)),
-        say.parked(count=len(stuck)) if stuck else say.nothing_parked(),
+    faults = (
+        "" if known.installation in state.installations else say.not_installed(),
+        *_lacking(said.lacks, audience),
+        say.parked(count=len(stuck)) if stuck else "",
         *_mistaken_files(known.snapshot, audience),
     )
-    return say.doctor(name=str(known.snapshot.name), rows=rows)
+    notes = (
+        "" if adoption.adopted(item.repo, state) else say.not_adopted(),
+        "" if item in repo_settings.masters(state) else say.no_master(name=audience.name(item)),
+        "" if muted is None else say.muted(until=end_of(muted)),
+    )
+    rows = [*filter(None, (*faults, *notes))]
+    return say.doctor(name=str(known.snapshot.name), faults=any(faults), rows=rows)
 
 
 def _mistaken_files(where: RepositorySnapshot, audience: Audience) -> Iterator[str]:
@@ -136,12 +149,10 @@ def _mistaken_files(where: RepositorySnapshot, audience: Audience) -> Iterator[s
             yield TEXTS[audience.language].file_wrong(path=place.path, name=str(name), lines=lines)
 
 
-def _granted(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
+def _lacking(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
     say = TEXTS[audience.language]
     if lacks is None:
         yield say.grant_unknown()
-    elif lacks == Lacks():
-        yield say.granted()
     else:
         for said, missing in (
             (say.permissions_missing, lacks.permissions),

@@ -3,6 +3,8 @@
 A scan has no App, so it makes up an installation for each owner. Their ids are negative, which none of GitHub's is.
 """
 
+from collections.abc import Iterator
+
 from bot.frozen import dataclass, replace
 from bot.record.listed import ImportAdvanced, ImportBegun, Query, Relatives
 from bot.state import deliveries
@@ -62,6 +64,13 @@ def is_scan(installation: InstallationId | None) -> bool:
 def scanned(state: State) -> bool:
     """Whether a scan filled this state, and no server has taken it over."""
     return any(map(is_scan, state.installations))
+
+
+def first_imports(state: State) -> Iterator[RepoId]:
+    """The repositories that are being read for the first time."""
+    for repo in state.imports:
+        if repo not in state.changed and not state.suspended(state.repositories[repo].installation):
+            yield repo
 
 
 def progress(state: State, repo: RepoId) -> Progress | None:

@@ -112,5 +112,5 @@ def test_words_of_a_comment_are_compared_and_their_order_times_and_runs_are_not(
     played.rewrite(reworded("/runs/7", "/runs/88"))
     assert differences(before, projected(played)) == ()
 
-    played.rewrite(reworded("These are the commands", "I do not understand"))
+    played.rewrite(reworded("more commands", "I do not understand"))
     assert kinds(differences(projected(small), projected(played))) == {"comment"}

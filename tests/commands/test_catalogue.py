@@ -55,6 +55,10 @@ def test_a_rows_examples_are_its_commands_everywhere(row: Row[Any]) -> None:
         assert parse(f"/ecos {canonical(placed.command)}", GRAMMAR)[0].key == placed.key  # type: ignore[arg-type]
 
 
+def test_the_help_shows_eight_commands_unfolded() -> None:
+    assert sum(row.common for row in catalogue()) == 8
+
+
 def test_no_alias_hides_another_name() -> None:
     assert len(spellings()) == sum(1 + len(row.aliases) for row in catalogue())
 

@@ -102,7 +102,7 @@ async def test_it_says_the_same_as_the_check_of_the_app(
     assert (code, err, run["conclusion"]) == (1, "", "failure")
     assert run["output"]["summary"] in summary.read_text("utf-8")
     assert f"::error title={run['name']}::{run['output']['title']}\n" in out
-    assert "**Circle:**" in run["output"]["summary"]
+    assert "**Cycle:**" in run["output"]["summary"]
     assert "which this closes, waits for it" in run["output"]["summary"]
 
 

@@ -103,7 +103,7 @@ async def test_a_dry_run_asks_github_and_writes_nothing(
     for code, out, err in (known, strange):
         assert (code, err) == (0, "")
         assert "GitHub said: anna has admin rights in gerivdb/WAZAA" in out
-        assert "    | These are the commands" in out
+        assert "    | - `/ecos link <item>` or" in out
         assert "not asked" not in out
     effects = [entry["effect"]["kind"] for entry in asked if entry.get("effect")]
     assert set(effects) == {"token-minted"}

@@ -95,7 +95,7 @@ def test_blockers_outside_count_and_chains_take_turns() -> None:
         plan.link(plan.left[nth + 1], Relation.DEPENDS_ON, plan.left[nth])
     assert plan.weeks() == 12
     plan.link(far, Relation.DEPENDS_ON, plan.left[9])
-    assert "circle" in plan.refusal()
+    assert "cycle" in plan.refusal()
 
 
 def test_without_a_basis_there_is_no_date() -> None:
@@ -212,7 +212,7 @@ def test_a_cycle_forbids_a_date_but_a_part_that_depends_on_its_parent_is_none(ne
     assert plan.said().p50
     plan.link(part, Relation.DEPENDS_ON, plan.left[1])
     plan.link(plan.left[1], Relation.DEPENDS_ON, part)
-    assert "circle" in plan.refusal()
+    assert "cycle" in plan.refusal()
 
 
 def test_idle_work_has_no_date_until_it_resumes() -> None:

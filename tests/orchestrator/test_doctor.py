@@ -54,16 +54,16 @@ def log() -> Writer:
 
 def test_what_is_parked_elsewhere_is_not_told_here(log: Writer) -> None:
     stick(log, "1/there", THERE)
-    assert "all of its events were handled" in said(log)
+    assert "could not be handled" not in said(log)
 
     stick(log, "1/here", HERE)
     assert "1 of its events could not be handled" in said(log)
     log.write(Unparked("1/here", ParkedChoice.RETRY, "root"), "1/here")
-    assert "all of its events were handled" in said(log)
+    assert "could not be handled" not in said(log)
 
 
 def test_what_is_missing_is_named_with_how_to_mend_it(log: Writer) -> None:
-    assert "it has all permissions and events that it needs" in said(log, Lacks())
+    assert "permissions" not in said(log, Lacks())
 
     told = said(log, Lacks(("issues: write",), ("sub_issues", "repository")))
     assert "- missing permissions: `issues: write`. Grant them in the App's settings" in told
@@ -96,16 +96,15 @@ def test_the_doctor_speaks_the_language_of_the_policy(log: Writer) -> None:
 
     plan = "[WAZAA\\#29](https://redirect.github.com/gerivdb/WAZAA/issues/29)"
     assert told.splitlines() == [
-        "Comment ecos est installé dans gerivdb/WAZAA :",
+        "Il y a quelque chose à corriger dans gerivdb/WAZAA.",
         "",
         "- pas installé : installez l'App ici",
         "- permissions manquantes : `issues: write`. Accordez-les dans les réglages de l'App, puis acceptez-les ici",
         "- événements manquants : `sub_issues`. Cochez-les dans les réglages de l'App, sous « Permissions & events »",
+        "- événements qui n'ont pas pu être traités : 1. Voir `ecos parked`, sur son serveur",
         (
             "- il ne fait qu'observer et répondre ici : `/ecos adopt` l'autorise à tenir à jour"
             " synthèses, étiquettes et contrôles"
         ),
         f"- {plan} n'est pas une issue principale : `/ecos track` en fait une",
-        "- pas en sourdine",
-        "- événements qui n'ont pas pu être traités : 1. Voir `ecos parked`, sur son serveur",
     ]

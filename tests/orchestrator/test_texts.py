@@ -118,9 +118,10 @@ def test_what_people_wrote_is_only_text(
 def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
     """Something for each of ``takes``: hostile words, but for what code chooses."""
     many = {"rows", "previews", "states"}
-    commands = [{"usage": HOSTILE, "help": HOSTILE}]
+    lists = {"commands", "common", "others"} if text.startswith("help_") else ()
+    commands = [dict.fromkeys(("usage", "form", "natural", "help"), HOSTILE)]
     fixed: dict[str, object] = {
-        name: [HOSTILE] if name in many else commands if name == "commands" else HOSTILE
+        name: [HOSTILE] if name in many else commands if name in lists else HOSTILE
         for name in takes
     }
     chosen = {

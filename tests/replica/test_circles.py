@@ -10,7 +10,7 @@ from tests.replica.village import Village
 
 def told(text: str) -> list[str]:
     """What the reply says of circles: the items of each path, all of them links."""
-    _, _, path = text.partition("This closes a circle: ")
+    _, _, path = text.partition("This closes a cycle: ")
     return re.findall(r"\[([\w\\#/]+)\]\(https://[^)]+/issues/\d+\)", path)
 
 
@@ -46,7 +46,7 @@ def test_a_text_that_closes_a_circle_gets_no_comment() -> None:
     village.flow()
 
     assert village.said("FLUENCE#20") == []
-    assert "**Circles.**" in village.shown("WAZAA#29")[0]
+    assert "**Cycles.**" in village.shown("WAZAA#29")[0]
 
 
 def test_a_circle_through_what_is_hidden_is_not_told() -> None:

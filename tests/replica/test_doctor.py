@@ -19,7 +19,7 @@ def settled(plan: FaultPlan = NO_FAULTS) -> Village:
 
 
 def test_where_all_is_given_it_says_so() -> None:
-    assert "it has all permissions and events that it needs" in asked(settled())
+    assert asked(settled()) == "Nothing to fix in gerivdb/WAZAA."
 
 
 def test_what_is_not_given_is_named_and_given_later_is_named_no_more() -> None:
@@ -43,5 +43,5 @@ def test_while_github_cannot_tell_nothing_is_made_up() -> None:
     away = Rule(Status(502), "GET", "/app/installations/[0-9]+$", times=3)
     village = settled(FaultPlan((away,)))
 
-    assert "it has all permissions and events that it needs" in asked(village)
+    assert "Nothing to fix" in asked(village)
     assert [line for line in village.warnings if "502" in line]

@@ -6,9 +6,10 @@ from bot.features.adoption.facts import ADOPTED
 from bot.features.adoption.texts import AdoptionConfirmed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
-from bot.vocabulary import RepoName
+from bot.vocabulary import RepoName, Visibility
 from tests.conftest import LONG
 from tests.replica.test_native import native
 from tests.replica.village import Place, Village, place, policy
@@ -16,7 +17,7 @@ from tests.replica.virtual import Course
 
 MASTERS = ["gerivdb/Nowhere#1", "gerivdb/ECOYSTEM#236", "gerivdb/WAZAA#29", "partner/Shop#5"]
 FIRST = "ECOYSTEM#236"
-TITLE = "### ecos only observes here"
+PROPOSAL = "**ecos only observes here**"
 
 
 def installed(course: Course | None = None) -> Village:
@@ -55,11 +56,73 @@ def test_it_writes_one_comment_in_the_first_master_issue_that_it_reaches() -> No
 
     assert written(village) == [("comment-created", 236)]
     (text,) = village.shown(FIRST)
-    assert text.startswith(TITLE)
-    assert "linked issues and pull requests: 5 · links: 4 · unconfirmed: 0" in text
+    assert PROPOSAL in text
     assert "roll-ups: 2 ([ECOYSTEM\\#236]" in text
     assert "with the label `blocked`: 1" in text
-    assert "Shop" not in text, "another owner is another installation, and adopts by itself"
+    assert "Shop" not in text.partition(PROPOSAL)[2], (
+        "another owner is another installation, and adopts by itself"
+    )
+
+
+def planned(*faults: Rule) -> Village:
+    """A plan with two parts, one of them private, from before ecos was installed."""
+    before = Village()
+    for part in ("FLUENCE#20", "Vault#7"):
+        before.say("anna", part, "Part of WAZAA#29")
+    return Village(
+        plan=FaultPlan(rules=faults), policy=policy(adopted=[]), store=before.world.store
+    )
+
+
+def test_the_comment_waits_for_an_import_that_is_interrupted() -> None:
+    village = planned(Rule(Status(502), "GET", "/FLUENCE/issues/comments$", times=8))
+    village.flow()
+
+    (first,) = _own(village)
+    assert "0 of 1 done" in first.content
+    assert "Network protocols" in first.content
+    assert "Vault" not in first.content
+
+
+@pytest.mark.parametrize(
+    ("status", "minutes"), [(404, 5), pytest.param(502, 130, marks=pytest.mark.long)]
+)
+def test_an_import_that_never_ends_does_not_withhold_it(status: int, minutes: int) -> None:
+    village = planned(Rule(Status(status), "GET", "/FLUENCE/issues/comments$", times=1_000))
+    village.wait(minutes * 60_000)
+
+    assert village.state.imports
+    assert PROPOSAL in village.shown("WAZAA#29")[0]
+
+
+def test_it_is_written_anew_when_what_it_showed_is_hidden() -> None:
+    village = planned()
+    village.flow()
+    village.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
+    village.flow()
+
+    assert [kind for kind, _ in written(village)] == [
+        "comment-created",
+        "comment-deleted",
+        "comment-created",
+    ]
+    assert "FLUENCE" not in village.shown("WAZAA#29")[0]
+
+
+def test_it_follows_what_changes_through_other_items_and_not_the_date() -> None:
+    village = planned()
+    village.say("anna", "FLUENCE#20", "Depends on DevTools#162")
+    village.flow()
+    assert "1 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    village.say("anna", "DevTools#162", "/ecos claim")
+    village.flow()
+    assert "0 ready" in village.shown("WAZAA#29")[0]
+
+    edits = len(_own(village))
+    village.wait(25 * 3_600_000)
+    village.die()
+    village.flow()
+    assert len(_own(village)) == edits
 
 
 def test_the_proposal_counts_the_relations_that_adopting_makes() -> None:
@@ -144,18 +207,20 @@ def test_adopted_it_shows_all_that_it_had_found_and_the_proposal_becomes_a_roll_
     village.flow()
 
     assert [one.id for one in village.own_comments(FIRST)] == [proposal.id]
-    assert village.shown(FIRST)[0].startswith("**Progress of [ECOYSTEM")
+    roll_up, _, _ = proposal.body.partition("\n\n---\n")
+    assert roll_up.startswith("**Progress of [ECOYSTEM")
+    assert village.shown(FIRST)[0].startswith(f"{roll_up}\n\n<sub>")
     assert village.shown("WAZAA#29")[0].startswith("**Progress of [WAZAA")
     assert village.labels("WAZAA#30") == ["blocked"]
 
 
 def test_another_owner_is_not_adopted_along_and_gets_the_next_proposal() -> None:
     village = adopted()
-    assert village.shown("partner/Shop#5")[0].startswith(TITLE)
+    assert PROPOSAL in village.shown("partner/Shop#5")[0]
 
     village.say("anna", "partner/Shop#5", "/ecos adopt")
     village.flow()
-    assert village.shown("partner/Shop#5")[0].startswith("**Progress of [")
+    assert PROPOSAL not in village.shown("partner/Shop#5")[0]
 
 
 def test_the_terminal_adopts_for_all_owners() -> None:
@@ -180,11 +245,11 @@ def test_the_proposal_moves_to_a_master_issue_that_comes_within_reach_before_it(
         policy=policy(adopted=[], master_issues=["gerivdb/Late#1", "gerivdb/WAZAA#29"])
     )
     village.flow()
-    assert village.shown("WAZAA#29")[0].startswith(TITLE)
+    assert PROPOSAL in village.shown("WAZAA#29")[0]
 
     village.act(acts.RenameRepository("anna", RepoName("gerivdb", "Extension"), "Late"))
     village.flow()
-    assert village.shown("Late#1")[0].startswith(TITLE)
+    assert PROPOSAL in village.shown("Late#1")[0]
     assert village.shown("WAZAA#29") == []
 
 
@@ -197,6 +262,6 @@ def test_only_ten_roll_ups_are_named() -> None:
     village.flow()
 
     (text,) = village.shown(masters[0])
-    assert text.count("](https://") == 10
+    assert text.partition(PROPOSAL)[2].count("](https://") == 10
     assert "roll-ups: 13 (" in text
     assert "and 3 more)" in text

@@ -1,5 +1,7 @@
 """A repeated `status`, `ready` or `why` gets a new reply, and the earlier one is folded with its text kept."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.features.folding.replies import ANSWERED, OUTDATED
@@ -9,6 +11,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.action import Reply
 from bot.record.message import StatusShown
+from bot.state.evolve import evolve
+from bot.state.model import State
 from bot.state.snapshot import load, save
 from bot.vocabulary import CommentId, Visibility
 from tests.conftest import LONG
@@ -105,16 +109,15 @@ def test_a_folded_reply_is_still_deleted_when_what_it_names_is_hidden() -> None:
     assert folded(asked(village=village)) == []
 
 
-def test_the_replies_of_an_older_log_are_folded_only_when_somebody_asks_again(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    with monkeypatch.context() as older:
-        older.setattr("bot.orchestrator.rules.command.Reply", lambda *old, folds: Reply(*old))
-        village = asked("status", "status")
-    village.die()
+@pytest.mark.parametrize("older", [False, True])
+def test_the_replies_of_an_older_log_make_none_outdated(older: bool) -> None:
+    state, marked = State(), False
+    for one in asked("status", "status").history.read():
+        payload = one.entry.payload.replace(b',"folds":true', b"") if older else one.entry.payload
+        state = evolve(state, replace(one, entry=replace(one.entry, payload=payload)))
+        marked |= bool(OUTDATED.of(state))
 
-    assert folded(asked(village=village)) == [False, False]
-    assert folded(asked("status", village=village)) == [False, True, False]
+    assert marked is not older
 
 
 def test_a_deleted_issue_leaves_nothing_in_the_state() -> None:

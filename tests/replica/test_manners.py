@@ -101,7 +101,7 @@ def test_an_edit_runs_only_what_is_new() -> None:
     village.flow()
 
     first, second = village.said("WAZAA#29")
-    assert first.startswith("These are the commands")
+    assert "more commands</summary>" in first
     assert "is **open**" in second
 
 

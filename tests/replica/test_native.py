@@ -283,7 +283,7 @@ def test_a_link_that_would_close_a_circle_is_not_mirrored(relation: str) -> None
     assert native(village) == {(PLAN, relation, CHORE), (CHORE, relation, FLUENCE)}
     assert ends(village)[-1] is MirrorEnd.CIRCLE
     (shown,) = village.shown(PLAN)
-    assert "**Circles.**" in shown
+    assert "**Cycles.**" in shown
 
 
 def test_a_circle_that_is_hidden_hinders_nothing_in_the_open() -> None:
@@ -293,7 +293,7 @@ def test_a_circle_that_is_hidden_hinders_nothing_in_the_open() -> None:
     says(village, PLAN, f"Depends on {CHORE}")
 
     assert (PLAN, WAITS, CHORE) in native(village)
-    assert "circles" not in village.shown(PLAN)[0]
+    assert "Cycles" not in village.shown(PLAN)[0]
 
 
 @pytest.mark.parametrize("muted", [CHORE, FLUENCE])

@@ -33,14 +33,16 @@ def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
 @pytest.mark.parametrize(
     ("language", "order"),
     [
-        ("en", "as of.*# Changed(.*closed as not planned){2}.*# Unchanged.*DevTools"),
-        ("fr", "état au.*a changé(.*fermée comme non planifiée){2}.*# Sans changement.*DevTools"),
+        ("en", "as of(.*closed as not planned){2}"),
+        ("fr", "état au(.*fermée comme non planifiée){2}"),
     ],
 )
 def test_an_update(language: str, order: str) -> None:
     village = linked(language=language)
     drop(village, work(village, "Load testing of agents"))
-    assert re.search(order, approved(drop(village, THERE)), re.DOTALL)
+    section = approved(drop(village, THERE))
+    assert re.search(order, section, re.DOTALL)
+    assert "DevTools" not in section, "it has not changed"
 
 
 @pytest.mark.parametrize(

@@ -110,6 +110,26 @@ def test_work_that_the_text_speaks_of_is_reported_when_it_ends_and_begins_again(
     assert "is **open again**" in approved(reopen(village, load))
 
 
+def test_an_update_leaves_out_what_is_unchanged_unless_nothing_else_is_asked_for() -> None:
+    village = linked(f"{PLAN}- [ ] Retries of lost packets\n")
+    work(village, "Still to do")
+    load, retries = (
+        work(village, one) for one in ("Load testing of agents", "Retries of lost packets")
+    )
+    assert "Load testing" in approved(close(village, load))
+
+    section = approved(close(village, retries))
+    assert [one in section for one in ("Retries", "Load testing", "DevTools")] == [
+        True,
+        False,
+        False,
+    ]
+
+    say(village, "/ecos docs --updates")
+    section = approved(village)
+    assert all(one in section for one in ("Retries", "Load testing", "DevTools"))
+
+
 def test_a_rejected_update_waits_for_another_change() -> None:
     village = close(linked())
     rest(village)

@@ -72,7 +72,7 @@ SENTENCES = (
     Sentence(
         CircleShown,
         lambda ended, log: (
-            f"with {len(ended.path) - 1} items in a circle" if ended.path else "without a circle"
+            f"with {len(ended.path) - 1} items in a cycle" if ended.path else "without a cycle"
         ),
     ),
 )

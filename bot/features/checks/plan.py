@@ -72,7 +72,7 @@ def _shown(said: PlanShown, audience: Audience) -> str:
         "\n".join(listed(stopped, audience)),
         *(say.circle(names=_path(path, audience)) for path in found.circles),
         *(_half(path, audience) for path in found.halves),
-        say.plan_foot(),
+        say.plan_foot() if audience.where is None else "",
     )
     return "\n\n".join(str(part) for part in parts if part)
 

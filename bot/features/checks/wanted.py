@@ -212,7 +212,7 @@ def preview(reach: Reach) -> Markdown | None:
     audience = reach.audience
     items = {
         link.source
-        for link in reach.confirmed()
+        for link in reach.links
         if link.relation is Relation.DEPENDS_ON and reach.shows(link.source, link)
     }
     known = (audience.state.items.get(item) for item in items)

@@ -90,6 +90,7 @@ def _row(value: Any, *aliases: str) -> Row[Any]:
 ROWS = (
     Row(
         value=Ready,
+        common=True,
         group=Group.WORK,
         permission=Permission.READ,
         acting=False,
@@ -107,6 +108,7 @@ ROWS = (
     ),
     Row(
         value=Claim,
+        common=True,
         group=Group.WORK,
         permission=Permission.TRIAGE,
         acting=True,

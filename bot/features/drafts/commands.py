@@ -64,6 +64,7 @@ def _docs_words(said: Docs) -> Words:
 ROWS = (
     Row(
         value=Docs,
+        common=True,
         group=Group.DRAFTS,
         permission=Permission.TRIAGE,
         acting=True,

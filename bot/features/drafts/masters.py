@@ -9,6 +9,7 @@ from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience, other_end
 from bot.record.link import Link
 from bot.state import repo_settings
+from bot.state.imports import first_imports
 from bot.vocabulary import IssueId
 from bot.work import plan
 from bot.work.status import Why, ending, is_done
@@ -76,12 +77,7 @@ def _marks_of(master: IssueId, audience: Audience) -> Iterator[Mark]:
 
 def importing(audience: Audience) -> bool:
     """Whether a repository that the readers know is being read for the first time."""
-    state = audience.state
-    return any(
-        audience.may_name(repo) and not state.suspended(state.repositories[repo].installation)
-        for repo in state.imports
-        if repo not in state.changed
-    )
+    return any(map(audience.may_name, first_imports(audience.state)))
 
 
 def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:

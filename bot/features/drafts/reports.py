@@ -131,7 +131,10 @@ class Report:
 
 
 class Updates(Report):
-    """Each linked master issue that this one speaks of or links to, with the statements beside the state now."""
+    """The linked master issues that this one speaks of or links to, with the statements beside the state now.
+
+    Only those that changed, and their work that did. If none did and somebody asked, all of them.
+    """
 
     def __init__(self, draft: Draft, audience: Audience) -> None:
         super().__init__(draft, audience)
@@ -159,17 +162,19 @@ class Updates(Report):
             told = [one for one in (master, *self._work_of(master)) if self._statements.get(one)]
             if told or self._links[master].source == self._draft.item:
                 parts[master] = told
-        changed = [one for one, told in parts.items() if self._has_news(one, told)]
-        if changed or (parts and not self._draft.unasked):
+        changed = {
+            master: [one for one in told if one == master or one in self._news]
+            for master, told in parts.items()
+            if self._has_news(master, told)
+        }
+        if shown := changed or ({} if self._draft.unasked else parts):
             yield f"## {self._say.updates_title()}"
-            for nth, master in enumerate(dict.fromkeys((*changed, *parts))):
-                if 0 < len(changed) < len(parts) and nth in (0, len(changed)):
-                    yield f"\n### {self._say.updates_part(changed=nth == 0)}"
-                yield f"\n{self._head(master)}\n"
-                if master not in parts[master]:
-                    yield f"- {sentence(self._links[master], self._audience)}."
-                for item in parts[master]:
-                    yield from (self._row(item, one) for one in self._statements[item][:FEW])
+        for master, told in shown.items():
+            yield f"\n{self._head(master)}\n"
+            if master not in told:
+                yield f"- {sentence(self._links[master], self._audience)}."
+            for item in told:
+                yield from (self._row(item, one) for one in self._statements[item][:FEW])
 
     def _has_news(self, master: IssueId, told: Iterable[IssueId]) -> bool:
         """Finished work also counts if the approved section names it, for example as a blocker."""

@@ -1,4 +1,4 @@
-"""Which replies are outdated. That follows from the receipt of the newer reply, so none is folded before it is there."""
+"""Which replies are outdated. The receipt of the newer reply says so, so that none is folded before that is there."""
 
 from bot.features.folding.write import Minimize
 from bot.frozen import dataclass

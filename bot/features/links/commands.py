@@ -78,6 +78,7 @@ def _target(filled: Arguments) -> Mention:
 ROWS = (
     Row(
         value=Link,
+        common=True,
         group=Group.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
@@ -93,13 +94,14 @@ ROWS = (
         ),
         nameless=True,
         natural=(
-            "/ecos blocked by FLUENCE#20",
+            "/ecos blocked by #12",
             "/ecos part of WAZAA#29",
             "/ecos link #12 depends-on FLUENCE#20",
         ),
     ),
     Row(
         value=Unlink,
+        common=True,
         group=Group.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
@@ -114,7 +116,7 @@ ROWS = (
             "/ecos unlink #12 as depends-on",
             "/ecos unlink #12 as needed-by from octo/docs#3",
         ),
-        natural=("/ecos unlink #12 depends-on FLUENCE#20",),
+        natural=("/ecos unlink #12 depends-on #3",),
     ),
     Row(
         value=Confirm,

@@ -70,11 +70,8 @@ def _linked(said: LinkConfirmed, audience: Audience) -> str:
     ends, circle = sentence(link, audience), _circle(link, audience)
     if not said.news:
         return say.already_linked(ends=ends, circle=circle)
-    record = audience.state.links.get(link)
-    written = record is not None and bool(record.live)
-    return say.linked(
-        ends=ends, undo=unlinking(link, audience), also_written=written, circle=circle
-    )
+    undo = unlinking(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
+    return say.linked(ends=ends, undo=undo, circle=circle)
 
 
 def _circle(link: Link, audience: Audience) -> Markdown:

@@ -33,18 +33,18 @@ _ENDS = {
     MirrorEnd.OTHER_PARENT: "not mirrored: the issue already has another parent",
     MirrorEnd.REFUSED: "not mirrored: GitHub refused it",
     MirrorEnd.FULL: "not mirrored: GitHub allows at most 100 sub-issues, and 50 dependencies each way",
-    MirrorEnd.CIRCLE: "not mirrored: it would close a circle",
+    MirrorEnd.CIRCLE: "not mirrored: it would close a cycle",
 }
 
 
-def preview(reach: Reach) -> Markdown:
+def preview(reach: Reach) -> Markdown | None:
     """The number of sub-issues and dependencies that would be made."""
     state = reach.audience.state
-    mirrors = [link for link in reach.confirmed() if would(link, state)]
+    mirrors = [link for link in reach.links if would(link, state)]
     children = {link.source for link in mirrors if link.relation is Relation.PART_OF}
     waits = [link for link in mirrors if link.relation is Relation.DEPENDS_ON]
     say = TEXTS[reach.audience.language]
-    return say.preview(sub_issues=len(children), dependencies=len(waits))
+    return say.preview(sub_issues=len(children), dependencies=len(waits)) if mirrors else None
 
 
 def _removed(said: MirrorRemoved, audience: Audience) -> str:

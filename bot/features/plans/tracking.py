@@ -84,6 +84,7 @@ def _row(value: Any) -> Row[Any]:
         words=lambda said: item_words(said.target),
         usage=f"{typed} [<item>]",
         examples=(typed, f"{typed} WAZAA#29"),
+        common=value is Track,
     )
 
 

@@ -1,6 +1,6 @@
 """The roll-up: one comment at each master issue that shows the state of its work, pinned and kept up to date.
 
-Where ecos only observes, one master issue shows what it would do instead (``orchestrator/proposal.py``).
+Where ecos only observes, only one master issue has it, with what else ecos would do (``orchestrator/proposal.py``).
 """
 
 from bot.features.rollup import layout

@@ -44,11 +44,16 @@ IN_CIRCLE = 6
 BAR = 12
 
 
-def roll_up(item: IssueId, audience: Audience, changed: Instant | None = None) -> str | None:
-    """The text at ``item``, which says that it ``changed`` then, or now; ``None`` if there is nothing to show."""
+def roll_up(
+    item: IssueId, audience: Audience, changed: Instant | None = None, proposal: str | None = None
+) -> str | None:
+    """The text at ``item``, which says that it ``changed`` then, or now; ``None`` if there is nothing to show.
+
+    ``proposal`` takes the place of its last line.
+    """
     shown = picture(item, audience)
     if shown.empty:
-        return None
+        return proposal
     say = TEXTS[audience.language]
     ticked, unticked = shown.task_words(audience)
     done, dropped = shown.progress.done, len(shown.dropped)
@@ -78,7 +83,7 @@ def roll_up(item: IssueId, audience: Audience, changed: Instant | None = None) -
             for relation, count in shown.crowded.items()
         ),
         _graph(shown, audience, say),
-        f"<sub>{say.foot()}</sub>",
+        f"---\n\n{proposal}" if proposal else f"<sub>{say.foot()}</sub>",
     )
     return "\n\n".join(part for part in parts if part)
 

@@ -1,6 +1,8 @@
 """The text of an item's roll-up, and when to write it."""
 
+from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.layout import roll_up
@@ -12,22 +14,33 @@ from bot.orchestrator import adoption
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
 from bot.orchestrator.proposal import Reach, proposal
+from bot.orchestrator.recovery import recorded_at
 from bot.record.action import Refresh
 from bot.record.inbound import SweepDue
-from bot.state import repo_settings
-from bot.state.clock import is_ahead
+from bot.state import imports, repo_settings
+from bot.state.backlog import import_work
+from bot.state.clock import is_ahead, is_recent
 from bot.state.model import State
+from bot.state.visibility import may_know
 from bot.text.templates import Markdown
-from bot.vocabulary import Instant, IssueId, ItemKind
+from bot.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind
 
 NAMED = 10
 """Roll-ups that are named in the proposal; the others are counted."""
+LOOK_AGAIN = Duration(2_000)
+"""How often the proposal looks whether the import has ended."""
+STALLED = Duration(2 * HOUR)
+"""The proposal waits so long for the next page of an import. GitHub's rate limit may stop one for an hour."""
+
+Render = Callable[[Instant | None], str | None]
+"""Returns the text, which says that it changed at the given time, or now."""
 
 
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     """``task`` with its text and its pin; ``anew`` if the comment named something that is hidden today."""
     own = audience.state.own.get((action.item, action.aspect))
-    text = _text(action.item, audience)
+    render = _renderer(action.item, audience)
+    text = (_as_before(action.item, audience.state, render) or render(None)) if render else None
     named = {*task.names, *(own.names if own else ())}
     ended = own.details.get(PinEnded) if own else None
     return replace(
@@ -41,19 +54,43 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     state = audience.state
-    if item not in audience.work.masters or not adoption.adopted(item.repo, state):
+    if item not in audience.work.masters or (render := _renderer(item, audience)) is None:
         return None
     if (item, ROLL_UP) in state.own:
-        return None if _as_before(item, audience) else SweepDue((item,))
-    return SweepDue((item,)) if roll_up(item, audience) else None
+        return None if _as_before(item, state, render) else SweepDue((item,))
+    return SweepDue((item,)) if render(None) else None
 
 
 def rested(action: Refresh, context: Context) -> Instant:
     """Leaves a gap after the last write, so that further changes are written together."""
     own = context.state.own.get((action.item, action.aspect))
+    if own is None and _awaits_import(action.item, context):
+        return Instant(context.now + LOOK_AGAIN)
     if own is None or is_ahead(own.at, context.now):
         return Instant(0)
     return Instant(own.at + context.limits.roll_up_gap)
+
+
+def _awaits_import(item: IssueId, context: Context) -> bool:
+    """Whether the proposal would show a part of what is there: GitHub mails its first text, and no later one.
+
+    An import that GitHub does not let end, or that makes no progress for long, holds nothing back.
+    """
+    state, now = context.state, context.now
+    if not state.imports or item != adoption.proposal(state):
+        return False
+    at, delays = state.repositories[item.repo].installation, context.delays.at(now)
+    running = [
+        repo
+        for repo in imports.first_imports(state)
+        if state.repositories[repo].installation == at
+        and not ((delay := delays.get(import_work(repo))) and delay.planned)
+    ]
+    if not any(may_know(state, repo, item.repo) for repo in running):
+        return False
+    read = (known.at for repo in running if (known := imports.progress(state, repo)))
+    begun = recorded_at(context.history, max(state.imports[repo] for repo in running))
+    return any(is_recent(one, now, STALLED) for one in (begun, context.since, *read))
 
 
 def _pins(item: IssueId, state: State) -> bool:
@@ -63,19 +100,20 @@ def _pins(item: IssueId, state: State) -> bool:
     return is_issue and adoption.adopted(item.repo, state)
 
 
-def _text(item: IssueId, audience: Audience) -> str | None:
-    """Where ecos only observes, one master issue shows the proposal, and all others show nothing."""
-    if not adoption.adopted(item.repo, audience.state):
-        return proposal(item, audience) if item == adoption.proposal(audience.state) else None
-    if item not in repo_settings.masters(audience.state):
-        return None  # an earlier policy named it
-    return _as_before(item, audience) or roll_up(item, audience)
+def _renderer(item: IssueId, audience: Audience) -> Render | None:
+    """Where ecos only observes, one master issue shows its roll-up with the proposal, and all others nothing."""
+    state = audience.state
+    if adoption.adopted(item.repo, state):
+        return partial(roll_up, item, audience) if item in repo_settings.masters(state) else None
+    if item != adoption.proposal(state):
+        return None
+    return partial(roll_up, item, audience, proposal=proposal(item, audience))
 
 
-def _as_before(item: IssueId, audience: Audience) -> str | None:
+def _as_before(item: IssueId, state: State, render: Render) -> str | None:
     """The text of the last write, with its date, if all else is the same."""
-    own = audience.state.own.get((item, ROLL_UP))
-    text = roll_up(item, audience, own.at) if own is not None else None
+    own = state.own.get((item, ROLL_UP))
+    text = render(own.at) if own is not None else None
     return text if own is not None and text is not None and digest(text) == own.text else None
 
 

@@ -36,12 +36,10 @@ ROWS, SHARE, WIDTH = 20, 8_000, 1_000
 
 def _refused(said: SessionRefused, audience: Audience) -> str:
     audience.named.add(said.item.repo)
-    text = refusal(said, audience.language)
-    if said.reason in (Reason.NO_SESSION, Reason.CLOSED):
-        return (
-            f"{text} {TEXTS[audience.language].how_to_create(option=_option(said.item, audience))}"
-        )
-    return text
+    if said.reason not in (Reason.NO_SESSION, Reason.CLOSED):
+        return refusal(said, audience.language)
+    closed, option = said.reason is Reason.CLOSED, _option(said.item, audience)
+    return TEXTS[audience.language].how_to_create(closed=closed, option=option)
 
 
 def _option(item: IssueId, audience: Audience) -> str:
@@ -100,13 +98,12 @@ def _shown(said: SessionShown, audience: Audience) -> str:
     logged = [one for one in session.logged if one.at <= until]
     kept = logged_notes(logged, audience.words)
     contents = read or Contents(kept)
+    strong = session.strategy is Strategy.STRONG
     names = [one.name for one in session.participants if one.since <= until]
     parts = (
         _head(said.session, session, audience),
         say.as_of(time=minute(until)) if said.until else "",
-        say.sync(
-            strong=session.strategy is Strategy.STRONG, read=bool(read), unheard=contents.unheard
-        ),
+        "" if strong else say.sync(read=bool(read), unheard=contents.unheard),
         say.participants(names=names[:ROWS], more=len(names[ROWS:])),
         *_lists(contents.notes, audience),
         say.pad(text=Markdown(quoted(contents.pad, WIDTH))) if contents.pad else "",

@@ -918,8 +918,8 @@ expect:
   - {kind: mergeable, on: faster}
   - {kind: check, on: greeting, name: ecos / dependencies, is: neutral, contains: "Did you mean `Sessions#7`?", because: this repository only observes}
   - {kind: check, on: goodbye, name: ecos / dependencies, is: failure, contains: "Sessions#8", because: it was reopened}
-  - {kind: check, on: hen, name: ecos / dependencies, is: failure, contains: "Circle"}
-  - {kind: check, on: egg, name: ecos / dependencies, is: failure, contains: "Circle"}
+  - {kind: check, on: hen, name: ecos / dependencies, is: failure, contains: "Cycle"}
+  - {kind: check, on: egg, name: ecos / dependencies, is: failure, contains: "Cycle"}
   - {kind: no-mergeable, on: hen}
   - {kind: reply, to: no-waiver, contains: needs write rights}
   - {kind: check, on: hurried, name: ecos / dependencies, is: success, contains: "the old format is still read", because: somebody with the right to merge waived it}
