@@ -111,13 +111,12 @@ def test_it_is_written_anew_when_what_it_showed_is_hidden() -> None:
 
 def test_it_follows_what_changes_through_other_items_and_not_the_date() -> None:
     village = planned()
-    village.say("anna", "FLUENCE#20", "Part of DevTools#162")
+    village.say("anna", "FLUENCE#20", "Depends on DevTools#162")
     village.flow()
-    village.say("anna", "DevTools#162", "Depends on Extension#1")
+    assert "1 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    village.say("anna", "DevTools#162", "/ecos claim")
     village.flow()
-    village.act(acts.CloseIssue("anna", place("Extension#1").repo, 1))
-    village.flow()
-    assert "0 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    assert "0 ready" in village.shown("WAZAA#29")[0]
 
     edits = len(_own(village))
     village.wait(25 * 3_600_000)

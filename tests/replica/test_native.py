@@ -293,7 +293,7 @@ def test_a_circle_that_is_hidden_hinders_nothing_in_the_open() -> None:
     says(village, PLAN, f"Depends on {CHORE}")
 
     assert (PLAN, WAITS, CHORE) in native(village)
-    assert "circles" not in village.shown(PLAN)[0]
+    assert "Cycles" not in village.shown(PLAN)[0]
 
 
 @pytest.mark.parametrize("muted", [CHORE, FLUENCE])
