@@ -9,6 +9,7 @@ import sys
 from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
 from functools import cache
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -31,7 +32,9 @@ from tests.pauses import shorten_pauses_of_uvicorn
 from tests.simulation.tally import PROPERTY, told
 
 CONFORMANCE = "ECOS_CONFORMANCE_DATA"
+STATE = "XDG_STATE_HOME"
 LONG = os.environ.get("ECOS_LONG") == "1"
+_TESTS = count()
 
 # A slow machine is not a wrong program: no deadlines. `make test` draws the same examples each time, so that a change
 # fails for what it changed; `make test-long` draws many new ones.
@@ -61,6 +64,9 @@ def pytest_configure() -> None:
     for name in [name for name in os.environ if name.startswith("ECOS_")]:
         if name not in {CONFORMANCE, "ECOS_LONG"}:
             del os.environ[name]
+    os.environ[STATE] = (
+        os.devnull
+    )  # no folder can be in it, so wider fixtures find no demo and announce none
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
@@ -115,6 +121,14 @@ def conformance_data() -> Path:
     if CONFORMANCE not in os.environ or not folder.is_dir():
         pytest.skip(f"{CONFORMANCE} is unset: make conformance-data")
     return folder
+
+
+@pytest.fixture(autouse=True)
+def _no_demo_but_its_own(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """A running demo is announced in this folder, which is made only then."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv(STATE, str(tmp_path_factory.getbasetemp() / f"state-{next(_TESTS)}"))
+        yield
 
 
 @pytest.fixture(autouse=True)

@@ -55,10 +55,12 @@ class SessionDesk:
 
     async def _create(self, caller: Caller, asked: tools.SessionCreate) -> Result:
         item, new = caller.workable(asked.item), self._new_id()
-        if asked.replicas > (running := 1 + len(self._sessions.standings(new))):
+        running = 1 + len(self._sessions.standings(new))
+        too_few = f"{asked.replicas} replicas were asked for, and this ecos has {running}"
+        joins = any(one.closed is None for _, one in sessions_at(item, caller.state))
+        if asked.replicas > running and not joins:
             raise UserMistake(
-                f"{asked.replicas} replicas were asked for, and this ecos has {running}: "
-                "leave the number out, or start a group with `ecos orchestrate`"
+                f"{too_few}: leave the number out, or start a group with `ecos orchestrate`"
             )
         strategy = Strategy(asked.sync_strategy or Strategy.EVENTUAL)
         await self._calls.in_session(
@@ -70,6 +72,8 @@ class SessionDesk:
             message = f"{caller.name(item)} has the open session {name} already; you joined it."
             if asked.sync_strategy and session.strategy is not strategy:
                 message += f" It stays {session.strategy}: close it to create another."
+        if asked.replicas > running:
+            message += f" {too_few}: `ecos orchestrate` starts a group."
         self._sessions.saw(name, str(caller.holder))
         return await self._shown(caller, name, {"message": message})
 

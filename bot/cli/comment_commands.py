@@ -11,6 +11,7 @@ from typing import Any
 
 import click
 
+from bot.cli.drafting import docs
 from bot.cli.formatting import LOST_ITEM, show
 from bot.cli.loopback import speak
 from bot.cli.opened import app_of, opened_or_empty
@@ -93,6 +94,8 @@ def _typed(example: str, row: Row[Any]) -> str:
 
 
 def _act(environment: Mapping[str, str], words: Sequence[str]) -> int:
+    if words[0] == "docs":
+        return docs(environment, words)
     told = speak(environment, {"words": list(words)})
     show(str(told.get("text", "")))
     return 0 if told.get("done") else 1

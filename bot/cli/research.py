@@ -1,28 +1,20 @@
 """``ecos research``: has the running bot check references, and shows the result."""
 
-import re
-import time
 from collections.abc import Iterator, Mapping
 
 import click
 
+from bot.cli.default_issue import chosen, first_master
+from bot.cli.drafting import ask, awaited, outcome, show_draft
 from bot.cli.formatting import bare, show, unmarked
-from bot.cli.loopback import ready, speak
 from bot.cli.opened import opened, opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.errors import Outage, UserMistake
-from bot.record import codec
-from bot.record.payload import Received
 from bot.record.research import PapersChecked
-from bot.research.bibliography import TEXTS
 from bot.research.references import references, unread
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import masters_in_order
 from bot.state.views import ref_of
 from bot.text.section import without_sections
-from bot.vocabulary import Language
-
-PATIENCE, POLL = 600, 0.25
-"""Seconds."""
 
 
 @click.command("research")
@@ -39,6 +31,8 @@ def research_command(environment: Mapping[str, str], domain: str | None, issue: 
     ecos research --papers-sync --domain multi-agent-systems --issue 'WAZAA#29'
     """  # noqa: D301 click's mark for lines that stay as they are
     issues = [*_citing(environment)] if issue is None else [bare(issue)]
+    if not issues and domain and (master := first_master(environment)):
+        issues = [chosen(master)]
     if not issues:
         raise UserMistake(
             'no master issue cites papers: list them under a heading "References", or name an issue with --issue'
@@ -49,7 +43,7 @@ def research_command(environment: Mapping[str, str], domain: str | None, issue: 
 
 def _citing(environment: Mapping[str, str]) -> Iterator[str]:
     with opened(environment) as found:
-        for item in sorted(masters(found.state)):
+        for item in dict.fromkeys(masters_in_order(found.state)):
             known = found.state.items.get(item)
             text = without_sections(found.history.text(known.body)) if known and known.body else ""
             if references(text) or unread(text):
@@ -57,28 +51,15 @@ def _citing(environment: Mapping[str, str]) -> Iterator[str]:
 
 
 def _sync(environment: Mapping[str, str], words: list[str], issue: str) -> int:
-    told = speak(environment, {"words": [*words, "--issue", issue]})
-    draft = re.search(r"`([0-9a-f]{8})`", told["text"])
-    if not told["done"] or draft is None:
-        show(unmarked(told["text"]), err=True)
+    answer, _, draft = ask(environment, [*words, "--issue", issue])
+    if draft is None:
+        show(unmarked(answer), err=True)
         return 1
     show(f"Checking {issue}; each reference may take a few seconds.\n")
-    report, text = _awaited(environment, draft[1])
-    outcome = TEXTS[Language.ENGLISH].outcome(outcome=report.outcome.value, draft=report.draft)
-    show(unmarked(f"{text}\n\n{outcome}".strip()))
+    report, _ = awaited(environment, draft)
+    if not isinstance(report, PapersChecked):
+        raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
+    with opened_ledger(environment) as history:
+        text = (report.body and history.text(report.body)) or ""
+    show_draft(text, outcome(report.outcome, draft))
     return 0 if report.complete else 1
-
-
-def _awaited(environment: Mapping[str, str], draft: str) -> tuple[PapersChecked, str]:
-    """The report and its text, once it is decided."""
-    for _ in range(round(PATIENCE / POLL)):
-        with opened_ledger(environment) as history:
-            match [codec.decode(one.entry) for one in history.by_key(f"crew:{draft}:report")]:
-                case [Received(PapersChecked() as report), _, *_]:
-                    return report, (report.body and history.text(report.body)) or ""
-                case [_, _, *_]:
-                    break
-                case _:
-                    ready(environment)  # raises if the bot has ended
-        time.sleep(POLL)
-    raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")

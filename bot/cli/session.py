@@ -1,19 +1,24 @@
 """``ecos session``: the tools for sessions as one command. A refusal exits with 1."""
 
+import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from difflib import get_close_matches
 from typing import Any
 
 import click
 
 from bot.agents.tools import TOOLS, Result, failure
 from bot.cli import remote
+from bot.cli.default_issue import chosen, first_master
 from bot.cli.formatting import LOST_ITEM, marked, show, show_json
 from bot.cli.session_text import LISTS, contents, listed, said, shown
 from bot.cli.terminal import confirm_erasure, pass_settings
 from bot.cli.work import read_text
-from bot.errors import Outage, UserMistake
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, Strategy
+from bot.state.sessions import instant_in
 
 Given = dict[str, Any]
 """The options that were typed, by their names without the two dashes."""
@@ -21,6 +26,9 @@ Given = dict[str, Any]
 CREATE, RESTORE = "create-distributed", "restore-from-events"
 KINDS = tuple(kind.value for kind in NoteKind)
 ACTIONS = (CREATE, "join", *KINDS, "show", "list", "close", "erase", RESTORE)
+VERBS = {one.partition("-")[0]: one for one in ACTIONS}
+"""Each action can also be the first word: ``ecos session list``."""
+WITH_TEXT = (*KINDS, "erase")
 GOES_WITH = {
     "replicas": (CREATE,),
     "sync-strategy": (CREATE,),
@@ -30,6 +38,7 @@ GOES_WITH = {
     "yes": ("erase",),
 }
 LARGEST = 10_000_000
+_NAME = re.compile(r"[0-9a-fA-F]{8}|\S*[#/]\S*")
 _START = "Start one with `ecos session --create-distributed --issue 'REPO#12'`."
 _MEANINGS = {
     Strategy.EVENTUAL: "every replica accepts notes, also while it is cut off, and Yjs clients can join",
@@ -38,7 +47,7 @@ _MEANINGS = {
 
 
 @click.command("session")
-@click.argument("session", required=False)
+@click.argument("session", nargs=-1, metavar="[ACTION] [SESSION] [TEXT]")
 @click.option("--issue", metavar="ITEM", help="The session's issue, in place of SESSION.")
 @click.option(f"--{CREATE}", is_flag=True, help="Start a session, or join the issue's open one.")
 @click.option("--replicas", type=click.IntRange(1, 100), metavar="N", help="Copies, at least.")
@@ -68,13 +77,22 @@ _MEANINGS = {
 def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     """Share notes, findings, decisions and tasks with all who work on one goal.
 
-    SESSION is an id or an issue, such as 'WAZAA#29'. Leave it out if you can see only one open session.
+    \b
+    ecos session list
+    ecos session create 'api#12'
+    ecos session note 'The cache is the cause'    also finding, decision, todo, doing, done
+    ecos session show                             also join, close
+    ecos session restore --timestamp 2025-11-05T20:00:00Z
+    ecos session erase ID
+
+    Each ACTION is an option, too. SESSION is an id or an issue. Leave it out if you can see only one open session;
+    `create` then takes the first master issue.
 
     An agent sets ECOS_TOKEN, and on another machine ECOS_URL.
-    """
+    """  # noqa: D301 click's mark for lines that stay as they are
     given = _typed(options)
     if given.keys() - {"json", "session", "replicas"} == {"sync-strategy"}:
-        action, result = "", _explained(given)
+        action, result = "", _explained(environment, given)
     else:
         action = _action(given)
         try:
@@ -112,7 +130,8 @@ def _typed(options: Mapping[str, Any]) -> Given:
     given = {
         name.replace("_", "-"): one for name, one in options.items() if one not in (None, False, ())
     }
-    for name in given.keys() & {*KINDS, "erase"}:
+    _read_words(given, *given.pop("session", ()))
+    for name in given.keys() & {*WITH_TEXT}:
         given[name], *more = given[name]
         if more:
             raise click.UsageError(f"Give --{name} once, and run the command again for the next.")
@@ -123,6 +142,36 @@ def _typed(options: Mapping[str, Any]) -> Given:
     return given
 
 
+def _read_words(given: Given, *words: str) -> None:
+    """Add to ``given`` the options that the words stand for."""
+    rest = [*words]
+    if rest and (action := VERBS.get(verb := rest[0].lower())):
+        del rest[0]
+        if action not in WITH_TEXT:
+            given[action] = True
+        elif not rest or (len(rest) == 1 and "issue" not in given and _is_issue(rest[0])):
+            text = "ID" if action == "erase" else "'TEXT'"
+            raise click.UsageError(
+                f"Something is missing: write `ecos session {verb} [SESSION] {text}`."
+            )
+        else:
+            given[action] = (*given.get(action, ()), rest.pop())
+        if action in WITH_TEXT and rest and not _NAME.fullmatch(rest[0]):
+            raise click.UsageError("Put quotes around a text.")
+    elif rest and not _NAME.fullmatch(rest[0]) and not given.keys() & {*ACTIONS}:
+        near = " or ".join(get_close_matches(rest[0].lower(), VERBS, 2))
+        advice = f"Did you mean {near}?" if near else f"Use one of {', '.join(VERBS)}."
+        raise click.UsageError(f"{rest[0]!r} is no action and no session. {advice}")
+    if rest[1:]:
+        raise click.UsageError("Give one SESSION. Put quotes around a text.")
+    if rest:
+        given["session"] = rest[0]
+
+
+def _is_issue(word: str) -> bool:
+    return re.fullmatch(r"\S+#[0-9]+", word) is not None
+
+
 def _action(given: Given) -> str:
     default = "show" if given.keys() & {"session", "timestamp"} else "list"
     action, *others = [one for one in ACTIONS if one in given] or [default]
@@ -131,14 +180,13 @@ def _action(given: Given) -> str:
     for name, actions in GOES_WITH.items():
         if name in given and action not in actions:
             raise click.UsageError(f"--{name} goes with --{' or --'.join(actions)}.")
-    if action == CREATE and "session" not in given:
-        raise click.UsageError(f"A session needs an issue: add --issue 'REPO#12'.\n{LOST_ITEM}")
     if action == RESTORE and "timestamp" not in given:
         raise click.UsageError("Add the time, such as --timestamp 2025-11-05T20:00:00Z.")
     return action
 
 
-def _explained(given: Given) -> Result:
+def _explained(environment: Mapping[str, str], given: Given) -> Result:
+    """With the open sessions, if a bot runs."""
     strategy, issue = given["sync-strategy"], given.get("session", "")
     replicas = f" --replicas {given['replicas']}" if "replicas" in given else ""
     message = (
@@ -147,7 +195,16 @@ def _explained(given: Given) -> Result:
         f"  ecos session --{CREATE}{replicas} --sync-strategy {strategy} "
         f"--issue '{issue if '#' in issue else 'REPO#12'}'"
     )
-    return {"ok": True, "message": message}
+    with suppress(Misconfigured, Outage, UserMistake):
+        sessions = accepted(call(environment, "list", item=issue if "#" in issue else None))[
+            "sessions"
+        ]
+        return {"ok": True, "message": message, "sessions": [*filter(_is_open, sessions)]}
+    return {"ok": True, "message": message, "sessions": []}
+
+
+def _is_open(session: Result) -> bool:
+    return bool(session["status"] == "open")
 
 
 def _run(environment: Mapping[str, str], action: str, given: Given) -> Result:
@@ -156,9 +213,10 @@ def _run(environment: Mapping[str, str], action: str, given: Given) -> Result:
         return call(environment, "list", item=name)
     if action == CREATE:
         strategy, replicas = given.get("sync-strategy"), given.get("replicas")
+        name = name or _default_issue(environment)
         return call(environment, "create", item=name, sync_strategy=strategy, replicas=replicas)
     if name is None:
-        name = _only(environment, reading=action in ("show", RESTORE))
+        name = _only(environment, time, reading=action in ("show", RESTORE))
     if action in KINDS:
         return call(environment, "note", session=name, kind=action, text=read_text(given[action]))
     if action == "erase":
@@ -170,12 +228,27 @@ def _run(environment: Mapping[str, str], action: str, given: Given) -> Result:
     return call(environment, tool, session=name, timestamp=time, size=size)
 
 
-def _only(environment: Mapping[str, str], *, reading: bool) -> str:
-    """The id of the only open session; for ``reading`` also of an only closed one. Raises UserMistake."""
+def _default_issue(environment: Mapping[str, str]) -> str:
+    remote.address(environment)  # raises if no bot runs, which is to be corrected first
+    if master := first_master(environment):
+        return chosen(master)
+    raise click.UsageError(f"A session needs an issue: add --issue 'REPO#12'.\n{LOST_ITEM}")
+
+
+def _only(environment: Mapping[str, str], time: str | None, *, reading: bool) -> str:
+    """The only open session. Raises UserMistake.
+
+    For ``reading`` also an only closed one, or that of the first master issue; if it can, one that existed at ``time``.
+    """
     sessions = accepted(call(environment, "list"))["sessions"]
-    fit = [one for one in sessions if one["status"] == "open"] or (sessions if reading else [])
+    if time and (at := instant_in(time)) is not None:
+        sessions = [one for one in sessions if (instant_in(one["opened"]) or 0) <= at] or sessions
+    fit = [*filter(_is_open, sessions)] or (sessions if reading else [])
     if len(fit) == 1:
         return str(fit[0]["session"])
+    master = first_master(environment) if fit and reading else None
+    if master and any(one["item"] == master for one in fit):
+        return chosen(master)
     if not sessions:
         raise UserMistake(f"There is no session. {_START}")
     head = "Which session? Add its id or its issue:" if fit else f"No session is open. {_START}"
@@ -205,3 +278,6 @@ def _lines(environment: Mapping[str, str], action: str, result: Result) -> Itera
         yield from shown(result, remote.address(environment).url)
     else:
         yield from said(result)
+        if result.get("sessions"):
+            yield "\nOpen sessions, with their strategies:"
+            yield from listed(result["sessions"])

@@ -9,6 +9,7 @@ from typing import Concatenate, ParamSpec, TypeVar
 import click
 
 from bot.cli.logs import Redaction, secrets_of
+from bot.cli.running_demo import beside_demo
 from bot.config.given import as_given
 from bot.config.saved import with_saved
 from bot.errors import UserMistake
@@ -61,6 +62,8 @@ def _passing(
 ) -> Callable[Given, Result]:
     @wraps(command)
     def run(*given: Given.args, **named: Given.kwargs) -> Result:
-        return command(first(click.get_current_context().obj), *given, **named)
+        context = click.get_current_context()
+        environment = beside_demo(first(context.obj), context.command_path.partition(" ")[2])
+        return command(environment, *given, **named)
 
     return run

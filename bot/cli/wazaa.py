@@ -9,18 +9,22 @@ from typing import Any
 import click
 
 from bot.cli.checkup.architecture import Described, describe
-from bot.cli.formatting import show, show_json
+from bot.cli.formatting import counted, show, show_json
 from bot.cli.terminal import pass_settings
-from bot.insight.architecture.checks import validate
+from bot.insight.architecture.checks import THEORY, scope, validate
 from bot.insight.architecture.model import SOURCES, Level
 
 _ORDER = (*Level, "accepted")
 _MARGIN = " " * 11
+_NOTHING = (
+    "Nothing was checked: there is no ledger, no ecosystem.yml, no group and no setting here.\n"
+    "Run this where your bot runs, or name your ecosystem.yml in ECOS_ECOSYSTEM. To try it, start `ecos demo` first."
+)
 
 
 @click.command("wazaa")
 @click.option("--validate-architecture", is_flag=True, help="Run the checks.")
-@click.option("--theory-mode", is_flag=True, help="Also print the source of each finding.")
+@click.option("--theory-mode", is_flag=True, help="Also print the theory behind the checks.")
 @click.option(
     "--group",
     type=click.Path(exists=True, file_okay=False, path_type=Path),
@@ -43,10 +47,10 @@ _MARGIN = " " * 11
 @click.option("--json", "as_json", is_flag=True, help="One JSON object.")
 @pass_settings
 def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
-    """Check the design of this set-up: replicas, trust, deadlines, circles, queues and sessions.
+    """Check the design of this set-up: replicas, trust, deadlines, cycles, queues and sessions.
 
-    Exits with 1 if a finding is wrong and not accepted, and with 2 if a setting or a file cannot be used. See
-    docs/validate.md.
+    Exits with 1 if a finding is wrong and not accepted, or if there is nothing to check, and with 2 if a setting or a
+    file cannot be used.
     """
     if not options["validate_architecture"]:
         raise click.UsageError("Add --validate-architecture.")
@@ -61,11 +65,15 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
         show_json(report)
     else:
         show("\n".join(_lines(report, sources=options["theory_mode"])))
+        if report["checked"]:
+            show("\n".join(_background(report, theory=options["theory_mode"])))
     return 0 if report["passed"] else 1
 
 
 def _report(described: Described, accept: Sequence[str], *, strict: bool) -> dict[str, Any]:
     found = [*described.doubts, *validate(described.setup)]
+    if described.empty:  # ecos's own defaults say nothing about anybody's set-up
+        found = [one for one in found if one.level is not Level.OK]
     failing = {*Level} - {Level.OK} if strict else {Level.WRONG}
     rows = [
         {"id": one.id, "level": one.level, "accepted": any(map(one.is_named, accept))}
@@ -73,7 +81,8 @@ def _report(described: Described, accept: Sequence[str], *, strict: bool) -> dic
         for one in found
     ]
     return {
-        "passed": failing.isdisjoint(map(_label, rows)),
+        "passed": not described.empty and failing.isdisjoint(map(_label, rows)),
+        "checked": {} if described.empty else scope(described.setup),
         "read": described.read,
         "findings": sorted(rows, key=_place),
         "unused_accepts": [name for name in accept if not any(one.is_named(name) for one in found)],
@@ -103,11 +112,23 @@ def _lines(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]:
     for name in report["unused_accepts"]:
         yield f"--accept {name} matches no finding."
     counts = Counter(map(_label, report["findings"]))
-    counted = ", ".join(f"{count} {label}" for label, count in counts.items())
-    if report["passed"]:
-        yield f"Passed: {counted}."
+    tally = ", ".join(f"{count} {label}" for label, count in counts.items())
+    if not report["checked"]:
+        yield _NOTHING
+    elif report["passed"]:
+        yield f"Passed: {tally}."
     else:
-        yield f"Failed: {counted}. To accept a finding, add its name: --accept '{report['findings'][0]['id']}'"
+        yield f"Failed: {tally}. To accept a finding, add its name: --accept '{report['findings'][0]['id']}'"
+
+
+def _background(report: Mapping[str, Any], *, theory: bool) -> Iterator[str]:
+    things = (
+        counted(count, key[:-1].replace("_", " ")) for key, count in report["checked"].items()
+    )
+    yield fill(f"Checked: {', '.join(things)}.", 120)
+    if theory:
+        yield "\nThe theory behind the checks:"
+        yield from (_wrapped(text, name) for name, text in THEORY.items())
 
 
 def _wrapped(text: str, label: str = "") -> str:

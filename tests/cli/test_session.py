@@ -13,6 +13,7 @@ import pytest
 
 from bot.cli.main import main
 from bot.cli.session_text import shown
+from bot.running import Running
 from tests.cli.conftest import Told
 from tests.cli.living import STORY, lived_in, sandbox, settled
 
@@ -72,6 +73,36 @@ async def test_from_creating_to_restoring(
         assert (f"copy of {name}" in out, "It leaks" in out, "Mend" in out) == (True, True, False)
 
 
+async def test_actions_as_words_and_the_first_master_issue(typed: Typed, tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+        await settled(life, replica)
+        assert "add --issue" in (await typed("session create", 2)).err
+        await typed("track WAZAA#29")
+        assert "add --issue" in (await typed("session create", 2, **await afar(typed, replica))).err
+        made = await typed("session create --sync-strategy strong")
+        assert made.err.startswith("Using gerivdb/WAZAA#29, the first master issue.")
+        await typed("session todo list")
+        await typed("session create FLUENCE#20")
+        note = json.loads((await typed("session finding FLUENCE#20 'It leaks' --json")).out)["id"]
+        assert (listed := await typed("session list")) == await typed("session --list")
+        assert listed.out.startswith("Sessions: 2.")
+        assert "> It leaks" in (await typed("session join FLUENCE#20")).out
+        for line in ("show", "restore --timestamp 2999-01-01"):
+            read = await typed(f"session {line}")
+            assert ("> list" in read.out, read.err) == (True, made.err)
+        assert "Which session?" in (await typed("session close", 1)).err
+        await typed(f"session erase FLUENCE#20 {note} --yes")
+        assert "No notes." in (await typed("session show --issue FLUENCE#20")).out
+        await typed("session close WAZAA#29")
+        explained = (await typed("session --sync-strategy strong")).out
+        assert ("FLUENCE#20  open" in explained, "WAZAA#29" in explained) == (True, False)
+
+
+async def afar(typed: Typed, replica: Running) -> dict[str, str]:
+    token = (await typed("agent add ada --repositories WAZAA")).out.strip()
+    return {"ECOS_URL": replica.url, "ECOS_TOKEN": token}
+
+
 @pytest.mark.long
 async def test_notes_are_backed_up_and_erased_with_their_item(typed: Typed, tmp_path: Path) -> None:
     new = tmp_path / "new"
@@ -98,7 +129,13 @@ async def test_notes_are_backed_up_and_erased_with_their_item(typed: Typed, tmp_
 
 async def test_an_incomplete_line_is_told_what_to_type(typed: Typed) -> None:
     for line, advice in {
-        "--create-distributed --replicas 3": "add --issue",
+        "lsit": "Did you mean list?",
+        "note": "session note [SESSION] 'TEXT'",
+        "note WAZAA#29": "session note [SESSION] 'TEXT'",
+        "note two words": "quotes",
+        "show A#1 B#2": "one SESSION",
+        "list --close": "one at a time",
+        "todo a --todo b": "--todo once",
         "--restore-from-events": "--timestamp 2025",
         "--note a --close": "one at a time",
         "--todo a --todo b": "--todo once",

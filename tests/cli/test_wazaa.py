@@ -116,6 +116,16 @@ def test_exit_status(options: str, code: int, said: str, capfd: Capture) -> None
     assert said in "".join(capfd.readouterr())
 
 
+@pytest.mark.parametrize("options", [(), ("--accept", "unchecked")])
+def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: Capture) -> None:
+    assert main([*LINE, *options], {}) == 1
+    out = capfd.readouterr().out
+    assert "Nothing was checked" in out
+    assert not re.search("(?m)^(ok|Passed|Checked)", out)
+    assert main([*LINE, *options], {"ECOS_CREW_DEADLINE": "200"}) == 0
+    assert re.search(r"Passed: .*\nChecked: 1 replica\.\n\nThe theory", capfd.readouterr().out)
+
+
 def test_sources_exist_and_rules_are_documented() -> None:
     assert APPEND == PATIENCE
     for rule, source in SOURCES.items():

@@ -31,6 +31,12 @@ FRESH = (sys.executable, "-m", "bot")
 """A process that imports what it needs."""
 
 
+def inherited() -> dict[str, str]:
+    """The variables that a process gets from its test. The last one keeps it from the demos of others."""
+    names = ("PATH", "HOME", "XDG_STATE_HOME")
+    return {name: os.environ[name] for name in names if name in os.environ}
+
+
 @cache
 def forked(module: str = "tests.end_to_end.fork_server") -> tuple[str, ...]:
     """``ecos`` in a process that has imported everything: see ``fork_client.py``."""
@@ -82,14 +88,13 @@ async def begin(
     stdin: int = asyncio.subprocess.DEVNULL,
     command: tuple[str, ...] | None = None,
 ) -> asyncio.subprocess.Process:
-    path = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
     pipe = asyncio.subprocess.PIPE
     if command is None:
         command = await asyncio.to_thread(forked)
     return await asyncio.create_subprocess_exec(
         *command,
         *arguments,
-        env=path | dict(environment),
+        env=inherited() | dict(environment),
         stdin=stdin,
         stdout=pipe,
         stderr=pipe,
@@ -127,12 +132,11 @@ async def serving(
 @asynccontextmanager
 async def alive(life: Life, github: str) -> AsyncIterator[asyncio.subprocess.Process]:
     """A bot with little patience, killed at the end."""
-    path = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         "-m",
         "tests.end_to_end.quick_bot",
-        env=path | life.environment | {"ECOS_GITHUB_API_URL": f"{github}/api"},
+        env=inherited() | life.environment | {"ECOS_GITHUB_API_URL": f"{github}/api"},
         stdout=asyncio.subprocess.PIPE,
         cwd=ROOT,
     )

@@ -1,7 +1,6 @@
 """Runs the steps of a composite action as a runner of GitHub Actions would, as far as the action here needs it."""
 
 import asyncio
-import os
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -10,7 +9,7 @@ from typing import Any
 
 import yaml
 
-from tests.end_to_end.process import ROOT
+from tests.end_to_end.process import ROOT, inherited
 
 ACTION = ROOT / ".github/actions/check/action.yml"
 _EXPRESSION = re.compile(r"\$\{\{ *([\w.-]+) *\}\}")
@@ -62,8 +61,7 @@ class Runner:
         return process.returncode or 0
 
     def _environment(self) -> dict[str, str]:
-        mine = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
-        return mine | {
+        return inherited() | {
             "CI": "true",
             "GITHUB_ACTIONS": "true",
             "GITHUB_STEP_SUMMARY": str(self.folder / "summary.md"),

@@ -28,7 +28,8 @@ def body(life: Life) -> str:
 
 async def said(life: Life, replica: Running, *words: str) -> str:
     code, out, err = await ecos(life.environment, *words)
-    assert (code, err) == (0, ""), out
+    assert code == 0, out + err
+    assert not err or words[0] == "docs"
     await settled(life, replica)
     return out
 
@@ -40,9 +41,12 @@ async def test_a_draft_from_the_terminal(tmp_path: Path, observer: Observer | No
         life.box.touched()
         await settled(life, replica)
         assert "No drafts await approval" in await said(life, replica, "drafts")
-        assert "posted as a proposal in" in await said(life, replica, *DOCS, "--auto-update")
+        drafted = await said(life, replica, *DOCS, "--auto-update")
+        assert "posted as a proposal in" in drafted.splitlines()[0]
+        assert "A theory of everything" in drafted
         told = re.search(r"`([0-9a-f]{8})` for .*awaits 👍", await said(life, replica, "drafts"))
         assert told
+        assert f"`ecos approve {told[1]}`" in drafted
         assert re.search(r"\(plan and progress\).*/WAZAA/issues/29#issuecomment-\d", told.string)
         code, out, _ = await ecos(life.environment, "approve", "0000000f")
         assert (code, "not clear which draft" in out) == (1, True)
@@ -68,3 +72,22 @@ async def test_a_draft_from_the_terminal(tmp_path: Path, observer: Observer | No
         assert "posted as a proposal in" in await said(life, replica, *changelog, "7d")
         code, out, err = await ecos(life.environment, *changelog, "soon")
         assert (code != 0, "YYYY-MM-DD" in out + err) == (True, True)
+
+
+@pytest.mark.long
+async def test_when_there_is_no_draft_to_print(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+        await settled(life, replica)
+        code, out, _ = await ecos(life.environment, "docs", "--summary")
+        assert (code, "--issue" in out) == (1, True)
+        await said(life, replica, "track", "WAZAA#29")
+        code, out, err = await ecos(life.environment, "docs", "--changelog")
+        assert (code, "Nothing to propose" in out) == (0, True)
+        assert err.startswith("Using gerivdb/WAZAA#29, the first master issue.")
+        code, out, _ = await ecos(life.environment, *DOCS)
+        assert (code, "has no plan to compare" in out) == (1, True)
+        life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
+        life.say("anna", "/ecos mute")
+        await settled(life, replica)
+        code, out, _ = await ecos(life.environment, "docs", "--summary")
+        assert (code, "/ecos unmute" in out) == (1, True)

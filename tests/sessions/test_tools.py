@@ -82,6 +82,12 @@ def test_the_past_is_shown_and_copied_without_what_was_erased(office: Office) ->
     assert texts(office.call("bob", SessionShow(secret["session"], then))["notes"]) == ["first"]
 
 
+def test_who_joins_is_told_of_too_few_replicas() -> None:
+    (office := Office()).call("ada", SessionCreate(PLAN))
+    said = office.call("bob", SessionCreate(PLAN, replicas=3))["message"]
+    assert "you joined it. 3 replicas were asked for, and this ecos has 1" in said
+
+
 def test_wrong_input_says_what_to_do() -> None:
     (office := Office()).call("ada", SessionCreate(PLAN))
     for asked, said in (

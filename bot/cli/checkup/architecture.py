@@ -10,6 +10,7 @@ from typing import Any
 
 from bot.cli.opened import opened_or_empty
 from bot.cli.remote import as_operator
+from bot.cli.running_demo import is_demo
 from bot.cli.service import told_by_the_bot
 from bot.cli.session import accepted, call
 from bot.cluster.history import Reading
@@ -21,7 +22,7 @@ from bot.config.group import AUTHORITY, GroupFile, host_and_port
 from bot.config.messaging import LOOPBACK, local_queues, read_remote
 from bot.config.pbft import EXECUTOR_NAME, PREFIX, PbftFile, read_member_file
 from bot.config.policy import read_policy
-from bot.config.settings import data_dir, misspelt, texts_of
+from bot.config.settings import VARIABLES, data_dir, misspelt, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.local import LocalGroup
 from bot.group.roster import Roster
@@ -45,11 +46,15 @@ _UNUSED = dict.fromkeys(
 
 @dataclass(frozen=True, slots=True)
 class Described:
-    """``read``: where ``setup`` comes from. ``doubts``: why it may not be that of the bot."""
+    """``read``: where ``setup`` comes from. ``doubts``: why it may not be that of the bot.
+
+    ``empty``: nothing was found, so ``setup`` has only defaults.
+    """
 
     setup: Setup
     read: list[str]
     doubts: list[Finding]
+    empty: bool
 
 
 def describe(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> Described:
@@ -83,12 +88,18 @@ def describe(environment: Mapping[str, str], folder: Path | None, parties: int |
     if running:
         read.append("the running bot")
         setup = replace(setup, deciders=dict(_deciders(environment, setup)))
-    return Described(setup, [*filter(None, read)], [*_doubts(environment, ledger=ledger)])
+    empty = not (ledger or files or running or parties or _has_settings(environment))
+    return Described(setup, [*filter(None, read)], [*_doubts(environment, ledger=ledger)], empty)
+
+
+def _has_settings(environment: Mapping[str, str]) -> bool:
+    names = (one.name for one in VARIABLES if one.name != "ECOS_DATA_DIR")
+    return any(environment.get(name, "").strip() for name in names)
 
 
 def _doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[Finding]:
     text = texts_of(environment)
-    if ledger and not text["ECOS_APP_ID"]:
+    if ledger and not text["ECOS_APP_ID"] and not is_demo(environment):
         reason = "ECOS_APP_ID is not set, so the bot may have other settings than this terminal."
         yield unchecked(
             "settings", reason, "Run this with the bot's variables. It needs no secret."

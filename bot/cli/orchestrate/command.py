@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -18,18 +18,22 @@ from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.child import logs_in
 from bot.cli.orchestrate.pbft import PbftSupervisor
 from bot.cli.orchestrate.supervisor import ROUND_S, Supervisor, add
+from bot.cli.running_demo import Demo, demo_beside
 from bot.cli.terminal import Terminal
 from bot.cluster.etcd.address import EtcdAddress
 from bot.config.dashboard import HOST, PORT
 from bot.config.folder import address_in, local_group_in, make_folder, operator_token
 from bot.config.group import member_name
-from bot.config.settings import data_dir, read_settings
+from bot.config.settings import KEY, KEY_PATH, data_dir, read_settings
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.group.local import LocalGroup, Shared
 from bot.untrusted import advice
 from bot.untrusted.founding import check_replicas
 from bot.webhooks.server import listen, url_of
+
+if TYPE_CHECKING:
+    from bot.cli.orchestrate.simulated import Simulated
 
 LEAVE_S = 120
 """Seconds that ``--remove`` waits for the member to stop."""
@@ -70,7 +74,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
 
     Each agent is an `ecos serve` process, which is restarted when it dies. It takes first the jobs of the repository
     with its name. With pbft, 4 to 7 agents only decide, and an `ecos executor` does the rest. The settings are
-    those of `ecos serve`. See docs/orchestrate.md.
+    those of `ecos serve`. Beside a running `ecos demo`, and without an App, the group gets a simulated GitHub.
     """
     more, fewer = options.pop("add"), options.pop("remove")
     if more or fewer:
@@ -83,14 +87,36 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     if etcd and sync == "distributed":
         raise click.UsageError("--etcd goes with --state-sync etcd.")
     try:
-        _run(terminal.settings(), _Wanted(names, algorithm, "etcd" if etcd else sync, etcd))
+        with asyncio.Runner() as runner, ExitStack() as stack:
+            environment, github = terminal.settings(), None
+            if demo := _demo(environment):
+                from bot.cli.orchestrate.simulated import simulated  # noqa: PLC0415 only this needs the lab
+
+                said = f"A demo runs at {demo.url} and no App is set up: the group gets a simulated GitHub of its own."
+                show(said, err=True)
+                github = stack.enter_context(simulated(environment, demo, runner))
+                environment = github.environment
+            wanted = _Wanted(names, algorithm, "etcd" if etcd else sync, etcd)
+            _run(environment, wanted, runner, github)
     except OSError as error:
         if error.filename is None:
             raise
         raise Outage(f"{error.filename} cannot be used: {error.strerror}") from None
 
 
-def _run(environment: Mapping[str, str], wanted: _Wanted) -> None:
+def _demo(environment: Mapping[str, str]) -> Demo | None:
+    """Who has set a part of an App is told what else it needs."""
+    if any(environment.get(name, "").strip() for name in ("ECOS_APP_ID", KEY, KEY_PATH)):
+        return None
+    return demo_beside(environment)
+
+
+def _run(
+    environment: Mapping[str, str],
+    wanted: _Wanted,
+    runner: asyncio.Runner,
+    github: "Simulated | None",
+) -> None:
     settings = read_settings(environment, load_key)
     data = settings.data_dir
     with ExitStack() as stack:
@@ -117,13 +143,17 @@ def _run(environment: Mapping[str, str], wanted: _Wanted) -> None:
         show(f"Webhooks  {url_of(listening)}/webhooks")
         if own and pages:
             show(f"Dashboard {own.url or url_of(pages)}")
-        show(f"Logs      {logs_in(data)}/NAME.log\nCtrl-C stops all members.\n")
+        show(f"Logs      {logs_in(data)}/NAME.log")
+        if github:
+            github.box.webhook_url = f"{url_of(listening)}/webhooks"
+            show(github.advice())
+        show("Ctrl-C stops all members.\n")
         stack.callback(address_in(data).unlink, missing_ok=True)
         shared = Shared(listening, operator_token(data), pages)
         if wanted.pbft:
-            asyncio.run(PbftSupervisor(environment, shared, wanted.names).run())
+            runner.run(PbftSupervisor(environment, shared, wanted.names).run())
         else:
-            asyncio.run(Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run())
+            runner.run(Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run())
 
 
 def _continued(data: Path, wanted: _Wanted) -> _Wanted:
@@ -150,6 +180,10 @@ def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
     data = data_dir(environment)
     local = LocalGroup(local_group_in(data))
     group.refuse_pbft(environment)
+    if _demo(environment):
+        raise Misconfigured(
+            "a group beside the demo has a folder of its own: set ECOS_DATA_DIR as `ecos orchestrate` printed it"
+        )
     if not folder.is_locked(data):
         raise Outage(
             f"`ecos orchestrate` does not run in {data} (ECOS_DATA_DIR): start it, with all names in --agents"

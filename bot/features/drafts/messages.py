@@ -36,6 +36,8 @@ class DraftProposed(Message):
 class DraftFailed(Message):
     """``fault``: why there is no draft. ``trouble``: the same in words, in logs of earlier versions."""
 
+    failed: ClassVar[bool] = True
+
     draft: DraftId
     trouble: str = ""
     fault: CrewFault | None = None

@@ -1,0 +1,83 @@
+"""Has the running bot write a draft, waits for it and prints it: for ``ecos docs`` and ``ecos research``."""
+
+import re
+import time
+from collections.abc import Mapping, Sequence
+
+from bot.cli.default_issue import chosen, first_master
+from bot.cli.formatting import show, unmarked
+from bot.cli.loopback import address, ready, speak
+from bot.cli.opened import opened, opened_ledger
+from bot.errors import Outage
+from bot.orchestrator import replies
+from bot.orchestrator.cause_history import life_of, took_hold
+from bot.record.action import Reply
+from bot.record.inbound import Inbound
+from bot.record.payload import Decided, Received
+from bot.record.research import SyncOutcome
+from bot.research.bibliography import TEXTS
+from bot.text.section import section_in
+from bot.vocabulary import Language
+
+TIMEOUT, POLL = 600, 0.25
+"""Seconds."""
+
+
+def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
+    """``words`` begin with ``docs``. The first line is the bot's answer, and comes at once."""
+    if not any(word.lower().startswith("--issue") or "#" in word for word in words):
+        address(environment)  # raises if no bot runs, before anything is said
+        if master := first_master(environment):
+            words = (*words, "--issue", chosen(master))
+    text, done, draft = ask(environment, words)
+    show(text)
+    if draft is None:
+        return 0 if done else 1
+    show("Waiting for the draft. After Ctrl-C it is still written: see `ecos drafts`.", err=True)
+    _, decided = awaited(environment, draft)
+    said = tuple(one for act in decided.actions if isinstance(act, Reply) for one in act.messages)
+    if not said:
+        show_draft("", outcome(SyncOutcome.MUTED, draft))
+        return 1
+    with opened(environment) as found:
+        reply = replies.reply(said, found.audience())
+    proposal = section_in(reply, "draft")
+    if proposal is None:
+        show_draft("", reply)
+    else:
+        show("")
+        show_draft(proposal.content, outcome(SyncOutcome.PROPOSED, draft))
+    return 1 if any(one.failed for one in said) else 0
+
+
+def ask(environment: Mapping[str, str], words: Sequence[str]) -> tuple[str, bool, str | None]:
+    """The bot's answer, whether it did what was asked, and the draft that it began."""
+    told = speak(environment, {"words": list(words)})
+    text, done = str(told.get("text", "")), bool(told.get("done"))
+    draft = re.search(r"`([0-9a-f]{8})`", text)
+    return text, done, draft[1] if done and draft else None
+
+
+def awaited(environment: Mapping[str, str], draft: str) -> tuple[Inbound, Decided]:
+    """The report of the draft's writer, and what was decided about it. Raises Outage."""
+    for _ in range(round(TIMEOUT / POLL)):
+        with opened_ledger(environment) as history:
+            life = life_of(f"crew:{draft}:report", history)
+            for event in life:
+                match life[0].payload, event.payload:
+                    case Received(report), Decided() as decided if took_hold(event, life, history):
+                        return report, decided
+        ready(environment)  # raises if the bot has ended
+        time.sleep(POLL)
+    raise Outage(
+        f"draft {draft} is not written after {TIMEOUT // 60} minutes: `ecos why {draft}` and `ecos jobs` tell more"
+    )
+
+
+def outcome(end: SyncOutcome, draft: str) -> str:
+    return TEXTS[Language.ENGLISH].outcome(outcome=end.value, draft=draft)
+
+
+def show_draft(text: str, end: str) -> None:
+    """``end``: what became of it."""
+    show(unmarked(f"{text}\n\n{end}".strip()))

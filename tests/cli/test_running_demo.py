@@ -1,0 +1,172 @@
+"""When a command uses a running demo, and when it must not."""
+
+import os
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import click
+import pytest
+
+from bot.cli import main as terminal
+from bot.cli.running_demo import NEVER, OF_A_SCAN, Demo, announced, beside_demo
+from bot.config.folder import key_in, ledger_in, local_group_in, settings_in, token_in
+from bot.config.settings import data_dir
+from tests.end_to_end.process import ROOT
+
+Capture = pytest.CaptureFixture[str]
+User = dict[str, str]
+URL = "http://127.0.0.1:8029"
+NOTICE = f"Using the demo at {URL}.\n"
+
+
+@pytest.fixture
+def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> User:
+    """The environment of somebody in an empty folder."""
+    (tmp_path / "here").mkdir()
+    monkeypatch.chdir(tmp_path / "here")
+    return {"HOME": str(tmp_path / "home")}
+
+
+@pytest.fixture
+def demo(user: User, folder: Path) -> Iterator[Demo]:
+    with announced(user, running := Demo(str(folder), URL, "story.yml")):
+        yield running
+
+
+def files(user: User) -> list[Path]:
+    return [*Path(user["HOME"]).rglob("demos/*")]
+
+
+def used(user: User, command: str = "status") -> str | None:
+    return beside_demo(user, command).get("ECOS_DATA_DIR")
+
+
+def test_a_command_says_so_each_time_and_help_does_not(
+    user: User, demo: Demo, capfd: Capture
+) -> None:
+    for words, err in (("status WAZAA#29", NOTICE), ("log verify", NOTICE), ("status --help", "")):
+        assert terminal.main(words.split(), user) == 0
+        assert capfd.readouterr().err == err
+    assert not [*Path().iterdir()]
+
+
+@pytest.mark.parametrize(
+    "words", ["serve", "mcp", "erase WAZAA#29 --yes", "backup copy", "log backup copy", "leave"]
+)
+def test_some_commands_never_use_it(user: User, demo: Demo, capfd: Capture, words: str) -> None:
+    assert terminal.main(words.split(), user) != 0
+    said = "".join(capfd.readouterr())
+    assert (URL in said, demo.folder in said, Path("copy").exists()) == (False, False, False)
+
+
+def test_the_commands_that_it_names_exist() -> None:
+    for words in NEVER | OF_A_SCAN:
+        command: click.Command | None = terminal.ecos
+        for word in words.split():
+            assert isinstance(command, click.Group)
+            command = command.get_command(click.Context(command), word)
+        assert command is not None, words
+
+
+@pytest.mark.parametrize("name", ["ECOS_DATA_DIR", "ECOS_URL"])
+def test_a_variable_comes_first(user: User, demo: Demo, name: str) -> None:
+    assert beside_demo(user | {name: "mine"}, "status") == user | {name: "mine"}
+    assert used(user | {name: ""}) == demo.folder
+
+
+@pytest.mark.parametrize("place", [settings_in, key_in, token_in, local_group_in, ledger_in])
+def test_the_folder_of_a_server_comes_first(
+    user: User, demo: Demo, place: Callable[[Path], Path]
+) -> None:
+    (data_dir({}) / "sandbox").mkdir(parents=True)
+    assert used(user, "session") == demo.folder
+    place(data_dir({})).touch()
+    assert used(user, "session") is None
+
+
+def test_a_newer_scan_keeps_the_commands_that_it_can_answer(
+    user: User, demo: Demo, capfd: Capture
+) -> None:
+    data_dir({}).mkdir()
+    (data_dir({}) / ".gitignore").touch()
+    (ledger := ledger_in(data_dir({}))).touch()
+    began = files(user)[0].stat().st_mtime
+    os.utime(ledger, (began - 1, began - 1))
+    assert used(user) == demo.folder
+    os.utime(ledger, (began + 1, began + 1))
+    assert (used(user), used(user, "session")) == (None, demo.folder)
+    assert "Using your scan" in capfd.readouterr().err
+
+
+def test_of_two_demos_the_newer_is_used(
+    user: User, demo: Demo, tmp_path: Path, capfd: Capture
+) -> None:
+    with announced(user, demo._replace(folder=str(tmp_path))):
+        assert used(user) == str(tmp_path)
+        assert "the newest of 2" in capfd.readouterr().err
+    assert (used(user), len(files(user))) == (demo.folder, 1)
+
+
+def test_a_killed_demo_is_ignored_and_its_file_is_removed(user: User, tmp_path: Path) -> None:
+    code = (
+        "import os; from bot.cli.running_demo import *\n"
+        "with announced(os.environ, Demo(os.environ['HOME'], '', '')): print(flush=True); input()"
+    )
+    pipe = subprocess.PIPE
+    with subprocess.Popen(
+        [sys.executable, "-c", code], cwd=ROOT, env=user, stdin=pipe, stdout=pipe
+    ) as process:
+        assert process.stdout is not None
+        process.stdout.readline()
+        assert used(user) == user["HOME"]
+        process.kill()
+    assert (used(user), len(files(user))) == (None, 1)
+    with announced(user, Demo(str(tmp_path), URL, "")):
+        pass
+    assert files(user) == []
+
+
+def test_what_others_may_have_written_is_ignored(
+    user: User, demo: Demo, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (file,) = files(user)
+    for path, mode in ((file, 0o600), (file.parent, 0o700)):
+        assert path.stat().st_mode & 0o777 == mode
+        path.chmod(mode | 0o020)
+        assert used(user) is None
+        path.chmod(mode)
+    assert used(user) == demo.folder
+    monkeypatch.setattr(os, "geteuid", lambda: file.stat().st_uid + 1)
+    assert used(user) is None
+
+
+@pytest.mark.parametrize("text", ["", "[]", '{"folder": "/no/such", "url": "", "story": ""}'])
+def test_a_damaged_file_is_ignored(user: User, demo: Demo, text: str) -> None:
+    files(user)[0].write_text(text)
+    assert used(user) is None
+
+
+@pytest.mark.parametrize("homeless", [{}, {"HOME": "."}, {"XDG_STATE_HOME": "state"}])
+def test_without_a_home_it_says_what_to_set(user: User, homeless: User, capfd: Capture) -> None:
+    with announced(homeless, Demo("/data", URL, "")):
+        assert not [*Path().iterdir()]
+    assert "Set ECOS_DATA_DIR=/data there" in capfd.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("words", "variables", "said"),
+    [
+        ("--agents a", {"ECOS_APP_ID": "1"}, "ECOS_PRIVATE_KEY is not set"),
+        ("--agents a", {"ECOS_DATA_DIR": "data"}, "ECOS_APP_ID is not set"),
+        ("--agents a", {"HOME": "/nowhere"}, "ECOS_APP_ID is not set"),
+        ("--add a", {}, "set ECOS_DATA_DIR as `ecos orchestrate` printed it"),
+    ],
+)
+@pytest.mark.usefixtures("demo")
+def test_orchestrate_simulates_nothing_elsewhere(
+    user: User, capfd: Capture, words: str, variables: User, said: str
+) -> None:
+    assert terminal.main(["orchestrate", *words.split()], user | variables) == 2
+    assert said in capfd.readouterr().err
