@@ -101,7 +101,9 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     except OSError as error:
         if error.filename is None:
             raise
-        raise Outage(f"{error.filename} cannot be used: {error.strerror}") from None
+        raise Outage(
+            f"{error.filename} cannot be used ({error.strerror}): correct that, or name another folder in ECOS_DATA_DIR"
+        ) from None
 
 
 def _demo(environment: Mapping[str, str]) -> Demo | None:
