@@ -20,7 +20,7 @@ from bot.cluster.private import make_private
 from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_to_read, sessions_in
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.roster import has_joined
 from bot.orchestrator.recovery import recover
@@ -34,11 +34,11 @@ NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no dec
 
 
 @click.group("log")
-def log_group() -> None:
+def log_command() -> None:
     """Check the log, export it, or back it up."""
 
 
-@log_group.command("verify")
+@log_command.command("verify")
 @click.option("--export", metavar="FILE", help="Check an exported log instead of the ledger.")
 @pass_environment
 def verify_command(environment: Mapping[str, str], export: str | None) -> int:
@@ -50,7 +50,7 @@ def verify_command(environment: Mapping[str, str], export: str | None) -> int:
         return _tell(history.verify())
 
 
-@log_group.command("export")
+@log_command.command("export")
 @click.option("--to", metavar="FILE", help="Where to write it; standard output otherwise.")
 @pass_environment
 def export_command(environment: Mapping[str, str], to: str | None) -> None:
@@ -65,7 +65,7 @@ def export_command(environment: Mapping[str, str], to: str | None) -> None:
     show(f"{lines} entries written to {to}")
 
 
-@log_group.command("backup")
+@log_command.command("backup")
 @click.argument("file")
 @pass_environment
 def backup_command(environment: Mapping[str, str], file: str) -> int:

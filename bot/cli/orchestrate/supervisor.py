@@ -9,13 +9,13 @@ from contextlib import suppress
 
 import httpx
 
-from bot.cli import group, loopback
+from bot.cli import group, local_bot
 from bot.cli.formatting import show
 from bot.cli.orchestrate.child import Child
 from bot.cli.orchestrate.folder import most
 from bot.cluster.private import write_private
 from bot.config.folder import address_in, local_group_in
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.local import LocalGroup, Shared, local_seats
 from bot.group.status import UP, GroupStatus
@@ -183,7 +183,7 @@ class Supervisor:
         address = url_of(self._shared.listening)
         if child := self._asked_directly():
             with suppress(Outage):  # it has just stopped
-                address = loopback.address(child.environment)
+                address = local_bot.address(child.environment)
         if address != self._address:
             new = address_in(self._local.path)
             write_private(new, f"{address}\n")
