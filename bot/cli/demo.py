@@ -8,8 +8,8 @@ import logging
 import shlex
 import signal
 import time
-from collections.abc import Coroutine, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Coroutine, Iterator
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -19,6 +19,7 @@ import apsw
 import click
 import structlog
 
+from bot.cli.running_demo import Demo, announced
 from bot.cli.stories import AUDITED, SHOWCASE, TEAM, read_story, story_path, wrong_story
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.event_loop import new_event_loop
@@ -117,10 +118,12 @@ async def _show(programme: Programme) -> int:
         async with theatre(story, folder, programme.port, Variant(dashboard=True)) as audience:
 
             async def serve() -> None:
-                _tell(f"{showcase.invitation(audience)}\nLoading…")
-                await showcase.load(audience, story.acts)
-                _tell("Ready. Ctrl-C ends it.")
-                await audience.bot.broken()
+                with _announced(programme, folder, audience) as ready:
+                    _tell(f"{showcase.invitation(audience)}\nLoading…")
+                    await showcase.load(audience, story.acts)
+                    ready()
+                    _tell("Ready. Ctrl-C ends it.")
+                    await audience.bot.broken()
 
             await _unless(stop, serve())
     return 0
@@ -154,10 +157,19 @@ async def _give(programme: Programme) -> int:
             show = report.as_json if programme.as_json else report.as_table
             click.echo(show(seconds))
             if not programme.once:
-                _tell(dashboard_line(audience.run.dashboard, audience.world.store))
-                _tell(team.invitation() if team and team.tokens else audience.open())
-                await _unless(stop, audience.bot.broken())
+                with _announced(programme, folder, audience) as ready:
+                    ready()
+                    _tell(dashboard_line(audience.run.dashboard, audience.world.store))
+                    _tell(team.invitation() if team and team.tokens else audience.open())
+                    await _unless(stop, audience.bot.broken())
     return 0 if report.holds else 1
+
+
+def _announced(
+    programme: Programme, folder: Path, audience: Theatre
+) -> AbstractContextManager[Callable[[], object]]:
+    demo = Demo(str(folder.absolute()), audience.box.url, str(programme.story.absolute()))
+    return announced(click.get_current_context().obj.environment, demo)
 
 
 async def _calm(

@@ -6,8 +6,10 @@ from collections.abc import Mapping, Sequence
 
 from bot.cli.default_issue import chosen, first_master
 from bot.cli.formatting import show, unmarked
-from bot.cli.loopback import address, ready, speak
+from bot.cli.local_bot import address
+from bot.cli.loopback import ready, speak
 from bot.cli.opened import opened, opened_ledger
+from bot.cli.output import on_terminal, show_markdown
 from bot.errors import Outage
 from bot.orchestrator import replies
 from bot.orchestrator.cause_history import life_of, took_hold
@@ -30,12 +32,13 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
         if master := first_master(environment):
             words = (*words, "--issue", chosen(master))
     text, done, draft = ask(environment, words)
-    show(text)
+    show_markdown(text)
     if draft is None:
         return 0 if done else 1
-    show("Waiting for the draft. After Ctrl-C it is still written: see `ecos drafts`.", err=True)
+    show("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
     _, decided = awaited(environment, draft)
     said = tuple(one for act in decided.actions if isinstance(act, Reply) for one in act.messages)
+    show("")
     if not said:
         show_draft("", outcome(SyncOutcome.MUTED, draft))
         return 1
@@ -45,7 +48,6 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
     if proposal is None:
         show_draft("", reply)
     else:
-        show("")
         show_draft(proposal.content, outcome(SyncOutcome.PROPOSED, draft))
     return 1 if any(one.failed for one in said) else 0
 
@@ -64,9 +66,9 @@ def awaited(environment: Mapping[str, str], draft: str) -> tuple[Inbound, Decide
         with opened_ledger(environment) as history:
             life = life_of(f"crew:{draft}:report", history)
             for event in life:
-                match life[0].payload, event.payload:
-                    case Received(report), Decided() as decided if took_hold(event, life, history):
-                        return report, decided
+                if isinstance(event.payload, Decided) and took_hold(event, life, history):
+                    assert isinstance(life[0].payload, Received), "a cause begins with its inbound"
+                    return life[0].payload.inbound, event.payload
         ready(environment)  # raises if the bot has ended
         time.sleep(POLL)
     raise Outage(
@@ -80,4 +82,5 @@ def outcome(end: SyncOutcome, draft: str) -> str:
 
 def show_draft(text: str, end: str) -> None:
     """``end``: what became of it."""
-    show(unmarked(f"{text}\n\n{end}".strip()))
+    whole = f"{text}\n\n{end}".strip()
+    show_markdown(whole if on_terminal() else unmarked(whole))

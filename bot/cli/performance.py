@@ -18,6 +18,7 @@ from bot.agents.performance.report import (
 from bot.agents.performance.samples import Samples
 from bot.cli.formatting import UNITS, read_since, show, show_json
 from bot.cli.opened import Opened, opened_ledger
+from bot.cli.output import on_terminal
 from bot.cluster.collector import resting_collector
 from bot.errors import UserMistake
 from bot.orchestrator.log_text import when
@@ -90,9 +91,13 @@ def _lines(
             active = {name: row for name, row in rows.items() if _has_data(row, shown)}
             yield ""
             yield from _table(title, [*active.items(), ("in all", result["all"])], shown)
-    for name, team in result["teams"].items():
-        if team["members"]:
-            yield f"\nteam {name}: {', '.join(team['members'])}"
+    teams = (
+        f"team {name}: {', '.join(team['members'])}"
+        for name, team in result["teams"].items()
+        if team["members"]
+    )
+    if members := ("\n" if on_terminal() else "\n\n").join(teams):
+        yield f"\n{members}"
     share = result["all"].get("unblocked")
     if not claimed and any(one in WORK for one in figures):
         yield f"\nThe log has no claims. {EXAMPLE}"

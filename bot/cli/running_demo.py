@@ -9,10 +9,13 @@ import json
 import os
 import sys
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
+
+from bot.errors import Outage
 
 NEVER = frozenset(
     (
@@ -27,6 +30,8 @@ OF_A_SCAN = frozenset(("status", "ready", "brief", "graph", "plan", "why", "cont
 _HERE = Path(".ecos")
 _OF_A_SERVER = ("ecos.env", "app.pem", "operator.token", "local-group")
 _LEDGER = "ledger.sqlite"
+_READY = b"\n"
+"""Ends the file once the story is loaded."""
 
 
 class Demo(NamedTuple):
@@ -37,52 +42,67 @@ class Demo(NamedTuple):
     story: str
 
 
+class _Found(NamedTuple):
+    demo: Demo
+    file: Path
+    ready: bool
+
+
 @contextmanager
-def announced(environment: Mapping[str, str], demo: Demo) -> Iterator[None]:
-    """Commands find ``demo`` until the block or the process ends. If they cannot, it says what to do instead."""
+def announced(environment: Mapping[str, str], demo: Demo) -> Iterator[Callable[[], object]]:
+    """Commands find ``demo`` until the block or the process ends. They wait until the function is called.
+
+    If they cannot find it, it says what to do instead.
+    """
     with ExitStack() as stack:
+        ready: Callable[[], object] = lambda: None  # noqa: E731
         try:
-            _announce(stack, _folder(environment, make=True), demo)
+            descriptor = _announce(stack, _folder(environment, make=True), demo)
+            ready = partial(os.write, descriptor, _READY)
         except OSError as error:
             _tell(
                 f"Other terminals cannot find this demo ({error}). Set ECOS_DATA_DIR={demo.folder} there."
             )
-        yield
+        yield ready
 
 
 def beside_demo(environment: Mapping[str, str], command: str) -> Mapping[str, str]:
     """``environment``, with the folder of a running demo if ``command``, such as ``log verify``, is to use that."""
-    found = None if command in NEVER else _meant(environment)
-    if found is None:
+    demos = [] if command in NEVER else _meant(environment)
+    if not demos:
         return environment
-    demo, since, count = found
-    if command in OF_A_SCAN and _changed(_HERE / _LEDGER) > since:
+    demo, file, ready = demos[-1]
+    if command in OF_A_SCAN and _changed(_HERE / _LEDGER) > _changed(file):
         _tell(
             f"Using your scan in {_HERE}, which is newer than the running demo. "
             f"For the demo, set ECOS_DATA_DIR={demo.folder}"
         )
         return environment
-    _tell(f"Using the demo at {demo.url}{f', the newest of {count}' if count > 1 else ''}.")
+    which = f", the newest of {len(demos)}" if demos[1:] else ""
+    _tell(f"Using the demo at {demo.url}{which}.{'' if ready else ' Waiting until it is loaded.'}")
+    while not ready:
+        time.sleep(0.1)
+        if (found := _read(file)) is None:
+            raise Outage("the demo has ended: start it again with `ecos demo`")
+        ready = found.ready
     return {**environment, "ECOS_DATA_DIR": demo.folder}
 
 
 def demo_beside(environment: Mapping[str, str]) -> Demo | None:
-    """The running demo, if the user has no other ecos here."""
-    found = _meant(environment)
-    return found[0] if found else None
+    """The newest running demo, if the user has no other ecos here."""
+    return next((one.demo for one in reversed(_meant(environment))), None)
 
 
 def is_demo(environment: Mapping[str, str]) -> bool:
     """Whether the data folder is that of a running demo."""
-    return any(one.folder == environment.get("ECOS_DATA_DIR") for one, _ in _running(environment))
+    return any(one.demo.folder == environment.get("ECOS_DATA_DIR") for one in _running(environment))
 
 
-def _meant(environment: Mapping[str, str]) -> tuple[Demo, float, int] | None:
-    """The newest demo, since when it can be found, and how many run."""
+def _meant(environment: Mapping[str, str]) -> list[_Found]:
     if any(environment.get(name, "").strip() for name in ("ECOS_DATA_DIR", "ECOS_URL")):
-        return None
+        return []
     demos = _running(environment)
-    return (*demos[-1], len(demos)) if demos and not _has_server() else None
+    return demos if demos and not _has_server() else []
 
 
 def _has_server() -> bool:
@@ -120,8 +140,8 @@ def _is_ours(status: os.stat_result) -> bool:
     return status.st_uid == os.geteuid() and not status.st_mode & 0o022
 
 
-def _announce(stack: ExitStack, folder: Path, demo: Demo) -> None:
-    """The file gets its name only once it is locked and complete."""
+def _announce(stack: ExitStack, folder: Path, demo: Demo) -> int:
+    """The open file. It gets its name only once it is locked and written."""
     for old in folder.glob("*.json"):
         with suppress(OSError), _opened(old, os.O_RDONLY) as descriptor:
             if not _is_locked(descriptor):
@@ -133,25 +153,24 @@ def _announce(stack: ExitStack, folder: Path, demo: Demo) -> None:
     fcntl.flock(descriptor, fcntl.LOCK_EX)
     os.write(descriptor, json.dumps(demo._asdict()).encode())
     stack.callback(new.rename(path).unlink, missing_ok=True)
+    return descriptor
 
 
-def _running(environment: Mapping[str, str]) -> list[tuple[Demo, float]]:
-    """Each with the time of its file, the oldest first."""
+def _running(environment: Mapping[str, str]) -> list[_Found]:
+    """The oldest first."""
     try:
-        paths = sorted(_folder(environment).glob("*.json"))
+        return [*filter(None, map(_read, sorted(_folder(environment).glob("*.json"))))]
     except OSError:
         return []
-    return [(demo, _changed(path)) for path in paths if (demo := _read(path))]
 
 
-def _read(path: Path) -> Demo | None:
+def _read(path: Path) -> _Found | None:
     """With a home folder on a network, the demo may run on another machine: then its folder is not here."""
-    with suppress(OSError, ValueError), _opened(path, os.O_RDONLY) as descriptor:
+    with suppress(OSError, ValueError, TypeError), _opened(path, os.O_RDONLY) as descriptor:
         if _is_ours(os.fstat(descriptor)) and _is_locked(descriptor):
-            match json.loads(os.read(descriptor, 65_536)):
-                case {"folder": str(folder), "url": str(url), "story": str(story)}:
-                    if Path(folder).stat().st_uid == os.geteuid():
-                        return Demo(folder, url, story)
+            demo = Demo(**json.loads(text := os.read(descriptor, 65_536)))
+            if Path(demo.folder).stat().st_uid == os.geteuid():
+                return _Found(demo, path, text.endswith(_READY))
     return None
 
 

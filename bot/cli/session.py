@@ -13,7 +13,7 @@ from bot.cli import remote
 from bot.cli.default_issue import chosen, first_master
 from bot.cli.formatting import marked, show, show_json
 from bot.cli.index import LOST_ITEM
-from bot.cli.session_text import LISTS, contents, listed, said, shown
+from bot.cli.session_text import LISTS, contents, listed, said, show_sessions, shown
 from bot.cli.terminal import confirm_erasure, pass_settings
 from bot.cli.work import read_text
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -106,6 +106,8 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
         show_json(result)
     else:
         show("\n".join(_lines(environment, action, result)))
+        if result.get("sessions"):
+            show_sessions(result["sessions"])
     return 0 if result["ok"] else 1
 
 
@@ -272,7 +274,6 @@ def _confirmed(environment: Mapping[str, str], name: str, what: str) -> str:
 def _lines(environment: Mapping[str, str], action: str, result: Result) -> Iterator[str]:
     if result["ok"] and action == "list":
         yield result["message"] if result["sessions"] else f"There is no session. {_START}"
-        yield from listed(result["sessions"])
     elif result["ok"] and "tasks" in result:
         if action != "show" and "as_of" not in result:
             yield result["message"]
@@ -281,4 +282,3 @@ def _lines(environment: Mapping[str, str], action: str, result: Result) -> Itera
         yield from said(result)
         if result.get("sessions"):
             yield "\nOpen sessions, with their strategies:"
-            yield from listed(result["sessions"])

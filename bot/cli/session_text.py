@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from bot.agents.tools import Result
 from bot.cli.formatting import counted, marked, minute, one_line
+from bot.cli.output import show_table
 
 LISTS = ("tasks", "decisions", "findings", "notes")
 _BOARD = ("doing", "todo", "done")
@@ -21,6 +22,16 @@ def listed(sessions: list[Result]) -> Iterator[str]:
             f"{one['session']}  {one['item']:<{width}}  {one['status']:<6}  {one['sync_strategy']:<20}  "
             f"opened {minute(one['opened'])}  {', '.join(one['participants'])}"
         ).rstrip()
+
+
+def show_sessions(sessions: list[Result]) -> None:
+    keys = ("session", "item", "status", "sync_strategy")
+    rows = [
+        (*(one[key] for key in keys), one["opened"][:10], ", ".join(one["participants"]))
+        for one in sessions
+    ]
+    head = (*keys[:-1], "strategy", "opened", "participants")
+    show_table(head, rows, "\n".join(listed(sessions)))
 
 
 def shown(result: Result, url: str) -> Iterator[str]:

@@ -10,12 +10,15 @@ import click
 from bot.agents.staffing import ASSIGN, FORM, AssignTasks, FormTeam
 from bot.agents.tools import Result
 from bot.cli.formatting import columns, counted, minute, one_line, show, show_json
+from bot.cli.output import show_table
 from bot.cli.remote import as_operator, patient
 from bot.cli.team import NOBODY, skill_words
 from bot.teams.model import Algorithm, Mix, Reason, Wanted, Weights
 
 ROWS, TITLE = 10, 50
 """Items that are listed for each reason, and characters of a title."""
+Part = str | list[tuple[str, ...]]
+"""A line, or a table with its head."""
 WEIGHTS = asdict(Weights())
 REASONS = {
     Reason.NO_ACCESS: "Nobody may work in the repository",
@@ -23,6 +26,14 @@ REASONS = {
     Reason.BARRED: "Those who fit are agents that gave it back, or see a blocker that its readers do not",
     Reason.NO_CAPACITY: "Those who fit have no capacity left",
 }
+_TERMS = """
+skills         levels from 1 to 5; a skill without a number has 5
+coverage       skills that the work requires and the team has; more of them beat any score
+diversity      how evenly the team's levels are spread over these skills, from 0 to 1
+communication  how far apart the members' repositories are, from 0 to 1
+fit            how well the best member for an item fits it, from 0 to 1; the mean of all items
+
+`ecos crewai --assign-tasks` shows who would do what."""
 
 
 def _size(context: click.Context, parameter: click.Parameter, words: str) -> int | None:
@@ -82,7 +93,7 @@ def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **given: Any)
     _print(as_operator(patient(environment), ASSIGN, asked), _assignment, as_json)
 
 
-def _print(result: Result, lines: Callable[[Result, str], Iterator[str]], as_json: bool) -> None:
+def _print(result: Result, parts: Callable[[Result, str], Iterator[Part]], as_json: bool) -> None:
     scope = f" of {result['issue']}" if result["issue"] else ""
     if as_json:
         show_json(result)
@@ -91,14 +102,20 @@ def _print(result: Result, lines: Callable[[Result, str], Iterator[str]], as_jso
     elif not result["ready"]:
         show(f"No work{scope} is ready: `ecos ready` shows how much is taken or blocked.")
     else:
-        show("\n".join(lines(result, counted(result["ready"], "ready item") + scope)))
+        for part in parts(result, counted(result["ready"], "ready item") + scope):
+            if isinstance(part, str):
+                show(part)
+            else:
+                show_table(part[0], part[1:])
         for name, why in result["unavailable"].items():
             show(f"{name} gets no work: {why}")
         if result["left_out"]:
             show(f"Left out: {counted(result['left_out'], 'item')} of lower rank. Use --issue.")
+        if result.get("members"):
+            show(_TERMS)
 
 
-def _team(team: Result, work: str) -> Iterator[str]:
+def _team(team: Result, work: str) -> Iterator[Part]:
     members, weights = team["members"], team["weights"]
     if not members:
         yield f"No team for {work}: nobody has rights, a skill and capacity for any."
@@ -109,7 +126,7 @@ def _team(team: Result, work: str) -> Iterator[str]:
         yield f"It can take at most {free:,} of them now."
     yield ""
     rows = ((one["name"], str(one["free"]), skill_words(one["skills"])) for one in members)
-    yield from columns([("member", "can take", "skills"), *rows])
+    yield [("member", "can take", "skills"), *rows]
     kinds = {
         "covered": "Covered",
         "uncovered": "Only candidates outside the team have",
@@ -128,9 +145,7 @@ def _team(team: Result, work: str) -> Iterator[str]:
             )
         )
     yield ""
-    yield from columns(
-        [("term", "value", "weight", "adds"), *terms, ("score", "", "", f"{team['score']:+.3f}")]
-    )
+    yield [("term", "value", "weight", "adds"), *terms, ("score", "", "", f"{team['score']:+.3f}")]
     yield ""
     yield from (f"{words}: {', '.join(team[key])}" for key, words in kinds.items() if team[key])
     if not required:
@@ -145,7 +160,7 @@ def _team(team: Result, work: str) -> Iterator[str]:
     )
 
 
-def _assignment(result: Result, work: str) -> Iterator[str]:
+def _assignment(result: Result, work: str) -> Iterator[Part]:
     assigned = result["assigned"]
     total = sum(one["fit"] for one in assigned)
     yield f"{len(assigned):,} of {work} assigned by {result['algorithm']}; total fit {total:.2f}"
@@ -154,7 +169,7 @@ def _assignment(result: Result, work: str) -> Iterator[str]:
     if assigned:
         rows = ((one["worker"], f"{one['fit']:.2f}", *_item(one)) for one in assigned)
         yield ""
-        yield from columns([("to", "fit", "item", "requires", "title"), *rows])
+        yield [("to", "fit", "item", "requires", "title"), *rows]
     for reason, words in REASONS.items():
         if left := [one for one in result["unassigned"] if one["reason"] == reason]:
             yield f"\n{words}: {len(left):,}"

@@ -5,7 +5,8 @@ from collections.abc import Mapping
 import click
 
 from bot.agents.roster import LIST, RESET, SET, ProfileChange
-from bot.cli.formatting import columns, show, show_json
+from bot.cli.formatting import show, show_json
+from bot.cli.output import show_table
 from bot.cli.remote import as_operator, patient
 from bot.cli.terminal import pass_settings
 from bot.messaging.rpc.wire import Nothing
@@ -62,8 +63,12 @@ def list_command(environment: Mapping[str, str], as_json: bool) -> None:
     notes = (f"{one['name']} gets no work: {one['trouble']}" for one in found if one["trouble"])
     if as_json:
         show_json(found)
+    elif not found:
+        show(NOBODY)
     else:
-        show("\n".join((*columns([(*head, "skills"), *rows]), *notes)) if found else NOBODY)
+        show_table((*head, "skills"), rows)
+        for note in notes:
+            show(note)
 
 
 def skill_words(skills: Mapping[str, int]) -> str:

@@ -4,6 +4,7 @@ import os
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 from pathlib import Path
 
 import click
@@ -12,7 +13,7 @@ import pytest
 from bot.cli import main as terminal
 from bot.cli.running_demo import NEVER, OF_A_SCAN, Demo, announced, beside_demo
 from bot.config.folder import key_in, ledger_in, local_group_in, settings_in, token_in
-from bot.config.settings import data_dir
+from bot.config.variables import data_dir
 from tests.end_to_end.process import ROOT
 
 Capture = pytest.CaptureFixture[str]
@@ -31,7 +32,8 @@ def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> User:
 
 @pytest.fixture
 def demo(user: User, folder: Path) -> Iterator[Demo]:
-    with announced(user, running := Demo(str(folder), URL, "story.yml")):
+    with announced(user, running := Demo(str(folder), URL, "story.yml")) as ready:
+        ready()
         yield running
 
 
@@ -103,16 +105,32 @@ def test_a_newer_scan_keeps_the_commands_that_it_can_answer(
 def test_of_two_demos_the_newer_is_used(
     user: User, demo: Demo, tmp_path: Path, capfd: Capture
 ) -> None:
-    with announced(user, demo._replace(folder=str(tmp_path))):
+    with announced(user, demo._replace(folder=str(tmp_path))) as ready:
+        ready()
         assert used(user) == str(tmp_path)
         assert "the newest of 2" in capfd.readouterr().err
     assert (used(user), len(files(user))) == (demo.folder, 1)
 
 
+def test_a_command_waits_while_the_demo_loads(
+    user: User, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: Capture
+) -> None:
+    loading = Demo(str(tmp_path), URL, "")
+    with announced(user, loading) as ready:
+        monkeypatch.setattr("time.sleep", lambda _: ready())
+        assert used(user) == loading.folder
+        assert "Waiting until it is loaded" in capfd.readouterr().err
+    with ExitStack() as stack:
+        stack.enter_context(announced(user, loading))
+        monkeypatch.setattr("time.sleep", lambda _: stack.close())
+        assert terminal.main(["status"], user) == 1
+        assert "start it again with `ecos demo`" in capfd.readouterr().err
+
+
 def test_a_killed_demo_is_ignored_and_its_file_is_removed(user: User, tmp_path: Path) -> None:
     code = (
         "import os; from bot.cli.running_demo import *\n"
-        "with announced(os.environ, Demo(os.environ['HOME'], '', '')): print(flush=True); input()"
+        "with announced(os.environ, Demo(os.environ['HOME'], '', '')) as ready: ready(); print(flush=True); input()"
     )
     pipe = subprocess.PIPE
     with subprocess.Popen(

@@ -72,7 +72,7 @@ def beside(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Beside]:
     }
     terminal = Beside(here, inherited() | own)
     with terminal.started("ecos demo --port 0", home / "demo.txt") as demo:
-        printed("Ctrl-C", home / "demo.txt", demo)
+        printed("Ready.", home / "demo.txt", demo)
         yield terminal
         assert demo.poll() is None, (home / "demo.txt").read_text()
     assert not [*(home / "state").rglob("*.json")]

@@ -1,7 +1,9 @@
 """Commands exactly as a newcomer types them, in a second terminal while ``ecos demo`` runs."""
 
+import os
 import re
 from pathlib import Path
+from signal import SIGINT, SIGKILL
 from time import sleep
 
 import httpx
@@ -11,6 +13,101 @@ from tests.end_to_end.beside import Beside, printed
 from tests.end_to_end.beside import beside as beside
 
 PLAN = {
+    "ecos session --create-distributed --replicas 3": (
+        r"^Session \w{8} of gerivdb/WAZAA#29, open until",
+        r"3 replicas were asked for, and this ecos has 1",
+        r"participants .*terminal",
+        r"fluence, 2025-11-06T",
+    ),
+    "ecos session --sync-strategy eventual-consistency": (
+        r"\Aeventual-consistency: every replica accepts notes",
+        r"^\w{8} +gerivdb/WAZAA#29 +open +eventual-consistency",
+    ),
+    "ecos session --restore-from-events --timestamp 2025-11-05T20:00:00Z": (
+        r"\ASession \w{8} of gerivdb/WAZAA#29, as of 2025-11-05T20:00:00",
+        r"^Since then: \d+ finding",
+        r"^Decisions\n.*, 2025-11-05T.*\n  > \w",
+        r"\A(?![\s\S]*2025-11-06T)",
+    ),
+    "ecos crewai --form-team --skills diverse --size optimal": (
+        r"\AA team of [2-9] for \d+ ready items",
+        r"^coverage +([1-9]\d*) of \1 ",
+        r"^Exact: no team is better",
+    ),
+    "ecos crewai --assign-tasks --algorithm hungarian": (
+        r"\A[1-9]\d* of \d+ ready items assigned by hungarian",
+        r"^fluence +1\.00 +gerivdb/\w+#\d+ +networking +\w",
+        r"^Nothing was changed",
+    ),
+    "ecos crewai --monitor-performance --metrics coordination-efficiency": (
+        r"^team gerivdb/WAZAA#29 +[1-9]\d* +[1-9]",
+        r"^The aim for unblocked work is met",
+    ),
+    "ecos wazaa --theory-mode --validate-architecture": (
+        r"^warn +gate-without-spare",
+        r"^Passed: 1 warn, 7 ok\.\nChecked: 1 replica, 5 master issues, \d{3} links, 4 agents",
+        r"^tolerance .*Ongaro",
+    ),
+    "ecos docs --link-theory --issue WAZAA#29 --auto-update": (
+        r"\ADrafting `(\w{8})`.*kept up to date[\s\S]*`ecos approve \1`",
+        r"^Done\n\n- “.*”: \w+#\d+ is closed",
+        r"^In progress$",
+    ),
+    "ecos research --papers-sync --domain multi-agent-systems": (
+        r"^- Found: `The Byzantine Generals Problem`",
+        r"^- Not found: `Distributed Consensus and Fault Tolerance`",
+        r"More papers on `multi-agent-systems`\n\n- `\w",
+        r"`ecos approve \w{8}`",
+    ),
 }
-"""The commands of the plan in WAZAA#29, each with patterns for what it prints."""
-ORCHESTRATE = "ecos orchestrate --consensus-algorithm raft --agents wazaa,fluence,kiva,devtools --state-sync distributed"
+"""Nine commands of the plan in WAZAA#29, each with patterns for what it prints. The tenth runs until Ctrl-C."""
+ORCHESTRATE = (
+    "ecos orchestrate --consensus-algorithm raft "
+    "--agents wazaa,fluence,kiva,devtools --state-sync distributed"
+)
+
+
+def found(pattern: str, text: str) -> str:
+    match = re.search(pattern, text, re.MULTILINE)
+    assert match, f"{pattern} is not in:\n{text}"
+    return match[match.lastindex or 0]
+
+
+def test_the_ten_commands_of_the_plan(beside: Beside, tmp_path: Path) -> None:
+    assert not [name for name in beside.environment if name.startswith("ECOS_")]
+    with beside.started(ORCHESTRATE, output := tmp_path / "group.txt") as group:
+        for line, patterns in PLAN.items():
+            ended = beside.run(line)
+            assert ended.returncode == 0, (line, ended.stdout, ended.stderr)
+            demo = found(r"\AUsing the demo at (http://127\.0\.0\.1:\d+)\.$", ended.stderr)
+            assert ("the first master issue" in ended.stderr) == ("--create" in line)
+            for pattern in patterns:
+                found(pattern, ended.stdout)
+        printed(" leads", output, group)
+        said = printed("4/4 up", output, group)
+        assert said.startswith(f"A demo runs at {demo} ")
+        found(r"^Group +wazaa, fluence, kiva, devtools \(Raft, new\)", said)
+        assert found(r"^GitHub +(\S+) \(simulated", said) != demo
+        group.send_signal(SIGINT)
+        assert group.wait() == 0, output.read_text()
+    assert not Path(found(r"ECOS_DATA_DIR=(\S+)", said)).exists()
+    assert not [*beside.folder.iterdir()]
+
+
+@pytest.mark.long
+def test_what_orchestrate_says_to_try(beside: Beside, tmp_path: Path) -> None:
+    with (
+        beside.started(ORCHESTRATE, output := tmp_path / "group.txt") as group,
+        httpx.Client(trust_env=False, follow_redirects=True) as visitor,
+    ):
+        printed(" leads", output, group)
+        said = printed("4/4 up", output, group)
+        leader = beside.run(found(r"ECOS_DATA_DIR=.*", said)).stdout.split()[0]
+        os.kill(int(found(rf"{leader} is up \(pid (\d+)", said)), SIGKILL)
+        printed(f"{leader} died", output, group)
+        page = found(r"^GitHub +(\S+)", said) + "/gerivdb/WAZAA/issues/29"
+        comment = {"as": "gerivdb", "body": "/ecos help", "do": "comment"}
+        visitor.post(page, data=comment).raise_for_status()
+        while "/ecos link" not in visitor.get(page).text:
+            assert group.poll() is None, output.read_text()
+            sleep(0.2)

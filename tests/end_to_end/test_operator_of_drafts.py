@@ -12,7 +12,7 @@ from bot.running import Running
 from bot.text.section import section_in
 from bot.vocabulary import IssueId
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
-from tests.end_to_end.process import ecos
+from tests.end_to_end.process import ecos, until
 
 pytestmark = pytest.mark.anyio
 
@@ -87,7 +87,9 @@ async def test_when_there_is_no_draft_to_print(tmp_path: Path) -> None:
         code, out, _ = await ecos(life.environment, *DOCS)
         assert (code, "has no plan to compare" in out) == (1, True)
         life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
-        life.say("anna", "/ecos mute")
         await settled(life, replica)
+        before = len(life.comments())
+        life.say("anna", "/ecos mute")
+        await until(lambda: len(life.comments()) > before)  # never settled: its roll-up waits
         code, out, _ = await ecos(life.environment, "docs", "--summary")
         assert (code, "/ecos unmute" in out) == (1, True)

@@ -103,7 +103,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
         if error.filename is None:
             raise
         raise Outage(
-            f"{error.filename} cannot be used ({error.strerror}): correct that, or name another folder in ECOS_DATA_DIR"
+            f"{error.filename} cannot be used ({error.strerror}): correct that, or change ECOS_DATA_DIR"
         ) from None
 
 

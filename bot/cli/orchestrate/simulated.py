@@ -50,7 +50,8 @@ def simulated(
         world = World(seed(replace(story, starts=wall_clock()), app))
         box = runner.run(stack.enter_async_context(shell.running(world, None, None, wall_clock)))
         try:
-            files.write_settings(folder, world.store, 0, story.policy and story.policy.node, None)
+            policy = None if story.policy is None else story.policy.node
+            files.write_settings(folder, world.store, 0, policy, None)
             given = {
                 variable: value
                 for variable, value in environment.items()
