@@ -106,8 +106,9 @@ def test_what_orchestrate_says_to_try(beside: Beside, tmp_path: Path) -> None:
         os.kill(int(found(rf"{leader} is up \(pid (\d+)", said)), SIGKILL)
         printed(f"{leader} died", output, group)
         page = found(r"^GitHub +(\S+)", said) + "/gerivdb/WAZAA/issues/29"
+        before = visitor.get(page).text.count("/ecos link")
         comment = {"as": "gerivdb", "body": "/ecos help", "do": "comment"}
         visitor.post(page, data=comment).raise_for_status()
-        while "/ecos link" not in visitor.get(page).text:
+        while visitor.get(page).text.count("/ecos link") == before:
             assert group.poll() is None, output.read_text()
             sleep(0.2)
