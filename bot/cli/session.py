@@ -48,7 +48,8 @@ _MEANINGS = {
 
 
 @click.command("session")
-@click.argument("session", nargs=-1, metavar="[ACTION] [SESSION] [TEXT]")
+@click.argument("session", required=False, metavar="[ACTION] [SESSION]")
+@click.argument("more", nargs=-1, metavar="[TEXT]")
 @click.option("--issue", metavar="ITEM", help="The session's issue, in place of SESSION.")
 @click.option(f"--{CREATE}", is_flag=True, help="Start a session, or join the issue's open one.")
 @click.option("--replicas", type=click.IntRange(1, 100), metavar="N", help="Copies, at least.")
@@ -133,7 +134,8 @@ def _typed(options: Mapping[str, Any]) -> Given:
     given = {
         name.replace("_", "-"): one for name, one in options.items() if one not in (None, False, ())
     }
-    _read_words(given, *given.pop("session", ()))
+    if "session" in given:
+        _read_words(given, given.pop("session"), *given.pop("more", ()))
     for name in given.keys() & {*WITH_TEXT}:
         given[name], *more = given[name]
         if more:
@@ -148,7 +150,7 @@ def _typed(options: Mapping[str, Any]) -> Given:
 def _read_words(given: Given, *words: str) -> None:
     """Add to ``given`` the options that the words stand for."""
     rest = [*words]
-    if rest and (action := VERBS.get(verb := rest[0].lower())):
+    if action := VERBS.get(verb := rest[0].lower()):
         del rest[0]
         if action not in WITH_TEXT:
             given[action] = True
@@ -161,7 +163,7 @@ def _read_words(given: Given, *words: str) -> None:
             given[action] = (*given.get(action, ()), rest.pop())
         if action in WITH_TEXT and rest and not _NAME.fullmatch(rest[0]):
             raise click.UsageError("Put quotes around a text.")
-    elif rest and not _NAME.fullmatch(rest[0]) and not given.keys() & {*ACTIONS}:
+    elif not _NAME.fullmatch(rest[0]) and not given.keys() & {*ACTIONS}:
         near = " or ".join(get_close_matches(rest[0].lower(), VERBS, 2))
         advice = f"Did you mean {near}?" if near else f"Use one of {', '.join(VERBS)}."
         raise click.UsageError(f"{rest[0]!r} is no action and no session. {advice}")
