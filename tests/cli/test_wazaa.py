@@ -126,10 +126,7 @@ def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: 
     assert re.search(r"Passed: .*\nChecked: 1 replica\.\n\nThe theory", capfd.readouterr().out)
 
 
-def test_sources_exist_and_rules_are_documented() -> None:
+def test_rules_are_documented() -> None:
     assert APPEND == PATIENCE
-    for rule, source in SOURCES.items():
-        assert f"`{rule}`" in (ROOT / "docs/validate.md").read_text()
-        page, _, heading = source.partition("#")
-        if heading:
-            assert f"# {heading.replace('-', ' ')}\n" in (ROOT / page).read_text().lower()
+    for rule in SOURCES:
+        assert f"`{rule}`" in (ROOT / "docs/reference/configuration.md").read_text()

@@ -76,6 +76,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     Each agent is an `ecos serve` process, which is restarted when it dies. It takes first the jobs of the repository
     with its name. With pbft, 4 to 7 agents only decide, and an `ecos executor` does the rest. The settings are
     those of `ecos serve`. Beside a running `ecos demo`, and without an App, the group gets a simulated GitHub.
+    See docs/machines.md#on-one-machine.
     """
     more, fewer = options.pop("add"), options.pop("remove")
     if more or fewer:
