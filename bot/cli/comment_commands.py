@@ -11,6 +11,7 @@ from typing import Any
 
 import click
 
+from bot.cli.drafting import docs
 from bot.cli.formatting import show
 from bot.cli.index import LOST_ITEM
 from bot.cli.local_bot import FIRST_STEPS
@@ -98,6 +99,8 @@ def _typed(example: str, row: Row[Any]) -> str:
 
 
 def _act(environment: Mapping[str, str], words: Sequence[str]) -> int:
+    if words[0] == "docs":
+        return docs(environment, words)
     told = speak(environment, {"words": list(words)})
     show_markdown(str(told.get("text", "")))
     return 0 if told.get("done") else 1

@@ -1,0 +1,195 @@
+"""Lets commands in another terminal find a running ``ecos demo``.
+
+A demo holds a lock on a file in the user's state folder, so the file of a killed one counts for nothing. Nothing in the
+current folder can name a demo. Nearly every command imports this: keep it to the standard library.
+"""
+
+import fcntl
+import json
+import os
+import sys
+import time
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
+from pathlib import Path
+from typing import NamedTuple
+
+from bot.errors import Outage
+
+NEVER = frozenset(
+    (
+        *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox"),
+        *("erase", "backup", "log backup", "rebuild", "leave"),
+        *("setup", "agent setup", "group init", "group add", "group remove"),
+    )
+)
+"""They run an ecos of their own, destroy or save data, or write files that outlast the demo."""
+OF_A_SCAN = frozenset(("status", "ready", "brief", "graph", "plan", "why", "context"))
+"""They stay with a scan that is newer than the demo: its user has just been told to run them."""
+_HERE = Path(".ecos")
+_OF_A_SERVER = ("ecos.env", "app.pem", "operator.token", "local-group")
+_LEDGER = "ledger.sqlite"
+_READY = b"\n"
+"""Ends the file once the story is loaded."""
+
+
+class Demo(NamedTuple):
+    """``folder``: its data folder. ``url``: its simulated GitHub. ``story``: the file that it plays."""
+
+    folder: str
+    url: str
+    story: str
+
+
+class _Found(NamedTuple):
+    demo: Demo
+    file: Path
+    ready: bool
+
+
+@contextmanager
+def announced(environment: Mapping[str, str], demo: Demo) -> Iterator[Callable[[], object]]:
+    """Commands find ``demo`` until the block or the process ends. They wait until the function is called.
+
+    If they cannot find it, it says what to do instead.
+    """
+    with ExitStack() as stack:
+        ready: Callable[[], object] = lambda: None  # noqa: E731
+        try:
+            descriptor = _announce(stack, _folder(environment, make=True), demo)
+            ready = partial(os.write, descriptor, _READY)
+        except OSError as error:
+            _tell(
+                f"Other terminals cannot find this demo ({error}). Set ECOS_DATA_DIR={demo.folder} there."
+            )
+        yield ready
+
+
+def beside_demo(environment: Mapping[str, str], command: str) -> Mapping[str, str]:
+    """``environment``, with the folder of a running demo if ``command``, such as ``log verify``, is to use that."""
+    demos = [] if command in NEVER else _meant(environment)
+    if not demos:
+        return environment
+    demo, file, ready = demos[-1]
+    if command in OF_A_SCAN and _changed(_HERE / _LEDGER) > _changed(file):
+        _tell(
+            f"Using your scan in {_HERE}, which is newer than the running demo. "
+            f"For the demo, set ECOS_DATA_DIR={demo.folder}"
+        )
+        return environment
+    which = f", the newest of {len(demos)}" if demos[1:] else ""
+    _tell(f"Using the demo at {demo.url}{which}.{'' if ready else ' Waiting until it is loaded.'}")
+    while not ready:
+        time.sleep(0.1)
+        if (found := _read(file)) is None:
+            raise Outage("the demo has ended: start it again with `ecos demo`")
+        ready = found.ready
+    return {**environment, "ECOS_DATA_DIR": demo.folder}
+
+
+def demo_beside(environment: Mapping[str, str]) -> Demo | None:
+    """The newest running demo, if the user has no other ecos here."""
+    return next((one.demo for one in reversed(_meant(environment))), None)
+
+
+def is_demo(environment: Mapping[str, str]) -> bool:
+    """Whether the data folder is that of a running demo."""
+    return any(one.demo.folder == environment.get("ECOS_DATA_DIR") for one in _running(environment))
+
+
+def _meant(environment: Mapping[str, str]) -> list[_Found]:
+    if any(environment.get(name, "").strip() for name in ("ECOS_DATA_DIR", "ECOS_URL")):
+        return []
+    demos = _running(environment)
+    return demos if demos and not _has_server() else []
+
+
+def _has_server() -> bool:
+    """A scan writes a ``.gitignore`` beside its ledger; a restored backup has none."""
+    try:
+        names = {one.name for one in _HERE.iterdir()}
+    except OSError as error:
+        return not isinstance(error, FileNotFoundError)
+    return not names.isdisjoint(_OF_A_SERVER) or (_LEDGER in names and ".gitignore" not in names)
+
+
+def _changed(path: Path) -> float:
+    try:
+        return path.stat().st_mtime
+    except OSError:
+        return 0
+
+
+def _folder(environment: Mapping[str, str], *, make: bool = False) -> Path:
+    """Not ``XDG_RUNTIME_DIR``, which often differs between two terminals of one user. Raises OSError."""
+    state = Path(environment.get("XDG_STATE_HOME", ""))
+    if not state.is_absolute():
+        state = Path(environment.get("HOME", ""), ".local", "state")
+    if not state.is_absolute():
+        raise OSError("HOME is not set")
+    folder = state / "ecos" / "demos"
+    if make:
+        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    if not _is_ours(folder.stat()):
+        raise OSError(f"other users may write in {folder}")
+    return folder
+
+
+def _is_ours(status: os.stat_result) -> bool:
+    return status.st_uid == os.geteuid() and not status.st_mode & 0o022
+
+
+def _announce(stack: ExitStack, folder: Path, demo: Demo) -> int:
+    """The open file. It gets its name only once it is locked and written."""
+    for old in folder.glob("*.json"):
+        with suppress(OSError), _opened(old, os.O_RDONLY) as descriptor:
+            if not _is_locked(descriptor):
+                old.unlink()
+    path = folder / f"{time.time_ns()}-{os.getpid()}.json"
+    new = path.with_suffix(".new")
+    descriptor = stack.enter_context(_opened(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL))
+    stack.callback(new.unlink, missing_ok=True)
+    fcntl.flock(descriptor, fcntl.LOCK_EX)
+    os.write(descriptor, json.dumps(demo._asdict()).encode())
+    stack.callback(new.rename(path).unlink, missing_ok=True)
+    return descriptor
+
+
+def _running(environment: Mapping[str, str]) -> list[_Found]:
+    """The oldest first."""
+    try:
+        return [*filter(None, map(_read, sorted(_folder(environment).glob("*.json"))))]
+    except OSError:
+        return []
+
+
+def _read(path: Path) -> _Found | None:
+    """With a home folder on a network, the demo may run on another machine: then its folder is not here."""
+    with suppress(OSError, ValueError, TypeError), _opened(path, os.O_RDONLY) as descriptor:
+        if _is_ours(os.fstat(descriptor)) and _is_locked(descriptor):
+            demo = Demo(**json.loads(text := os.read(descriptor, 65_536)))
+            if Path(demo.folder).stat().st_uid == os.geteuid():
+                return _Found(demo, path, text.endswith(_READY))
+    return None
+
+
+def _is_locked(descriptor: int) -> bool:
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    return False
+
+
+@contextmanager
+def _opened(path: Path, flags: int) -> Iterator[int]:
+    descriptor = os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
+    try:
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
+def _tell(line: str) -> None:
+    sys.stderr.write(f"{line}\n")
