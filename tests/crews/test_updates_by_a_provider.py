@@ -26,7 +26,8 @@ def test_a_model_finds_a_statement_without_shared_words(asking: Home, provider: 
     )
     by_titles = played()
     assert not by_titles.said("WAZAA#29")
-    finished = asking.run(by_titles.jobs[0])
+    job = by_titles.jobs[0]  # its bookings go to a replica on virtual time
+    finished = asking.run(Job(job.draft, job.brief, job.done, job.allowance))
 
     def crew(_: Job) -> tuple[tuple[Step, ...], Finished]:
         return tuple(asking.steps), finished
