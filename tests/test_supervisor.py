@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 import pytest
 from structlog.testing import capture_logs
 
-from bot import supervisor as supervising
 from bot.errors import Outage
 from bot.supervisor import Supervisor
 
@@ -38,7 +37,7 @@ async def test_a_part_is_restarted_ever_later_after_a_bug_and_each_fault_is_logg
         await sleep(0)
 
     with monkeypatch.context() as patch, capture_logs() as logged:
-        patch.setattr(supervising.asyncio, "sleep", pause)
+        patch.setattr(asyncio, "sleep", pause)
         supervisor.keep("part", part)
         await part.works.wait()
     bug = "a bug in ecos: KeyError, see its log"

@@ -68,7 +68,7 @@ def test_what_shows_is_compared(small: Played, played: Played, lost: str, kind: 
     [
         ('"relation":"part-of"', '"relation":"uses"', "link"),
         ('"login":"rita","right":1', '"login":"rita","right":0', "link"),
-        ('"state":"open"', '"state":"closed"', "item"),
+        ('"state":"open"', '"state":"closed"', "item native"),
     ],
 )
 def test_what_is_believed_is_compared(
@@ -79,7 +79,7 @@ def test_what_is_believed_is_compared(
 
     found = differences(projected(small), projected(played))
 
-    assert kinds(found) == {kind}
+    assert kinds(found) == {*kind.split()}
     assert any(one.startswith("only under chaos: ") for one in found)
 
 

@@ -90,6 +90,7 @@ def test_the_first_story_holds_to_its_last_expectation() -> None:
     assert re.fullmatch("[0-9a-f]{64}", found["state_hash"])
 
 
+@pytest.mark.long
 def test_the_ecosystem_holds_to_its_last_expectation() -> None:
     ended = demo("--once", "--json")
 

@@ -179,7 +179,12 @@ async def test_a_worker_waits_until_its_progress_is_kept(
     keeping: asyncio.Future[None] = asyncio.get_running_loop().create_future()
     reports: asyncio.Queue[Any] = asyncio.Queue()
     went_on, ended = list[bool](), asyncio.Event()
-    monkeypatch.setattr(desk, "take", lambda output: reports.put_nowait(output) or keeping)
+
+    def take(output: Any) -> asyncio.Future[None]:
+        reports.put_nowait(output)
+        return keeping
+
+    monkeypatch.setattr(desk, "take", take)
 
     async def perform(_: Any, progress: Progress) -> None:
         try:
