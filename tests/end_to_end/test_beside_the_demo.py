@@ -2,6 +2,8 @@
 
 import os
 import re
+import subprocess
+from dataclasses import replace
 from pathlib import Path
 from signal import SIGINT, SIGKILL
 from time import sleep
@@ -11,6 +13,7 @@ import pytest
 
 from tests.end_to_end.beside import Beside, printed
 from tests.end_to_end.beside import beside as beside
+from tests.end_to_end.process import ROOT
 
 PLAN = {
     "ecos session --create-distributed --replicas 3": (
@@ -92,6 +95,35 @@ def test_the_ten_commands_of_the_plan(beside: Beside, tmp_path: Path) -> None:
         assert group.wait() == 0, output.read_text()
     assert not Path(found(r"ECOS_DATA_DIR=(\S+)", said)).exists()
     assert not [*beside.folder.iterdir()]
+
+
+def typed(*pages: str) -> list[str]:
+    """The commands in the blocks of these pages, each once."""
+    blocks = (re.findall(r"(?ms)^```\w*\n(.*?)^```", (ROOT / one).read_text()) for one in pages)
+    lines = [line for page in blocks for block in page for line in block.splitlines()]
+    assert all(line.startswith("$ ") for line in lines)
+    return [*dict.fromkeys(re.sub(r"\s+# .*", "", line[2:]) for line in lines)]
+
+
+def test_every_command_of_the_readme_and_the_first_page(beside: Beside, tmp_path: Path) -> None:
+    """``make demo`` and ``make test`` are running already, so make only says what they do."""
+    lines = typed("README.md", "docs/try.md")
+    for line in (one for one in lines if one.startswith("make ")):
+        said = subprocess.check_output([*line.split(), "--dry-run"], cwd=ROOT, text=True)
+        assert {"make demo": "bin/ecos demo\n", "make test": "bin/pytest "}[line] in said
+    sandbox = f"ecos sandbox --port 0 --story showcase --data {tmp_path}"
+    with beside.started(sandbox, output := tmp_path / "sandbox.txt") as github:
+        scanning = {
+            "ECOS_GITHUB_API_URL": found(r"http://\S+/api/v3", printed("curl ", output, github)),
+            "GH_TOKEN": (tmp_path / "gerivdb.token").read_text().strip(),
+        }
+        scanner = replace(beside, folder=tmp_path, environment={**beside.environment, **scanning})
+        for line in (one for one in lines if not one.startswith("make ")):
+            named = line.replace("OWNER", "gerivdb").replace("REPO#12", "WAZAA#29")
+            ended = (scanner if "OWNER" in line else beside).run(named)
+            assert ended.returncode == 0, (line, ended.stdout, ended.stderr)
+            found(r"\w+#\d+|^Usage: ", ended.stdout)
+    assert len(lines) > 10
 
 
 @pytest.mark.long
