@@ -16,8 +16,8 @@ from bot.config.clock import wall_clock
 from bot.config.folder import token_in
 from bot.lab.sandbox import acts, shell
 from bot.messaging.events.stream import MOST_BY_TOKEN
-from bot.messaging.rpc.client import Client
 from bot.messaging.rpc.caller import Address
+from bot.messaging.rpc.client import Client
 from bot.messaging.rpc.wire import LONGEST
 from bot.messaging.terminal import ADD_TOKEN, TokenRow
 

@@ -12,12 +12,12 @@ from bot.errors import UserMistake
 
 
 @click.command("help")
-@click.argument("names", metavar="[COMMAND]...", nargs=-1)
+@click.argument("words", metavar="[COMMAND]...", nargs=-1)
 @click.pass_context
-def help_command(context: click.Context, names: Sequence[str]) -> None:
+def help_command(context: click.Context, words: Sequence[str]) -> None:
     """List the commands, or explain one."""
     context = context.find_root()
-    for name in names:
+    for name in words:
         if not isinstance(group := context.command, click.Group):
             break
         try:

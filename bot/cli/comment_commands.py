@@ -5,7 +5,7 @@ Commands that act are sent to the running bot. Those that only answer read the l
 
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -13,8 +13,7 @@ import click
 
 from bot.cli.drafting import docs
 from bot.cli.formatting import show
-from bot.cli.index import LOST_ITEM
-from bot.cli.local_bot import FIRST_STEPS
+from bot.cli.index import FIRST_STEPS, LOST_ITEM
 from bot.cli.loopback import speak
 from bot.cli.opened import app_of, opened_or_empty
 from bot.cli.output import show_markdown
@@ -77,7 +76,11 @@ def _command(row: Row[Any]) -> click.Command:
         return code
 
     usage = _PLACEHOLDER.sub(lambda found: found[1].upper(), row.usage.removeprefix("/ecos "))
-    examples = "\n".join(f"  {_typed(example, row)}" for example in row.examples)
+    lines = (
+        *(_typed(one, ()) for one in row.natural if one.split()[1] == row.name),
+        *(_typed(one, row.slots) for one in row.examples),
+    )
+    examples = "\n".join(f"  {line}" for line in lines)
     return click.Command(
         row.name,
         callback=pass_environment(run),
@@ -89,11 +92,11 @@ def _command(row: Row[Any]) -> click.Command:
     )
 
 
-def _typed(example: str, row: Row[Any]) -> str:
+def _typed(example: str, slots: Container[Slot]) -> str:
     """An example of a comment as it is written on a terminal: there is no thread, and shells read ``#`` and ``*``."""
     words = [f"{_HERE}{word}" if word[0] == "#" else word for word in example.split()[1:]]
     for slot, place in _PLACES.items():
-        if slot in row.slots and place not in words:
+        if slot in slots and place not in words:
             words += [place, f"{_HERE}#29"]
     return f"ecos {shlex.join(words)}"
 

@@ -6,6 +6,7 @@ TOOL, COMMENT = "work", "comment_commands"
 """The modules of the tools of agents, and of what is also a command in comments."""
 COMPLETING = "_ECOS_COMPLETE"
 """The variable with which a shell asks for completions."""
+FIRST_STEPS = "`ecos scan OWNER` reads your repositories, and `ecos demo` lets you try ecos"
 LOST_ITEM = (
     "If you typed #12: a shell takes that for a comment. Quote it with its repository: 'REPO#12'"
 )

@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
+from bot.cli.index import FIRST_STEPS
 from bot.config.folder import address_in, ledger_to_read, local_group_in, token_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 
-FIRST_STEPS = "`ecos scan OWNER` reads your repositories, and `ecos demo` lets you try ecos"
 _ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
 
 

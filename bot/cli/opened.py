@@ -8,7 +8,7 @@ from pathlib import Path
 import apsw
 
 from bot.cli.formatting import bare, show
-from bot.cli.local_bot import FIRST_STEPS
+from bot.cli.index import FIRST_STEPS
 from bot.cluster.collector import resting_collector
 from bot.cluster.file_guard import refuse_lost
 from bot.cluster.history import Reading

@@ -21,6 +21,10 @@ _STATUSES = {
 }
 _ITEM = re.compile(r"(?:[\w.-]+/)?[\w.-]+#[0-9]+")
 _FOLDED = re.compile(r"^<details>\s*<summary>(.*?)</summary>|^</details>", re.MULTILINE)
+_INLINE_HTML = re.compile(
+    r"(?P<kept>(?P<fence>`+).+?(?<!`)(?P=fence)(?!`)|\\.)|<!--.*?-->|</?(?:sub|span)>", re.DOTALL
+)
+"""Outside of code. rich would print an empty line for each tag."""
 _THEME = Theme({"markdown.code": "cyan"} | {f"markdown.h{level}": "bold" for level in "1234"})
 _CUT = "title"
 """Such a column is cut at the end of the line; other long ones wrap."""
@@ -36,7 +40,8 @@ def print_markdown(text: str) -> None:
     from rich.markdown import Markdown  # noqa: PLC0415 tables do not need its parser and highlighter
 
     unfolded = _FOLDED.sub(lambda found: f"{found[1] or ''}\n", visible(text))
-    console().print(Markdown(unfolded, code_theme="ansi_dark"))
+    bare = _INLINE_HTML.sub(lambda found: found["kept"] or "", unfolded)
+    console().print(Markdown(bare, code_theme="ansi_dark"))
 
 
 def cell(words: str | None, url: str | None = None) -> Text:

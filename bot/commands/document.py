@@ -22,7 +22,8 @@ you open it. A line in a quote, list, table, heading, folded section or code blo
 `@ecos …` (with the App's own name) works like `/ecos …`, and `/ecos` alone like `/ecos help`. Editing
 a comment runs only the command lines that the edit adds or changes, with the rights of whoever edits.
 A line with invisible characters is refused. A thread gets 20 replies an hour; past them, commands that
-change something still work, and their reactions show it.
+change something still work, and their reactions show it. When `status`, `ready` or `why` is repeated,
+the earlier reply is folded as outdated.
 
 An `<item>` is an issue or pull request: `#12`, `api#12`, `api #12`, `acme/api#12` or its URL. WAZAA and
 FLUENCE in the examples are repositories of the demo. Options may be written bare (`as uses`) or with

@@ -113,3 +113,10 @@ def test_an_empty_folder_leads_to_scan_or_demo(
     told = ecos(*line.split(), ECOS_DATA_DIR="")
 
     assert re.search("`ecos scan OWNER`.*`ecos demo`", told.err)
+
+
+def test_inline_html_leaves_no_empty_lines(capsys: pytest.CaptureFixture[str]) -> None:
+    styled.print_markdown("Costs <span>$</span>2 in x#<!-- -->2, `<sub>`\n\n<sub>Small</sub>")
+
+    lines = [line.strip() for line in capsys.readouterr().out.splitlines()]
+    assert lines == ["Costs $2 in x#2, <sub>", "", "Small"]

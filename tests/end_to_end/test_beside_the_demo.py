@@ -114,8 +114,8 @@ def test_every_command_of_the_readme_and_the_first_page(beside: Beside, tmp_path
     sandbox = f"ecos sandbox --port 0 --story showcase --data {tmp_path}"
     with beside.started(sandbox, output := tmp_path / "sandbox.txt") as github:
         scanning = {
-            "ECOS_GITHUB_API_URL": found(r"http://\S+/api/v3", printed("curl ", output, github)),
-            "GH_TOKEN": (tmp_path / "gerivdb.token").read_text().strip(),
+            "ECOS_GITHUB_API_URL": found(r"^API +(\S+)", printed("curl ", output, github)),
+            "GH_TOKEN": (tmp_path / "marie.token").read_text().strip(),
         }
         scanner = replace(beside, folder=tmp_path, environment={**beside.environment, **scanning})
         for line in (one for one in lines if not one.startswith("make ")):
