@@ -138,7 +138,11 @@ class Ledger:
         return person != BOT and role.value >= Permission.TRIAGE.value
 
     def write(self, by: str, origin: Origin, claims: Claims, nth: int) -> None:
-        self.texts[origin] = Said(claims, self.may(by, origin[0]), by == BOT, nth)
+        """A bot states only what its own pull request waits for."""
+        own = by == BOT == self.ground.bodies[PULL][0] and origin == (PULL, 0)
+        if own:
+            claims = tuple(one for one in claims if link_of(PULL, one)[:2] == (PULL, DEPENDS))
+        self.texts[origin] = Said(claims, self.may(by, origin[0]), by == BOT and not own, nth)
 
     def confirm(self, by: str, here: int, other: int) -> bool:
         """Let what is said between the two count as it is written now; false if there was nothing or ``by`` may not."""

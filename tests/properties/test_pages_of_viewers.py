@@ -250,9 +250,7 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "the past is not filtered": (
         masters,
         "looking_back",
-        lambda viewer, then, _, _erased: replace(
-            viewer, audience=replace(viewer.audience, state=then)
-        ),
+        lambda viewer, then, _: replace(viewer, audience=replace(viewer.audience, state=then)),
     ),
     "hidden work changes the forecast": (
         plan,

@@ -263,7 +263,11 @@ BUGS: dict[str, tuple[object, str, object]] = {
             caller if "#" in words else replace(caller, sees=caller.state.repositories), words
         ),
     ),
-    "hidden blockers end offers": (offers, "may_know", lambda *_: True),
+    "hidden blockers end offers": (
+        offers,
+        "for_readers",
+        lambda state, _: for_readers(state, None),
+    ),
     "hidden work decides what is offered": (team_input, "may_know", lambda *_: True),
     "hidden offers are listed": (Caller, "offers", lambda one: sorted(offers.OFFERS.of(one.state))),
     "removed rights stay": (access, "TRUSTED", DAY),

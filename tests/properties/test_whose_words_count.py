@@ -17,6 +17,7 @@ from tests.properties.lattice import (
     ITEMS,
     PART,
     PEOPLE,
+    PULL,
     REPOS,
     SEE,
     USES,
@@ -261,6 +262,10 @@ plays = (
         Step("confirm", "tom", 2, other=0),
         Step("edit", "rita", says=((PART, 0),)),
     ],
+)
+@example(
+    replace(OPEN, bodies=(*OPEN.bodies[:PULL], (BOT, ((DEPENDS, 0), (USES, 1))), OPEN.bodies[-1])),
+    [Step("body", BOT, PULL, says=((DEPENDS, 1),)), Step("write", BOT, PULL, says=((DEPENDS, 2),))],
 )
 def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
     ground: Ground, steps: list[Step]

@@ -7,7 +7,7 @@ from bot.state.events import Change, EventSource, Transition
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import work_step
 from bot.work.plan import Progress, is_pull, progress
-from bot.work.status import Work
+from bot.work.status import Status, Work
 
 PROGRESSED = "plan.progressed"
 
@@ -34,7 +34,10 @@ def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
 
 
 def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
-    """Under the plan's repository, the numbers for all its readers; under each hidden one, what seeing it adds."""
+    """A piece that all readers of the plan see counts under its repository, which may be hidden later.
+
+    Under each one that is hidden now: what seeing it adds.
+    """
     state, found = work.state, progress(plan, work)
     known = {one.repo for one in work.consulted} & {*state.repositories}
     others = (state.repositories[one].snapshot for one in known - {plan.repo})
@@ -44,7 +47,11 @@ def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
         return progress(plan, Work(state, (known - hidden).union(more, (plan.repo,)).__contains__))
 
     common = counted() if hidden else found
-    done, total = Counter({plan.repo: common.done}), Counter({plan.repo: common.total})
+    done, total = Counter({plan.repo: 0}), Counter({plan.repo: 0})
+    for piece in common.pieces:
+        home = piece.items[0].repo if piece.items else plan.repo
+        done[home] += piece.end is Status.DONE
+        total[home] += piece.end is not Status.DROPPED
     for repo in hidden:
         found = counted(repo)
         done[repo], total[repo] = found.done - common.done, found.total - common.total
