@@ -8,10 +8,11 @@ from bot.cli.default_issue import chosen, first_master
 from bot.cli.formatting import show, unmarked
 from bot.cli.local_bot import address
 from bot.cli.loopback import ready, speak
-from bot.cli.opened import opened, opened_ledger
+from bot.cli.opened import app_of, opened, opened_ledger, opened_or_empty
 from bot.cli.output import on_terminal, show_markdown
+from bot.commands.parser import parse_line
 from bot.errors import Outage
-from bot.orchestrator import replies
+from bot.orchestrator import name_lookup, replies
 from bot.orchestrator.cause_history import life_of, took_hold
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
@@ -27,10 +28,9 @@ TIMEOUT, POLL = 600, 0.25
 
 def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
     """``words`` begin with ``docs``. The first line is the bot's answer, and comes at once."""
-    if not any(word.lower().startswith("--issue") or "#" in word for word in words):
-        address(environment)  # raises if no bot runs, before anything is said
-        if master := first_master(environment):
-            words = (*words, "--issue", chosen(master))
+    address(environment)  # raises if no bot runs, before anything is said
+    if _lacks_issue(environment, words) and (master := first_master(environment)):
+        words = (*words, "--issue", chosen(master))
     text, done, draft = ask(environment, words)
     show_markdown(text)
     if draft is None:
@@ -40,7 +40,7 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
     said = tuple(one for act in decided.actions if isinstance(act, Reply) for one in act.messages)
     show("")
     if not said:
-        show_draft("", outcome(SyncOutcome.MUTED, draft))
+        show(f"Nothing is proposed. Is the issue muted? `ecos why {draft}` tells more.")
         return 1
     with opened(environment) as found:
         reply = replies.reply(said, found.audience())
@@ -50,6 +50,13 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
     else:
         show_draft(proposal.content, outcome(SyncOutcome.PROPOSED, draft))
     return 1 if any(one.failed for one in said) else 0
+
+
+def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
+    """Whether the command is right, and names no issue."""
+    with opened_or_empty(environment) as found:
+        meant = parse_line(words, name_lookup.grammar_of(found.state, app_of(found.state), None))
+    return getattr(meant, "issue", "a mistake") is None
 
 
 def ask(environment: Mapping[str, str], words: Sequence[str]) -> tuple[str, bool, str | None]:

@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from importlib import import_module
+from io import TextIOWrapper
 from typing import TYPE_CHECKING
 
 import click
@@ -116,6 +117,8 @@ def main(
     def redaction(text: str) -> str:
         return terminal().redaction(text)
 
+    if isinstance(sys.stdout, TextIOWrapper) and sys.stdout.errors == "strict":
+        sys.stdout.reconfigure(errors="replace")  # a pipe's encoding may lack a character
     try:
         code = _run(list(sys.argv[1:] if arguments is None else arguments), terminal)
         sys.stdout.flush()

@@ -17,7 +17,7 @@ from bot.insight.architecture.model import SOURCES, Level
 _ORDER = (*Level, "accepted")
 _MARGIN = " " * 11
 _NOTHING = (
-    "Nothing was checked: there is no ledger, no ecosystem.yml, no group and no setting here.\n"
+    "Nothing was checked: there is no ledger, no ecosystem.yml, no group and no deadline or queue setting here.\n"
     "Run this where your bot runs, or name your ecosystem.yml in ECOS_ECOSYSTEM. To try it, start `ecos demo` first."
 )
 

@@ -40,8 +40,9 @@ and scripts should use `--json`. For shell completion, add `eval "$(ecos complet
 `ecos help completion` has the lines for zsh, fish and PowerShell.
 
 While `ecos demo` runs, commands use it and say so on standard error, unless `ECOS_DATA_DIR` or `ECOS_URL`
-is set, or `.ecos` is a server's folder. Of two demos they use the newer, and they read a scan that is
-newer still. These never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `erase`,
+is set, or `.ecos` is a server's folder. Of two demos they use the newer. After a scan that is newer
+still, `status`, `ready`, `brief`, `graph`, `plan`, `why` and `context` read the scan.
+These never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `erase`,
 `backup`, `rebuild`, `leave`, `setup`, `agent setup`, and `group init`, `add` and `remove`.
 """
 

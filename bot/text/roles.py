@@ -25,7 +25,7 @@ class Role(Enum):
     BLOCKED = "blocked"
     """``(blocks #3)``."""
     NOT_MEANT = "not meant"
-    """``part of #3``, ``uses #3``, ``unlike #3``."""
+    """``part of #3``, ``Uses: #3``, ``unlike #3``."""
 
 
 _KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
@@ -81,7 +81,16 @@ def is_statement(line: Line, source: str, grammar: Grammar) -> bool:
     first = sightings(line, source, grammar)[:1]
     words = _last_words(line.text, first[0].begin) if first else []
     found = _relation(words, grammar)
-    return found is not None and bool(_ONLY_THIS.fullmatch(" ".join(words[: -found[1]])))
+    if found is None:
+        return bool(first) and _is_other_label(line.text, first[0].begin, grammar)
+    return bool(_ONLY_THIS.fullmatch(" ".join(words[: -found[1]])))
+
+
+def _is_other_label(text: str, begin: int, grammar: Grammar) -> bool:
+    """Whether all of ``text`` before ``begin`` is a label such as ``Uses:``."""
+    label, colon, rest = text[: min(begin, LONGEST_WORD)].partition(":")
+    known = grammar.words.get(folded(label)) if colon and not rest.strip() else None
+    return known is not None and known.relation in _NO_WORK
 
 
 def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
@@ -100,6 +109,8 @@ def role_at(text: str, begin: int, end: int, grammar: Grammar) -> Role:
     before, after = text[max(0, begin - LONGEST_WORD) : begin], text[end : end + LONGEST_WORD]
     if (said := _said(_last_words(text, begin), grammar)) is not None:
         return said
+    if _is_other_label(text, begin, grammar):
+        return Role.NOT_MEANT
     if begin <= LONGEST_WORD and _FIRST.fullmatch(before) and "\x01" not in before:
         return Role.FIRST
     if _SUBJECT.match(after) or _NEGATED.search(before):
@@ -132,14 +143,12 @@ def _last_words(text: str, begin: int) -> list[str]:
 
 
 def _relation(words: list[str], grammar: Grammar) -> tuple[Role, int] | None:
-    """If the last ``words`` say "depends on", "part of" or "uses": the role, and how many words say it."""
+    """If the last ``words`` say "depends on" or "part of": the role, and how many words say it."""
     for length in range(min(LONGEST, len(words)), 0, -1):
         tail = " ".join(words[-length:]).lstrip("[,;")
         known = grammar.words.get(tail) or PHRASES.get(tail) or LABELS.get(tail)
         if _REQUIRES.fullmatch(tail):
             return Role.REQUIRED, length
-        if tail in grammar.words and grammar.words[tail].relation in _NO_WORK:
-            return Role.NOT_MEANT, length
         if known is not None and not known.inverse:
             if known.relation is Relation.DEPENDS_ON:
                 return Role.REQUIRED, length

@@ -90,7 +90,7 @@ def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) < 24
     assert {line[:7] for line in lines} >= {"in prog", "waiting", "ready  ", "on hold"}
-    assert lines[-1] == "436 more: ecos status 'api#1' --all"
+    assert lines[-1] == "437 more: ecos status 'api#1' --all"
 
 
 def test_what_people_wrote_stays_text(capsys: pytest.CaptureFixture[str]) -> None:
@@ -120,3 +120,11 @@ def test_inline_html_leaves_no_empty_lines(capsys: pytest.CaptureFixture[str]) -
 
     lines = [line.strip() for line in capsys.readouterr().out.splitlines()]
     assert lines == ["Costs $2 in x#2, <sub>", "", "Small"]
+
+
+def test_a_pipe_that_is_not_utf_8_stops_nothing(folder: Path) -> None:
+    given = {"ECOS_DATA_DIR": str(folder), "PYTHONIOENCODING": "cp1252"}
+
+    shown = subprocess.check_output([sys.executable, "-m", "bot", "status"], env=os.environ | given)
+
+    assert b"0 of 1 done" in shown

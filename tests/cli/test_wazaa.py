@@ -118,7 +118,7 @@ def test_exit_status(options: str, code: int, said: str, capfd: Capture) -> None
 
 @pytest.mark.parametrize("options", [(), ("--accept", "unchecked")])
 def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: Capture) -> None:
-    assert main([*LINE, *options], {}) == 1
+    assert main([*LINE, *options], {"ECOS_PORT": "8001"}) == 1
     out = capfd.readouterr().out
     assert "Nothing was checked" in out
     assert not re.search("(?m)^(ok|Passed|Checked)", out)

@@ -81,6 +81,9 @@ async def test_when_there_is_no_draft_to_print(tmp_path: Path) -> None:
         code, out, _ = await ecos(life.environment, "docs", "--summary")
         assert (code, "--issue" in out) == (1, True)
         await said(life, replica, "track", "WAZAA#29")
+        url = f"{life.box.url}/gerivdb/FLUENCE/issues/20"
+        code, out, err = await ecos(life.environment, "docs", "--changelog", "issue", url)
+        assert (code, "FLUENCE" in out, "first master" in err) == (0, True, False)
         code, out, err = await ecos(life.environment, "docs", "--changelog")
         assert (code, "Nothing to propose" in out) == (0, True)
         assert err.startswith("Using gerivdb/WAZAA#29, the first master issue.")

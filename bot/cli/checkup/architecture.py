@@ -23,7 +23,7 @@ from bot.config.messaging import LOOPBACK, local_queues, read_remote
 from bot.config.pbft import EXECUTOR_NAME, PREFIX, PbftFile, read_member_file
 from bot.config.policy import read_policy
 from bot.config.settings import misspelt
-from bot.config.variables import VARIABLES, data_dir, texts_of
+from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.group.local import LocalGroup
 from bot.group.roster import Roster
@@ -94,8 +94,9 @@ def describe(environment: Mapping[str, str], folder: Path | None, parties: int |
 
 
 def _has_settings(environment: Mapping[str, str]) -> bool:
-    names = (one.name for one in VARIABLES if one.name != "ECOS_DATA_DIR")
-    return any(environment.get(name, "").strip() for name in names)
+    """Whether one is set that a check reads."""
+    names = ("ECOSYSTEM", "REQUEST_DEADLINE", "CREW_DEADLINE", "LLM", "LOCAL_QUEUES")
+    return any(environment.get(f"ECOS_{name}", "").strip() for name in names)
 
 
 def _doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[Finding]:

@@ -75,9 +75,13 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     out.print(title, no_wrap=not whole, overflow="ellipsis")
     out.print(Text.assemble(_progress(plan), "\n"))
     groups = [work[key] for key in _TABLE if whole or key not in ("done", "dropped")]
-    shown = _fitting(groups, sum(map(len, groups)) if whole else max(10, out.height - 8))
+    shown = _fitting(groups, sum(map(len, groups)) if whole else max(10, out.height - 9))
     if rows := [_row(one, ticked=one in work["done"]) for one in shown]:
         print_table(("status", "item", "title", "why"), rows, wrap=whole)
+    if sum(len(work[key]) for key in _TABLE[:-2]) > plan["total"] - plan["done"]:
+        out.print(
+            "\nBlockers and the work of inner plans are listed, but not in the total.", style="dim"
+        )
     if more := sum(map(len, work.values())) - len(rows):
         out.print(f"\n{more} more: ecos status '{_short(plan['item'])}' --all", style="dim")
 
@@ -91,7 +95,8 @@ def _fitting(groups: list[list[Data]], room: int) -> list[Data]:
 def _row(one: Data, *, ticked: bool) -> tuple[str | Text, ...]:
     if "item" not in one:
         return ("done" if ticked else "no issue", "", one["title"], "")
-    return (one["status"].replace("_", " "), _linked(one), one["title"], "; ".join(one["reasons"]))
+    why = "; ".join(one["reasons"]).replace("`", "")
+    return (one["status"].replace("_", " "), _linked(one), one["title"], why)
 
 
 def _linked(one: Data) -> Text:
