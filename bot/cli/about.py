@@ -7,12 +7,12 @@ import click
 from click.shell_completion import get_completion_class
 
 from bot import __version__
-from bot.cli.index import COMPLETING
+from bot.cli.index import COMPLETING, ENTRIES, starting
 from bot.errors import UserMistake
 
 
 @click.command("help")
-@click.argument("words", metavar="[COMMAND]...", nargs=-1)
+@click.argument("words", metavar="[COMMAND]...", nargs=-1, shell_complete=starting(ENTRIES))
 @click.pass_context
 def help_command(context: click.Context, words: Sequence[str]) -> None:
     """List the commands, or explain one."""

@@ -40,7 +40,9 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
     said = tuple(one for act in decided.actions if isinstance(act, Reply) for one in act.messages)
     show("")
     if not said:
-        show(f"Nothing is proposed. Is the issue muted? `ecos why {draft}` tells more.")
+        show(
+            f"Nothing is proposed: `ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."
+        )
         return 1
     with opened(environment) as found:
         reply = replies.reply(said, found.audience())

@@ -1,5 +1,6 @@
 """The list of all commands, in the order of ``ecos --help``. It imports none of them, so that help is quick."""
 
+from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
 TOOL, COMMENT = "work", "comment_commands"
@@ -34,14 +35,14 @@ class Entry(NamedTuple):
 EVERYDAY = "Everyday commands"
 GROUPS: dict[str, tuple[Entry, ...]] = {
     EVERYDAY: (
-        Entry("scan", "Read repositories, show their plans", "acme", "scan.command"),
+        Entry("scan", "Find plans in repositories", "acme", "scan.command"),
         Entry("status", "Show all plans, or one", "api#12"),
         Entry("brief", "Say what needs a person", "--since 7d"),
-        Entry("ready", "List the issues that can start", "api#12", TOOL),
+        Entry("ready", "List what can start", "api#12", TOOL),
         Entry("next", "Claim the best ready issue", "--repository web", TOOL),
         Entry("link", "Link two items", "web#7 depends-on api#12", COMMENT),
-        Entry("why", "Explain a link or a decision", "web#7"),
-        Entry("demo", "Try ecos on a simulated GitHub"),
+        Entry("why", "Explain an item's links", "web#7"),
+        Entry("demo", "Try ecos, without GitHub"),
         Entry("serve", "Run the bot"),
         Entry("doctor", "Check the set-up"),
     ),
@@ -117,3 +118,8 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
     ),
 }
 ENTRIES = {one.name: one for group in GROUPS.values() for one in group}
+
+
+def starting(words: Iterable[str]) -> Callable[[object, object, str], list[str]]:
+    """Completes an argument to one of ``words``."""
+    return lambda _, __, typed: [word for word in words if word.startswith(typed)]

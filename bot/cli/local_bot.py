@@ -1,6 +1,7 @@
 """Where the bot of the data folder listens, and the terminal's token for it."""
 
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
@@ -27,7 +28,7 @@ def token(environment: Mapping[str, str]) -> str:
 
 
 def _advice(folder: Path) -> str:
-    from bot.cli.opened import pbft_member  # noqa: PLC0415 only this error needs the ledger
+    from bot.cli.opened import is_scanned, pbft_member  # noqa: PLC0415 only this error needs the ledger
     from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
 
     if local_group_in(folder).exists():
@@ -36,6 +37,9 @@ def _advice(folder: Path) -> str:
         command = "executor" if name == EXECUTOR_NAME else "serve"
         return f"start it with `ecos {command} --group {name}.yml`"
     if ledger_to_read(folder).exists():
+        with suppress(Misconfigured):
+            if is_scanned({"ECOS_DATA_DIR": str(folder)}):
+                return "a scan only reads. Edit the issue on GitHub and scan again, or make an App with `ecos setup`"
         return "start it with `ecos serve`"
     return f"start it with `ecos serve`. Without an App, {FIRST_STEPS}"
 

@@ -16,6 +16,7 @@ from bot.cluster.memory import Memory
 from bot.cluster.reader import LedgerReader
 from bot.cluster.schema import damage
 from bot.config.folder import ledger_to_read
+from bot.config.messaging import LOOPBACK, host_in
 from bot.config.pbft import pbft_name
 from bot.config.programs import refuse_tracked
 from bot.config.variables import data_dir
@@ -44,7 +45,9 @@ class Opened:
 
     def audience(self) -> Audience:
         """The terminal: its users may read everything."""
-        return Audience(self.state, self.history.text, "")
+        host = app_of(self.state).host
+        scheme = "http" if host_in(host) in LOOPBACK else "https"
+        return Audience(self.state, self.history.text, f"{scheme}://{host}")
 
     def meant(self, words: str) -> IssueId:
         """The item that ``words`` name: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or its URL. Raises UserMistake."""

@@ -80,6 +80,8 @@ def beside_demo(environment: Mapping[str, str], command: str) -> Mapping[str, st
         return environment
     which = f", the newest of {len(demos)}" if demos[1:] else ""
     _tell(f"Using the demo at {demo.url}{which}.{'' if ready else ' Waiting until it is loaded.'}")
+    if command in OF_A_SCAN and _changed(_HERE / _LEDGER):
+        _tell(f"For your scan, set ECOS_DATA_DIR={_HERE}")
     while not ready:
         time.sleep(0.1)
         if (found := _read(file)) is None:

@@ -12,7 +12,7 @@ from bot.agents.tools import TOOLS, Result, failure
 from bot.cli import remote
 from bot.cli.default_issue import chosen, first_master
 from bot.cli.formatting import marked, show, show_json
-from bot.cli.index import LOST_ITEM
+from bot.cli.index import LOST_ITEM, starting
 from bot.cli.session_text import LISTS, contents, listed, said, show_sessions, shown
 from bot.cli.terminal import confirm_erasure, pass_settings
 from bot.cli.work import read_text
@@ -48,7 +48,9 @@ _MEANINGS = {
 
 
 @click.command("session")
-@click.argument("session", required=False, metavar="[ACTION] [SESSION]")
+@click.argument(
+    "session", required=False, metavar="[ACTION] [SESSION]", shell_complete=starting(VERBS)
+)
 @click.argument("more", nargs=-1, metavar="[TEXT]")
 @click.option("--issue", metavar="ITEM", help="The session's issue, in place of SESSION.")
 @click.option(f"--{CREATE}", is_flag=True, help="Start a session, or join the issue's open one.")

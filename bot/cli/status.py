@@ -1,20 +1,18 @@
 """``ecos status``: what ecos knows, now or at an earlier time. It only reads."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from typing import Any
 
 import click
 
 from bot.cli.checkup.policy import mistaken_files
 from bot.cli.formatting import plain, read_time, show, show_json
-from bot.cli.opened import Opened, app_of, opened
+from bot.cli.opened import Opened, opened
 from bot.cli.output import on_terminal, show_markdown
 from bot.cli.scan.report import Report
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.service import served, told_by_the_bot, unserved
 from bot.cli.terminal import pass_environment
-from bot.config.messaging import LOOPBACK, host_in
 from bot.orchestrator import replies
 from bot.orchestrator.incoming_text import lane_of
 from bot.orchestrator.log_text import when
@@ -72,10 +70,7 @@ def status_command(
 
 
 def _report(found: Opened) -> Report:
-    host = app_of(found.state).host
-    scheme = "http" if host_in(host) in LOOPBACK else "https"
-    audience = replace(found.audience(), pages=f"{scheme}://{host}")
-    return Report(audience, found.state.repositories)
+    return Report(found.audience(), found.state.repositories)
 
 
 def _document(found: Opened, told: Mapping[str, Any] | None) -> Any:

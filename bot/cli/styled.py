@@ -1,6 +1,7 @@
 """Colour, tables and links on a terminal. What people wrote is never read as rich's markup."""
 
 import re
+import shlex
 from collections.abc import Sequence
 
 from rich.console import Console
@@ -30,6 +31,8 @@ _CUT = "title"
 """Such a column is cut at the end of the line; other long ones wrap."""
 _SHORT = 24
 """A column of at most so many characters never wraps."""
+_NARROWEST, _GAP = 10, 2
+_LINKING = re.compile(r"`/ecos ((?:un)?link [^`<]*)`")
 
 
 def console(*, err: bool = False) -> Console:
@@ -41,7 +44,8 @@ def print_markdown(text: str) -> None:
 
     unfolded = _FOLDED.sub(lambda found: f"{found[1] or ''}\n", visible(text))
     bare = _INLINE_HTML.sub(lambda found: found["kept"] or "", unfolded)
-    console().print(Markdown(bare, code_theme="ansi_dark"))
+    typed = _LINKING.sub(lambda found: f"`ecos {shlex.join(found[1].split())}`", bare)
+    console().print(Markdown(typed, code_theme="ansi_dark"))
 
 
 def cell(words: str | None, url: str | None = None) -> Text:
@@ -64,11 +68,16 @@ def print_table(
         if any(one.plain for one in column)
     }
     table = Table(box=None, pad_edge=False, header_style="dim")
+    least = -_GAP
     for name, column in columns.items():
-        fixed = name == "item" or max(one.cell_len for one in column) <= _SHORT
+        widest = max(len(name), *(one.cell_len for one in column))
+        fixed = name == "item" or widest <= _SHORT
+        least += _GAP + (widest if fixed else _NARROWEST)
         table.add_column(name.upper(), no_wrap=fixed, overflow="fold")
         for one in column if name == _CUT or not wrap else ():
             one.no_wrap, one.overflow = True, "ellipsis"
     for row in zip(*columns.values(), strict=True):
         table.add_row(*row)
-    console().print(table)
+    out = console()
+    out.width = max(out.width, least)  # the terminal wraps it; an id or a number is never cut
+    out.print(table)

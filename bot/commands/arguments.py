@@ -318,9 +318,8 @@ class Filling:
         return found[0]
 
     def _near_relation(self, word: Word) -> str | None:
-        near = likeness(word.text, canonical_words())
-        near = near or likeness(folded(word.text), self.grammar.words)
-        return near and near.replace(" ", "-")
+        known = {*canonical_words(), *(one.replace(" ", "-") for one in self.grammar.words)}
+        return likeness(folded(word.text).replace(" ", "-"), known)
 
     def _bad_reference(self, word: Word) -> Refusal:
         meant = f"#{int(word.text)}" if re.fullmatch(r"[1-9][0-9]{0,9}", word.text) else None

@@ -53,7 +53,12 @@ async def test_a_call_to_the_running_bot_imports_little(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     ("line", "offered"),
-    [("ecos st", "status"), ("ecos status --al", "--all"), ("ecos agent re", "revoke")],
+    [
+        ("ecos st", "status"),
+        ("ecos status --al", "--all"),
+        ("ecos session li", "list"),
+        ("ecos help rea", "ready"),
+    ],
 )
 def test_bash_completes_commands_and_options(line: str, offered: str) -> None:
     script = f"""

@@ -97,6 +97,7 @@ def test_a_newer_scan_keeps_the_commands_that_it_can_answer(
     began = files(user)[0].stat().st_mtime
     os.utime(ledger, (began - 1, began - 1))
     assert used(user) == demo.folder
+    assert "For your scan, set ECOS_DATA_DIR=.ecos" in capfd.readouterr().err
     os.utime(ledger, (began + 1, began + 1))
     assert (used(user), used(user, "session")) == (None, demo.folder)
     assert "Using your scan" in capfd.readouterr().err

@@ -85,7 +85,9 @@ def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
     }
     counts = {key: len(rows) for key, rows in work.items()}
 
-    screen.show_roll_up(item | counts | {"total": 452, "state": "open", "work": work}, whole=False)
+    plan = {"total": 452, "state": "open", "work": work, "indirect": True}
+
+    screen.show_roll_up(item | counts | plan, whole=False)
 
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) < 24
@@ -128,3 +130,20 @@ def test_a_pipe_that_is_not_utf_8_stops_nothing(folder: Path) -> None:
     shown = subprocess.check_output([sys.executable, "-m", "bot", "status"], env=os.environ | given)
 
     assert b"0 of 1 done" in shown
+
+
+def test_a_narrow_terminal_cuts_no_id(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("COLUMNS", "40")
+    row = ("3845090c", "acme/api#1234", "eventual-consistency", "2025-11-04T10:00Z")
+
+    styled.print_table(("session", "item", "strategy", "opened"), [row])
+
+    assert tuple(capsys.readouterr().out.splitlines()[1].split()) == row
+
+
+def test_the_way_back_from_a_link_can_be_pasted(capsys: pytest.CaptureFixture[str]) -> None:
+    styled.print_markdown("To take it back, write `/ecos unlink api#3 from web#6`.")
+
+    assert "write ecos unlink 'api#3' from 'web#6'." in capsys.readouterr().out

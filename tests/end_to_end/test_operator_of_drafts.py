@@ -47,7 +47,9 @@ async def test_a_draft_from_the_terminal(tmp_path: Path, observer: Observer | No
         told = re.search(r"`([0-9a-f]{8})` for .*awaits 👍", await said(life, replica, "drafts"))
         assert told
         assert f"`ecos approve {told[1]}`" in drafted
-        assert re.search(r"\(plan and progress\).*/WAZAA/issues/29#issuecomment-\d", told.string)
+        assert re.search(
+            r"\(plan and progress\).*http://.*/WAZAA/issues/29#issuecomment-\d", told.string
+        )
         code, out, _ = await ecos(life.environment, "approve", "0000000f")
         assert (code, "not clear which draft" in out) == (1, True)
 

@@ -91,7 +91,7 @@ class Report:
             "done": [*self._ended(shown.done), *({"title": one} for one in ticked)],
             "dropped": self._ended(shown.dropped),
         }
-        return self._plan(item) | {"work": work}
+        return self._plan(item) | {"work": work, "indirect": shown.indirect}
 
     def _links(self) -> list[Link]:
         return sorted(

@@ -78,9 +78,9 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     shown = _fitting(groups, sum(map(len, groups)) if whole else max(10, out.height - 9))
     if rows := [_row(one, ticked=one in work["done"]) for one in shown]:
         print_table(("status", "item", "title", "why"), rows, wrap=whole)
-    if sum(len(work[key]) for key in _TABLE[:-2]) > plan["total"] - plan["done"]:
+    if plan["indirect"]:
         out.print(
-            "\nBlockers and the work of inner plans are listed, but not in the total.", style="dim"
+            "\nWhat the plan needs only indirectly is listed, but not in its total.", style="dim"
         )
     if more := sum(map(len, work.values())) - len(rows):
         out.print(f"\n{more} more: ecos status '{_short(plan['item'])}' --all", style="dim")

@@ -83,7 +83,7 @@ def roll_up(
             for relation, count in shown.crowded.items()
         ),
         _graph(shown, audience, say),
-        f"---\n\n{proposal}" if proposal else f"<sub>{say.foot()}</sub>",
+        f"---\n\n{proposal}" if proposal else f"<sub>{say.foot(indirect=shown.indirect)}</sub>",
     )
     return "\n\n".join(part for part in parts if part)
 

@@ -59,6 +59,11 @@ class Picture:
     def empty(self) -> bool:
         return not (self.progress.pieces or self.open or self.related or self.mentions)
 
+    @property
+    def indirect(self) -> bool:
+        """Whether more is listed than is left of the total: blockers, or the work of inner plans."""
+        return len(self.open) > sum(bool(one.items) for one in self.progress.ended(None))
+
     def counts(self) -> dict[str, int]:
         """``tasks``: the unticked entries that stand for no item."""
         return {
