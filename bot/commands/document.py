@@ -36,7 +36,8 @@ ledger also work while it is stopped. [Agents](../agents.md#add-an-agent) on oth
 `ECOS_URL` and `ECOS_TOKEN`.
 
 On a terminal, output has tables, colour and links; `NO_COLOR` turns colour off. A pipe gets plain lines,
-and scripts should use `--json` where a command has it. For shell completion, add `eval "$(ecos completion bash)"` to `~/.bashrc`;
+and scripts should use `--json` where a command has it. For shell completion, add
+`eval "$(ecos completion bash)"` to `~/.bashrc`;
 `ecos help completion` has the lines for zsh, fish and PowerShell.
 
 While `ecos demo` runs, commands use it and say so on standard error, unless `ECOS_DATA_DIR` or `ECOS_URL`
