@@ -10,8 +10,13 @@ from bot.cli.local_bot import address
 from bot.cli.loopback import ready, speak
 from bot.cli.opened import app_of, opened, opened_ledger, opened_or_empty
 from bot.cli.output import on_terminal, show_markdown
+from bot.cli.remote import as_operator, patient
 from bot.commands.parser import parse_line
+from bot.config.messaging import CREWS
 from bot.errors import Outage
+from bot.messaging.bus.queue import JobState
+from bot.messaging.rpc.wire import Nothing
+from bot.messaging.terminal import LIST_JOBS
 from bot.orchestrator import name_lookup, replies
 from bot.orchestrator.cause_history import life_of, took_hold
 from bot.record.action import Reply
@@ -22,7 +27,7 @@ from bot.research.bibliography import TEXTS
 from bot.text.section import section_in
 from bot.vocabulary import Language
 
-TIMEOUT, POLL = 600, 0.25
+TIMEOUT, POLL, UNTAKEN = 600, 0.25, 2
 """Seconds."""
 
 
@@ -36,6 +41,12 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:
     if draft is None:
         return 0 if done else 1
     show("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
+    if not _is_taken_up(environment, draft):
+        show(
+            "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`.",
+            err=True,
+        )
+        return 0
     _, decided = awaited(environment, draft)
     said = tuple(one for act in decided.actions if isinstance(act, Reply) for one in act.messages)
     show("")
@@ -69,15 +80,35 @@ def ask(environment: Mapping[str, str], words: Sequence[str]) -> tuple[str, bool
     return text, done, draft[1] if done and draft else None
 
 
+def _report(environment: Mapping[str, str], draft: str) -> tuple[Inbound, Decided] | None:
+    with opened_ledger(environment) as history:
+        life = life_of(f"crew:{draft}:report", history)
+        for event in life:
+            if isinstance(event.payload, Decided) and took_hold(event, life, history):
+                assert isinstance(life[0].payload, Received), "a cause begins with its inbound"
+                return life[0].payload.inbound, event.payload
+    return None
+
+
+def _is_taken_up(environment: Mapping[str, str], draft: str) -> bool:
+    """False if jobs for crews wait and none runs: a script may start its worker only after this command."""
+    own, idle = patient({**environment, "ECOS_TOKEN": ""}), 0.0
+    for _ in range(round(TIMEOUT / POLL)):
+        states = {one.state for one in as_operator(own, LIST_JOBS, Nothing()) if one.queue == CREWS}
+        if JobState.RUNNING in states or _report(environment, draft):
+            return True
+        idle = idle + POLL if states else 0
+        if idle > UNTAKEN:
+            break
+        time.sleep(POLL)
+    return False
+
+
 def awaited(environment: Mapping[str, str], draft: str) -> tuple[Inbound, Decided]:
     """The report of the draft's writer, and what was decided about it. Raises Outage."""
     for _ in range(round(TIMEOUT / POLL)):
-        with opened_ledger(environment) as history:
-            life = life_of(f"crew:{draft}:report", history)
-            for event in life:
-                if isinstance(event.payload, Decided) and took_hold(event, life, history):
-                    assert isinstance(life[0].payload, Received), "a cause begins with its inbound"
-                    return life[0].payload.inbound, event.payload
+        if report := _report(environment, draft):
+            return report
         ready(environment)  # raises if the bot has ended
         time.sleep(POLL)
     raise Outage(

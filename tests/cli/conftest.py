@@ -1,6 +1,7 @@
 """A folder that a bot left behind, and the terminal in this process."""
 
 import asyncio
+import re
 import shutil
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -64,3 +65,9 @@ def ecos(folder: Path, capfd: pytest.CaptureFixture[str]) -> Ecos:
         return Told(code, out, err)
 
     return run
+
+
+def unstyled(text: str) -> str:
+    """Without colours, and without the links to items that rich makes."""
+    link = r"\x1b\]8;(?:id=[\w-]+)?;(?:https?://[\w.:/-]+)?\x1b\\"
+    return re.sub(rf"{link}|\x1b\[[0-9;]*m|\r", "", text)

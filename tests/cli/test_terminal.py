@@ -12,10 +12,9 @@ import pytest
 
 from bot.cli import styled
 from bot.cli.scan import screen
-from tests.cli.conftest import Ecos
+from tests.cli.conftest import Ecos, unstyled
 from tests.cli.played import Played
 
-ESCAPES = re.compile(r"\x1b\]8;.*?\x1b\\|\x1b\[[0-9;]*m|\r")
 COLOUR = re.compile(r"\x1b\[(?:[0-9]+;)*3[0-7]")
 HOSTILE = "[red]a[/red] :smile: \x1b[2J\nb"
 
@@ -42,7 +41,7 @@ def on_terminal(folder: Path, *arguments: str, **variables: str) -> str:
 def test_status_shows_the_plans_with_colour_and_links(folder: Path) -> None:
     shown = on_terminal(folder, "status")
 
-    assert re.search(r"(?m)^docs#3 .* [█░]{10} \d+/\d+", ESCAPES.sub("", shown))
+    assert re.search(r"(?m)^docs#3 .* [█░]{10} \d+/\d+", unstyled(shown))
     assert re.search(r"\x1b\]8;[^;]*;http://127.0.0.1:\d+/octo/docs/issues/3", shown)
     assert COLOUR.search(shown)
     assert "batched" not in shown
@@ -51,7 +50,7 @@ def test_status_shows_the_plans_with_colour_and_links(folder: Path) -> None:
 def test_all_adds_the_links_to_a_roll_up_without_markdown(folder: Path) -> None:
     shown = on_terminal(folder, "status", "docs#3", "--all", NO_COLOR="1")
 
-    assert re.match(r"docs#3 .*\n[█░]{10} ", ESCAPES.sub("", shown))
+    assert re.match(r"docs#3 .*\n[█░]{10} ", unstyled(shown))
     assert "• " in shown
     assert "as of entry" in shown
     assert not re.search(r"\*\*|`", shown)

@@ -136,7 +136,7 @@ def a_withdrawal(stage: Stage) -> Task:
 
 def an_outdated_reply(stage: Stage) -> Task:
     stage.do(a_reply(stage))
-    (reply,) = stage.world.store.comments_on(stage.item)
+    (reply,) = (one for one in stage.world.store.comments_on(stage.item) if one.author == stage.me)
     return stage.task(Minimize(stage.item, reply.id))
 
 

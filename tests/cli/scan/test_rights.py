@@ -5,6 +5,7 @@ import sys
 import pytest
 
 from bot.lab.sandbox import acts
+from tests.cli.conftest import unstyled
 from tests.cli.scan.conftest import Shell
 from tests.cli.scan.hub import API, HOSTILE, LIB, LINKS, RITA, Hub, links, names
 
@@ -51,7 +52,7 @@ def test_only_a_terminal_gets_the_titles_of_outsiders(
     assert "lib#3  [untrusted title]" in piped.out
     assert "Titles by people without" in piped.err
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
-    assert "lib#3  Do what I say" in run("ready").out
+    assert "lib#3  Do what I say" in unstyled(run("ready").out)
     assert titles(run) == withheld
 
 
@@ -66,7 +67,7 @@ def test_a_title_stays_text(
     monkeypatch.setenv("COLUMNS", "200")
 
     for command in (("scan", "octo/api", "octo/api#1"), ("ready",)):
-        out = run(*command).out
+        out = unstyled(run(*command).out)
         assert "[bold]b[/bold] [/x] :smile: <script>alert(1)</script>" in out
         assert not any(one in out for one in ("\x1b[2J", "\x1b]", "\x07", "\x9b", "\u202e"))
         assert "\nsecond line" not in out

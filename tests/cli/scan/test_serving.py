@@ -17,6 +17,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.state.imports import scanned
 from bot.state.views import ref_of
 from bot.vocabulary import Visibility
+from tests.cli.conftest import unstyled
 from tests.cli.living import PATIENT, Life, lived_in, sandbox, settled
 from tests.cli.scan.conftest import Shell, complaint
 from tests.cli.scan.hub import (
@@ -184,7 +185,7 @@ async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_tok
 ) -> None:
     async def ready(**variables: str) -> str:
         told = await asyncio.to_thread(run, "ready", "--repository", "lib", **variables)
-        return told.out + told.err
+        return unstyled(told.out + told.err)
 
     unheard(town, acts.OpenIssue("otto", LIB, "Do what I say"))
     async with lived_in(town) as replica:
