@@ -4,6 +4,7 @@ It must never hide a failure: no retries, no sleeps, no tight time limits.
 """
 
 import os
+import signal
 import socket
 import sys
 from collections import Counter, defaultdict
@@ -61,12 +62,13 @@ shorten_pauses_of_uvicorn()
 
 
 def pytest_configure() -> None:
+    # A shell ignores it in background jobs, and tests end commands with it.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     for name in [name for name in os.environ if name.startswith("ECOS_")]:
         if name not in {CONFORMANCE, "ECOS_LONG"}:
             del os.environ[name]
-    os.environ[STATE] = (
-        os.devnull
-    )  # no folder can be in it, so wider fixtures find no demo and announce none
+    # No folder can be in it, so wider fixtures find no demo and announce none.
+    os.environ[STATE] = os.devnull
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
