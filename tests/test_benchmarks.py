@@ -69,7 +69,7 @@ ROWS = {
         for viewer in ("", ", hidden repositories")
     },
     "scan": {"first scan", "second scan", "scan with delay", "2 repositories", "4 repositories"},
-    "footprint": {"ecos serve"},
+    "footprint": {"ecos serve", "ecos --help", "ecos ready"},
     "reading": set(TEXTS),
     "checks": {"first checks of all", "the issue is closed: checks of its dependants"},
     "growth": {"after 1,000 events", "roll-up of 2,000 children"},
