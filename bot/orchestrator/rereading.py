@@ -17,6 +17,7 @@ from bot.record.link import Link, Origin
 from bot.record.payload import Received
 from bot.state.model import State
 from bot.state.repo_settings import all_aliases
+from bot.state.visibility import may_know
 from bot.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId, UserId
 
 WINDOW = 1_000
@@ -58,11 +59,11 @@ def text_at(origin: Origin, state: State) -> TextDue | None:
 
 
 def linked(repo: RepoId, state: State) -> Iterator[SweepDue]:
-    """The ends of the links of ``repo`` that people had changed by command, in groups."""
+    """The ends of the links of ``repo`` that people had changed by command, in groups; not where ``repo`` is hidden."""
     found = links(repo, state)
     for at in range(0, len(found), CHUNK):
         ends = {end for link in found[at : at + CHUNK] for end in (link.source, link.target)}
-        yield SweepDue(tuple(sorted(ends)))
+        yield SweepDue(tuple(sorted(end for end in ends if may_know(state, repo, end.repo))))
 
 
 def links(repo: RepoId, state: State) -> list[Link]:

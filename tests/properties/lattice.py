@@ -204,12 +204,16 @@ class Ledger:
     def _waits(self, item: int, readers: int) -> bool:
         """For itself or a parent. Nothing waits for its whole, and no part for what belongs to the parent that does."""
         wholes = self.reached(item, (PART,), readers)
+        if item == PULL and (PULL, 0) not in dict(self.proofs((PULL, PART, 0))):
+            wholes = (
+                set()
+            )  # only its own description frees a pull request from waiting for its whole
         return any(
             other not in wholes
             and (one == item or one not in self.reached(other, (PART,), readers))
             for one in (item, *wholes)
             for other in self.reached(one, (DEPENDS,), readers, steps=1)
-            if other not in self.reached(one, (PART,), readers)
+            if one == item or other not in self.reached(one, (PART,), readers)
         )
 
     def reached(

@@ -276,6 +276,13 @@ FOLLOWS = (
     False,
 )
 @example(Open(), FOLLOWS, ((), (), (), says("Part of WAZAA#29", 7), does("close", 7)), (), False)
+@example(
+    Open(),
+    ((), ()),
+    (says("/ecos link WAZAA#29 as depends-on", 7), does("leave", 7) + does("come", 7)),
+    (),
+    False,
+)
 def test_what_happens_in_hiding_moves_nothing_in_the_open(
     opened: Open, turns: tuple[Turn, ...], one: World, other: World, exists: bool
 ) -> None:

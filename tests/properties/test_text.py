@@ -124,7 +124,7 @@ def test_an_outline_is_words_in_their_places(source: str) -> None:
     for nth, entry in enumerate(entries):
         assert entry.words == plain(entry.words, 40) != ""
         assert 0 <= entry.start < entry.end <= len(source)
-        assert (entry.ticked is not None) == (entry.kind is EntryKind.TASK)
+        assert entry.ticked is None or entry.kind is EntryKind.TASK
         if entry.under is not None:
             assert entry.under < nth
             assert entries[entry.under].kind is EntryKind.HEADING

@@ -65,7 +65,8 @@ class Play:
         repo, number = RepoName(*REPOS[ITEMS[item][0]].split("/")), ITEMS[item][1]
         place, comment = self.comments[step.nth % len(self.comments)] if self.comments else (0, 0)
         at = place if step.what in ("edit", "delete") else item
-        claims = step.instead if self.other and not ledger.may(by, at) else step.says
+        own_pull = at == PULL and by == ledger.ground.bodies[PULL][0]  # its author may make it wait
+        claims = step.instead if self.other and not (ledger.may(by, at) or own_pull) else step.says
         match step.what:
             case "write":
                 made = self.village.say(by, name(item), text_of(item, claims, nth))
@@ -266,6 +267,13 @@ plays = (
 @example(
     replace(OPEN, bodies=(*OPEN.bodies[:PULL], (BOT, ((DEPENDS, 0), (USES, 1))), OPEN.bodies[-1])),
     [Step("body", BOT, PULL, says=((DEPENDS, 1),)), Step("write", BOT, PULL, says=((DEPENDS, 2),))],
+)
+@example(
+    OPEN,
+    [
+        Step("write", "tom", 0, says=((PART, PULL),)),
+        Step("write", "tom", 0, says=((DEPENDS, PULL),)),
+    ],
 )
 def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
     ground: Ground, steps: list[Step]
