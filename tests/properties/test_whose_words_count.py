@@ -65,7 +65,8 @@ class Play:
         repo, number = RepoName(*REPOS[ITEMS[item][0]].split("/")), ITEMS[item][1]
         place, comment = self.comments[step.nth % len(self.comments)] if self.comments else (0, 0)
         at = place if step.what in ("edit", "delete") else item
-        own_pull = at == PULL and by == ledger.ground.bodies[PULL][0]  # its author may make it wait
+        about_pull = PULL in (at, item, step.other)
+        own_pull = about_pull and by == ledger.ground.bodies[PULL][0]  # its author may make it wait
         claims = step.instead if self.other and not (ledger.may(by, at) or own_pull) else step.says
         match step.what:
             case "write":
