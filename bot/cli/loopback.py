@@ -4,6 +4,7 @@ import getpass
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
+from urllib.parse import urlsplit
 
 import httpx
 
@@ -25,7 +26,7 @@ def post(
             headers=dict(headers),
             timeout=patience,
             trust_env=False,
-            verify=False,  # noqa: S501 it is HTTP, and loading the authorities takes longer than the request
+            verify=_is_tls(url),
         )
     except httpx.TransportError as error:
         raise _silent(url, error) from None
@@ -35,7 +36,7 @@ def ready(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
     """The running bot's own checks, by name. Raises Outage if it does not run."""
     url = f"{address(environment)}/readyz"
     try:
-        answer = httpx.get(url, timeout=PATIENCE, trust_env=False, verify=False)  # noqa: S501 as above
+        answer = httpx.get(url, timeout=PATIENCE, trust_env=False, verify=_is_tls(url))
     except httpx.TransportError as error:
         raise _silent(url, error) from None
     with suppress(ValueError):
@@ -65,6 +66,11 @@ def speak(
             raise Outage(
                 f"the bot answered {answer.status_code}: {told.get('error', 'see its log')}"
             )
+
+
+def _is_tls(url: str) -> bool:
+    """Only then are the authorities loaded, which takes longer than the request."""
+    return urlsplit(url).scheme == "https"
 
 
 def _silent(url: str, error: Exception) -> Outage:
