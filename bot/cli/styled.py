@@ -32,7 +32,9 @@ _CUT = "title"
 _SHORT = 24
 """A column of at most so many characters never wraps."""
 _NARROWEST, _GAP = 10, 2
-_LINKING = re.compile(r"`/ecos ((?:un)?link [^`<]*)`")
+"""Characters that a longer column keeps, and between two columns."""
+_UNDO_HINT = re.compile(r"(?<=To take it back, write )`/ecos ([^`]*)`")
+"""It is shown as it is typed into a shell."""
 
 
 def console(*, err: bool = False) -> Console:
@@ -44,7 +46,7 @@ def print_markdown(text: str) -> None:
 
     unfolded = _FOLDED.sub(lambda found: f"{found[1] or ''}\n", visible(text))
     bare = _INLINE_HTML.sub(lambda found: found["kept"] or "", unfolded)
-    typed = _LINKING.sub(lambda found: f"`ecos {shlex.join(found[1].split())}`", bare)
+    typed = _UNDO_HINT.sub(lambda found: f"`ecos {shlex.join(found[1].split())}`", bare)
     console().print(Markdown(typed, code_theme="ansi_dark"))
 
 

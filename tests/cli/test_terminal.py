@@ -146,3 +146,29 @@ def test_the_way_back_from_a_link_can_be_pasted(capsys: pytest.CaptureFixture[st
     styled.print_markdown("To take it back, write `/ecos unlink api#3 from web#6`.")
 
     assert "write ecos unlink 'api#3' from 'web#6'." in capsys.readouterr().out
+
+
+def test_a_title_that_looks_like_a_command_is_not_rewritten(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    styled.print_markdown("api#3 `/ecos link #12 fails` is open")
+
+    assert "/ecos link #12 fails" in capsys.readouterr().out
+
+
+def test_an_open_entry_is_not_done_because_a_ticked_one_has_its_words(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(screen, "on_terminal", lambda: True)
+    work: dict[str, list[dict[str, str]]] = {
+        "tasks": [{"title": "Test"}],
+        "done": [{"title": "Test"}],
+    }
+    work |= {key: [] for key in ("in_progress", "waiting", "ready", "on_hold", "dropped")}
+    plan = {"item": "acme/api#1", "url": "https://github.com/", "title": "Plan", "state": "open"}
+    counts = {key: len(rows) for key, rows in work.items()}
+
+    screen.show_roll_up({**plan, **counts, "total": 2, "work": work, "indirect": False})
+
+    rows = [line.split() for line in capsys.readouterr().out.splitlines()[-2:]]
+    assert rows == [["no", "issue", "Test"], ["done", "Test"]]

@@ -12,13 +12,14 @@ from bot.cli.output import on_terminal
 from bot.cli.scan.report import Data
 from bot.cli.styled import cell, console, print_table
 
+Row = tuple[str | Text, ...]
 PLANS, BLOCKED, READY = 12, 3, 5
 BAR = 10
 _GROUPS = (
     *(("waiting", "blocked"), ("in_progress", "in progress"), ("on_hold", "on hold")),
     *(("ready", "ready"), ("tasks", "without an issue"), ("dropped", "dropped")),
 )
-_OPEN = {"waiting": "blocked", "in_progress": "in progress", "ready": "ready"}
+_OPEN = {key: words for key, words in _GROUPS if key in ("waiting", "in_progress", "ready")}
 _TABLE = ("in_progress", "waiting", "ready", "on_hold", "tasks", "done", "dropped")
 UNKNOWN = (
     "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
@@ -74,9 +75,9 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     title = Text.assemble(_linked(plan), "  ", (_safe(plan["title"]), "bold"))
     out.print(title, no_wrap=not whole, overflow="ellipsis")
     out.print(Text.assemble(_progress(plan), "\n"))
-    groups = [work[key] for key in _TABLE if whole or key not in ("done", "dropped")]
-    shown = _fitting(groups, sum(map(len, groups)) if whole else max(10, out.height - 9))
-    if rows := [_row(one, ticked=one in work["done"]) for one in shown]:
+    keys = _TABLE if whole else _TABLE[: _TABLE.index("done")]
+    groups = [[_row(one, ticked=key == "done") for one in work[key]] for key in keys]
+    if rows := _fitting(groups, sum(map(len, groups)) if whole else max(10, out.height - 9)):
         print_table(("status", "item", "title", "why"), rows, wrap=whole)
     if plan["indirect"]:
         out.print(
@@ -86,13 +87,13 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
         out.print(f"\n{more} more: ecos status '{_short(plan['item'])}' --all", style="dim")
 
 
-def _fitting(groups: list[list[Data]], room: int) -> list[Data]:
+def _fitting(groups: list[list[Row]], room: int) -> list[Row]:
     """The first rows of each group, so that a long one does not hide the others."""
     places = sorted((nth, at) for at, group in enumerate(groups) for nth in range(len(group)))
     return [groups[at][nth] for nth, at in sorted(places[:room], key=lambda one: one[::-1])]
 
 
-def _row(one: Data, *, ticked: bool) -> tuple[str | Text, ...]:
+def _row(one: Data, *, ticked: bool) -> Row:
     if "item" not in one:
         return ("done" if ticked else "no issue", "", one["title"], "")
     why = "; ".join(one["reasons"]).replace("`", "")
