@@ -28,7 +28,7 @@ from bot.text.section import section_in
 from bot.vocabulary import Language
 
 TIMEOUT, POLL, UNTAKEN = 600, 0.25, 2
-"""Seconds."""
+"""Seconds: for a draft, between two looks, and until a job that no worker takes ends the waiting."""
 
 
 def docs(environment: Mapping[str, str], words: Sequence[str]) -> int:

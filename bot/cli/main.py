@@ -37,12 +37,12 @@ class Commands(click.Group):
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         entry = ENTRIES.get(cmd_name)
-        command: click.Command | None
         if entry is None or entry.module == COMMENT:
-            command = import_module(f"bot.cli.{COMMENT}").catalogue_command(cmd_name)
-            return command
-        command = getattr(import_module(entry.path), f"{cmd_name}_command")
-        if command is not None and entry.example:
+            from bot.cli.comment_commands import catalogue_command  # noqa: PLC0415
+
+            return catalogue_command(cmd_name)
+        command: click.Command = getattr(import_module(entry.path), f"{cmd_name}_command")
+        if entry.example:
             command.epilog = command.epilog or f"\b\nExample:\n  {entry.typed}"
         return command
 

@@ -74,7 +74,7 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
     if not _exists(path):
         refuse_lost(path)
         raise Misconfigured(
-            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. Or start: {FIRST_STEPS}"
+            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS}"
             if environment.get("ECOS_DATA_DIR")
             else f"ecos has no data in this folder: {FIRST_STEPS}. For a bot's folder elsewhere, set ECOS_DATA_DIR."
         )

@@ -35,6 +35,9 @@ class Redaction:
         known = {*self._secrets, *(one for one in secrets if len(one) >= _SHORTEST)}
         self._secrets = sorted(known, key=len, reverse=True)
 
+    def add_settings(self, settings: Mapping[str, str]) -> None:
+        self.add(secrets_of(settings))
+
     def __call__(self, text: str) -> str:
         for secret in self._secrets:
             text = text.replace(secret, HIDDEN)

@@ -1,7 +1,7 @@
 """Lets commands in another terminal find a running ``ecos demo``.
 
 A demo holds a lock on a file in the user's state folder, so the file of a killed one counts for nothing. Nothing in the
-current folder can name a demo. Nearly every command imports this: keep it to the standard library.
+current folder can name a demo. Nearly every command imports this, so it imports little.
 """
 
 import fcntl
@@ -15,6 +15,8 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
+from bot.config.folder import key_in, ledger_in, local_group_in, settings_in, token_in
+from bot.config.variables import DATA_DIR
 from bot.errors import Outage
 
 NEVER = frozenset(
@@ -27,9 +29,9 @@ NEVER = frozenset(
 """They run an ecos of their own, destroy or save data, or write files that outlast the demo."""
 OF_A_SCAN = frozenset(("status", "ready", "brief", "graph", "plan", "why", "context"))
 """They stay with a scan that is newer than the demo: its user has just been told to run them."""
-_HERE = Path(".ecos")
-_OF_A_SERVER = ("ecos.env", "app.pem", "operator.token", "local-group")
-_LEDGER = "ledger.sqlite"
+_HERE = Path(DATA_DIR)
+_OF_A_SERVER = [place(_HERE).name for place in (settings_in, key_in, token_in, local_group_in)]
+_LEDGER = ledger_in(_HERE).name
 _READY = b"\n"
 """Ends the file once the story is loaded."""
 

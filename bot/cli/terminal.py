@@ -24,25 +24,24 @@ class Terminal:
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         self.environment: Mapping[str, str] = as_given(environment)
-        self._with_secrets = [self.environment]
+        self._settings = self.environment
         self._redaction: Redaction | None = None
 
     def settings(self) -> Mapping[str, str]:
         """The environment and the settings file. Raises Misconfigured if that file cannot be used."""
-        settings = as_given(with_saved(self.environment))
-        self._with_secrets.append(settings)
+        self._settings = as_given(with_saved(self.environment))
         if self._redaction is not None:
-            self._redaction = self.redaction  # which learns the new secrets
-        return settings
+            self._redaction.add_settings(self._settings)
+        return self._settings
 
     @property
     def redaction(self) -> "Redaction":
         """It knows the secrets of all settings that were read."""
-        from bot.cli.redaction import Redaction, secrets_of  # noqa: PLC0415
+        if self._redaction is None:
+            from bot.cli.redaction import Redaction, secrets_of  # noqa: PLC0415
 
-        self._redaction = self._redaction or Redaction(())
-        while self._with_secrets:
-            self._redaction.add(secrets_of(self._with_secrets.pop()))
+            self._redaction = Redaction(secrets_of(self.environment))
+            self._redaction.add_settings(self._settings)
         return self._redaction
 
     def start_logs(self) -> None:

@@ -59,7 +59,10 @@ def text_at(origin: Origin, state: State) -> TextDue | None:
 
 
 def linked(repo: RepoId, state: State) -> Iterator[SweepDue]:
-    """The ends of the links of ``repo`` that people had changed by command, in groups; not where ``repo`` is hidden."""
+    """The ends of the links of ``repo`` that people had changed by command, in groups.
+
+    Items whose readers may not know of ``repo`` are left out.
+    """
     found = links(repo, state)
     for at in range(0, len(found), CHUNK):
         ends = {end for link in found[at : at + CHUNK] for end in (link.source, link.target)}
