@@ -81,14 +81,16 @@ class Runner(Turns):
     async def _succeed(self, leader: NodeId) -> None:
         """The voters campaign in the order of their ids, so that they rarely split the vote.
 
-        If the leader is alive, the others still hear it and ignore the pre-vote.
+        If the leader is alive, the others still hear it and ignore the pre-vote. Each round restores the order, which
+        a stall of the machine can undo.
         """
         member, gap = self._member, self._pace.tick / 2
         others = member.configuration.voters.voters & wire.connected(self._peers) - {leader}
-        delay = gap * (0.1 + sum(other < member.me for other in others))
+        rank, delay = sum(other < member.me for other in others), gap / 10
         for _ in range(ROUNDS):
             term = member.term
             await asyncio.sleep(delay)
+            await asyncio.sleep(gap * rank)
             if member.leader is not None:
                 return
             if member.term == term:  # else an election is under way

@@ -1,6 +1,7 @@
 """A Raft member as an engine: who leads, what it accepts, and how it stops."""
 
 import asyncio
+import selectors
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from pathlib import Path
@@ -40,6 +41,21 @@ class Calm(Group):
     )
 
 
+class IdleClock(selectors.DefaultSelector):
+    """Time passes only while the loop has nothing to do, so a slow machine reorders no timers."""
+
+    now = 0.0
+
+    def select(self, timeout: float | None = None) -> list[tuple[selectors.SelectorKey, int]]:
+        self.now += timeout or 0
+        return super().select(0)
+
+    def loop(self) -> asyncio.AbstractEventLoop:
+        loop = asyncio.SelectorEventLoop(self)
+        loop.time = lambda: self.now  # type: ignore[method-assign]
+        return loop
+
+
 def played(story: Callable[[Group, Fence], Awaitable[None]]) -> Callable[[], None]:
     """In a calm group of three, whose first member leads."""
 
@@ -48,7 +64,11 @@ def played(story: Callable[[Group, Fence], Awaitable[None]]) -> Callable[[], Non
         await story(group, await group.members[0].claim())
         await group.close()
 
-    return lambda: asyncio.run(whole())
+    def run() -> None:
+        with asyncio.Runner(loop_factory=IdleClock().loop) as runner:
+            runner.run(whole())
+
+    return run
 
 
 def freeze(ticks: int) -> None:
@@ -92,6 +112,17 @@ async def test_a_voter_that_is_behind_does_not_block_the_failover(
     group.wire.cut.clear()
     group.wire.lose(ONE)
     await until(lambda: group.members[2].fence)
+
+
+@played
+async def test_voters_that_wake_together_after_a_stall_elect_a_successor(
+    group: Group, fence: Fence
+) -> None:
+    group.wire.lose(ONE)
+    await asyncio.sleep(0)
+    freeze(3)
+    await asyncio.sleep(50 * Calm.pace.tick)
+    assert group.members[1].fence or group.members[2].fence
 
 
 @played
