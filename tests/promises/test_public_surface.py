@@ -1,0 +1,239 @@
+"""The names that users, other programs and other releases see, compared with the files in ``surface/``.
+
+``REWRITE=1`` writes the files. A line that vanishes from one breaks whoever relied on it. The fields of the log are in
+``tests/record/golden``, and the formats of events in ``tests/messaging/golden``.
+"""
+
+import inspect
+import json
+import os
+import re
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+import click
+import pytest
+
+from bot.cli.main import ecos
+from bot.cluster import frame
+from bot.cluster.etcd import layout
+from bot.cluster.history import Vote
+from bot.commands.catalogue import catalogue
+from bot.consensus.gossip import messages as gossip
+from bot.consensus.pbft import messages as pbft
+from bot.consensus.pbft import storage as pbft_storage
+from bot.consensus.raft import messages as raft
+from bot.consensus.raft.entry import Snapshot
+from bot.crews import answers, port, settings, tape
+from bot.github.port import Answer, Call
+from bot.group.reports import Report
+from bot.group.status import GroupStatus
+from bot.lab.sandbox import journal
+from bot.lab.sandbox.acts import ACT_TYPES
+from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.simulation.options import Options
+from bot.messaging.bus import queue
+from bot.messaging.events.record import Record
+from bot.messaging.jobs import board, crews, pages
+from bot.record.clients import Grant
+from bot.record.group import Seat
+from bot.record.kind import NOUNS
+from bot.record.leaving import ThreadLeft
+from bot.state import snapshot, tables
+from bot.vocabulary import Language
+from tests.promises.shapes import shape
+from tests.promises.test_what_was_offered import _metrics_of_a_group, methods
+from tests.promises.visit import Visit, visit
+from tests.sandbox.conftest import anyio_backend as anyio_backend
+
+GOLDEN = Path(__file__).parent / "surface"
+SENT: dict[str, Any] = {
+    "crew answer matching": answers.Matching,
+    "crew answer review": answers.Review,
+    "crew job": port.Job,
+    "crew model": settings.Model,
+    "crew tape": tape.Answered,
+    "etcd founded": layout.Founded,
+    "etcd position": layout.Position,
+    "etcd row": layout.Row,
+    "event store": Record,
+    "gossip": gossip.Message,
+    "group proposal": frame._Proposal,
+    "group report": Report,
+    "group seat": Seat,
+    "group status": GroupStatus,
+    "job crew output": crews._Output,
+    "job page answer": Answer,
+    "job page call": Call,
+    "job page order": pages._Order,
+    "job queue": queue.Job,
+    "job take": board.Take,
+    "ledger vote": Vote,
+    "operator leave": ThreadLeft,
+    "pbft message": pbft.Message,
+    "pbft statement": pbft.Statement,
+    "pbft stored": pbft_storage.Hard | pbft_storage.Promise | pbft_storage.Done,
+    "raft": raft.Peer,
+    "raft checkpoint": Snapshot,
+    "sandbox faults": FaultPlan,
+    "sandbox journal": journal.Entry,
+    "simulation options": Options,
+    "tokens file": Grant,
+}
+"""The types whose fields are stored, or sent to another process."""
+WRONG_PARAMS = -32602
+
+
+def compare(**files: Iterable[str]) -> None:
+    changes = []
+    for name, lines in files.items():
+        file, today = GOLDEN / f"{name}.txt", {line.rstrip() for line in lines}
+        if os.environ.get("REWRITE"):
+            file.write_text("".join(f"{line}\n" for line in sorted(today)), "utf-8")
+        recorded = {*file.read_text("utf-8").splitlines()}
+        changes += [f"{file.name} vanished: {line}" for line in sorted(recorded - today)]
+        changes += [f"{file.name} new: {line}" for line in sorted(today - recorded)]
+    if changes:
+        pytest.fail("\n".join(["If this is meant, run with REWRITE=1.", *changes]), pytrace=False)
+
+
+def spelled(value: object) -> str:
+    return json.dumps(value, ensure_ascii=False, sort_keys=True, default=str)
+
+
+def command_lines(context: click.Context) -> Iterator[str]:
+    command, path = context.command, context.command_path
+    yield f"{path}: usage {' '.join(command.collect_usage_pieces(context))}"
+    for name in ("help", "short_help", "epilog", "hidden", "deprecated"):
+        if value := getattr(command, name):
+            yield f"{path}: {name} {spelled(inspect.cleandoc(str(value)))}"
+    for parameter in command.params:
+        yield from (f"{path} {line}" for line in parameter_lines(parameter, context))
+    if isinstance(command, click.Group):
+        for name in command.list_commands(context):
+            inner = command.get_command(context, name)
+            assert inner is not None
+            yield from command_lines(click.Context(inner, context, name))
+
+
+def parameter_lines(parameter: click.Parameter, context: click.Context) -> Iterator[str]:
+    facts, metavar = parameter.to_info_dict(), parameter.make_metavar(context)
+    is_option = isinstance(parameter, click.Option)
+    name = "/".join((*parameter.opts, *parameter.secondary_opts)) if is_option else metavar
+    yield f"{name}: {'flag' if facts.get('is_flag') else f'takes {metavar}'}"
+    kind = {key: value for key, value in facts["type"].items() if key != "param_type"}
+    yield f"{name}: type {spelled(kind)}"
+    for key in ("help", "required", "multiple", "hidden", "envvar", "prompt", "count"):
+        if facts.get(key):
+            yield f"{name}: {key} {spelled(facts[key])}"
+    if facts["nargs"] != 1:
+        yield f"{name}: nargs {facts['nargs']}"
+    if (default := facts["default"]) is not None and default is not False:
+        yield f"{name}: default {'computed' if callable(default) else spelled(default)}"
+    if getattr(parameter, "show_default", None):
+        yield f"{name}: shows its default"
+
+
+def test_the_terminal() -> None:
+    context = click.Context(ecos, info_name="ecos", terminal_width=100, **ecos.context_settings)
+    listing = click.unstyle(ecos.get_help(context)).splitlines()
+
+    compare(
+        terminal=[
+            *command_lines(context),
+            *(f"ecos --help: {' '.join(line.split())}" for line in listing),
+        ],
+    )
+
+
+def comment_lines() -> Iterator[str]:
+    for row in catalogue():
+        facts = [
+            f"usage {row.usage}",
+            f"needs {row.permission.name.lower()}",
+            f"group {row.group.value}",
+            "acts" if row.acting else "only answers",
+            *(f"place {place.value}" for place in row.said_in),
+            *(f"alias {alias}" for alias in row.aliases),
+            *(f"example {spelled(example)}" for example in (*row.examples, *row.natural)),
+            *(f"help {code.value} {row.help(code)} {row.more(code)}" for code in Language),
+        ]
+        yield from (f"/ecos {row.name}: {fact}" for fact in facts)
+
+
+def test_the_commands_of_comments() -> None:
+    compare(comments=comment_lines())
+
+
+def test_what_is_stored() -> None:
+    """Of the log, only the choices: its golden files have one value of each."""
+    lines = shape("snapshot", snapshot._Snapshot)
+    for table in tables.declared():
+        lines += shape(f"table {table.name} key", table.key)
+        lines += shape(f"table {table.name} value", table.value)
+    for kind, noun in NOUNS.items():
+        lines += [f"log {kind}", *(x for x in shape(f"log {kind}", noun) if " one of " in x)]
+
+    compare(stored=lines)
+
+
+def test_what_is_sent() -> None:
+    acts = {f"sandbox act {name}": act for name, act in ACT_TYPES.items()}
+
+    compare(sent=(line for name, hint in (SENT | acts).items() for line in shape(name, hint)))
+
+
+def test_the_arguments_and_results_of_rpc_methods() -> None:
+    lines = []
+    for name, method in methods().items():
+        lines += shape(f"{name} params", method.params, defaults=True)
+        lines += shape(f"{name} result", method.result)
+        lines += [f"{name} is {flag}" for flag in ("repeatable", "local") if getattr(method, flag)]
+
+    compare(rpc=lines)
+
+
+async def tool_lines(bot: Visit) -> list[str]:
+    async with bot.mcp() as session:
+        server, listed = await session.initialize(), await session.list_tools()
+    lines = [f"server {server.serverInfo.name}: {server.instructions}"]
+    for tool in listed.tools:
+        facts = tool.model_dump(mode="json", exclude_none=True, exclude={"name"})
+        arguments = facts["inputSchema"].pop("properties")
+        lines += [f"{tool.name}: {key} {spelled(value)}" for key, value in facts.items()]
+        lines += [f"{tool.name} {key}: {spelled(value)}" for key, value in arguments.items()]
+    return lines
+
+
+async def right_lines(bot: Visit) -> list[str]:
+    """``params`` of the wrong type keep a method from running. They are checked after the right."""
+    lines = []
+    for name in methods():
+        for holder in ("terminal", "agent", "worker", "reader"):
+            error = (await bot.rpc(holder, name, []))["error"]
+            refusal = f"{error['code']} {error['message']}"
+            lines += [f"{name} {holder}: {'allowed' if error['code'] == WRONG_PARAMS else refusal}"]
+    return lines
+
+
+def metric_lines(text: str) -> Iterator[str]:
+    yield from re.findall(r"(?m)^# (?:TYPE|HELP) (ecos_.*)", text)
+    for name, labels in re.findall(r"(?m)^(ecos_\w+)\{(.*)\}", text):
+        yield from (f"{name} label {label}" for label in re.findall(r'(\w+)="', labels))
+
+
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_a_running_bot(tmp_path: Path) -> None:
+    async with visit(tmp_path) as bot:
+        tools, rights = await tool_lines(bot), await right_lines(bot)
+        await bot.use_tools()
+        await bot.use_terminal()
+        await bot.use_routes()
+        await bot.use_dashboard()
+        metrics = (await bot.client.get("/metrics")).text + _metrics_of_a_group()
+
+    compare(
+        mcp=tools, rights=rights, json=bot.lines, metrics=metric_lines(metrics), files=bot.stored()
+    )
