@@ -13,7 +13,7 @@ from typing import Any
 from benchmarks.report import Rows
 from benchmarks.size import Size
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[1]
 
 
 def run(name: str, revision: str, size: Size) -> dict[str, Any]:

@@ -5,7 +5,7 @@ import shutil
 import sys
 from pathlib import Path
 
-PEERS = Path(__file__).parent.parent / ".peers"
+PEERS = Path(__file__).parents[1] / ".peers"
 MISSING = "not installed: make bench-peers"
 
 

@@ -28,6 +28,8 @@ from bot.record.entry import Entry
 from bot.record.payload import Payload
 from tests.choice import left_out
 from tests.cluster import etcd_servers
+from tests.conformance.github_schema import Conformance
+from tests.conformance.observer import GitHubObserver
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
 from tests.simulation.tally import PROPERTY, told
@@ -123,6 +125,23 @@ def conformance_data() -> Path:
     if CONFORMANCE not in os.environ or not folder.is_dir():
         pytest.skip(f"{CONFORMANCE} is unset: make conformance-data")
     return folder
+
+
+@pytest.fixture
+def anyio_backend() -> str:
+    return "asyncio"
+
+
+@pytest.fixture(scope="session")
+def conformance() -> Conformance | None:
+    folder = os.environ.get(CONFORMANCE)
+    return Conformance.load(folder) if folder else None
+
+
+@pytest.fixture
+def observer(conformance: Conformance | None) -> GitHubObserver | None:
+    """None where ``ECOS_CONFORMANCE_DATA`` is not set: then nothing is held to GitHub."""
+    return GitHubObserver(conformance) if conformance else None
 
 
 @pytest.fixture(autouse=True)

@@ -18,9 +18,6 @@ from bot.state.evolve import FOLD_VERSION
 from bot.state.model import State
 from bot.state.snapshot import state_hash
 from tests.cli.living import WAZAA, lived_in, sandbox, settled
-from tests.sandbox.conftest import anyio_backend as anyio_backend
-from tests.sandbox.conftest import conformance as conformance
-from tests.sandbox.conftest import observer as observer
 
 pytestmark = pytest.mark.anyio
 

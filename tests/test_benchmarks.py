@@ -20,7 +20,7 @@ from benchmarks.servers.github import READER_TOKEN, GitHub, serving
 from tests.cluster import etcd_servers
 from tests.messaging import redis_servers
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[1]
 ROWS = {
     "ingest": {"door", "river"},
     "agents": {"3 agents, one a second", "3 agents, no pause"},

@@ -18,7 +18,7 @@ from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record.inbound import OperatorSpoke
 from tests.orchestrator.decider import Decider
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[1]
 FOLDER = "bot/features/wave"
 
 EDITS = (

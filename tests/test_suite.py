@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[1]
 HANGS = "import threading\n\ndef test_that_hangs():\n    threading.Event().wait()\n"
 
 

@@ -16,7 +16,7 @@ import yaml
 from bot.cluster.collector import resting_collector
 from bot.github import grant
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[1]
 CODE = sorted((ROOT / "bot").rglob("*.py"))
 
 LINES_A_FILE = 500

@@ -79,7 +79,7 @@ class McpEndpoint:
 
     def _grant(self, request: Request) -> Grant:
         try:
-            grant = self.tokens.caller(request, self.operator)
+            grant = self.tokens.caller(request, self.operator.sent)
         except Refused:
             raise Refused(
                 401,

@@ -13,12 +13,12 @@ import yaml
 
 from bot.cluster.private import make_private, write_private
 from bot.config.folder import key_in, private_files, settings_in
+from bot.config.research import stand_ins_at
 from bot.config.saved import saved_text
 from bot.errors import Misconfigured
 from bot.lab.sandbox.oauth import admins
 from bot.lab.sandbox.seed import new_key
 from bot.lab.sandbox.store import Store
-from bot.research.port import stand_ins_at
 
 APP_ID = 29
 

@@ -13,7 +13,7 @@ AUDITED = "ecosystem"
 """What is played to check ecos, and what ``ecos sandbox`` has."""
 TEAM = "agents"
 """After the acts of this story, a team works through its plan."""
-_OURS = Path(__file__).parent.parent / "lab" / "sandbox" / "stories"
+_OURS = Path(__file__).parents[1] / "lab" / "sandbox" / "stories"
 
 
 def story_path(story: str) -> Path:

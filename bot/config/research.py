@@ -1,11 +1,34 @@
-"""Reads the settings of `ecos research`."""
+"""The settings of `ecos research`."""
 
 import re
 from collections.abc import Mapping
 
 from bot.config.values import http_address, repeated
 from bot.errors import Misconfigured
-from bot.research.port import ARXIV_API, CROSSREF_API, ResearchSettings
+from bot.frozen import dataclass
+
+ARXIV_API, CROSSREF_API = "https://export.arxiv.org/api/query", "https://api.crossref.org"
+STAND_INS = "/_stand-ins"
+"""Where the sandbox has its stand-ins."""
+
+
+@dataclass(frozen=True, slots=True)
+class ResearchSettings:
+    """``private``: references of issues that are not public may be sent too. ``timeout``: seconds for a request."""
+
+    arxiv: str
+    crossref: str
+    mailto: str = ""
+    private: bool = False
+    timeout: float = 20
+
+    @property
+    def stand_ins(self) -> bool:
+        return STAND_INS in self.arxiv + self.crossref
+
+
+def stand_ins_at(sandbox: str) -> ResearchSettings:
+    return ResearchSettings(f"{sandbox}{STAND_INS}/arxiv", f"{sandbox}{STAND_INS}/crossref")
 
 
 def read_research(text: Mapping[str, str]) -> ResearchSettings:

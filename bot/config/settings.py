@@ -16,13 +16,12 @@ from bot.config.host import host_address
 from bot.config.messaging import QUEUES, McpSettings, local_queues, read_mcp, redis_url
 from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
-from bot.config.research import read_research
+from bot.config.research import ResearchSettings, read_research
 from bot.config.values import http_address, key_file, whole_number
 from bot.config.variables import GITHUB_API, KEY, KEY_PATH, VARIABLES, data_dir, texts_of
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured
 from bot.record.policy import Policy
-from bot.research.port import ResearchSettings
 
 _USUAL_PORT = {"https": 443, "http": 80}
 _ALIKE = 0.8

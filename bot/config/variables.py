@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bot.config.messaging import QUEUES
-from bot.research.port import ARXIV_API, CROSSREF_API
+from bot.config.research import ARXIV_API, CROSSREF_API
 
 GITHUB_API = "https://api.github.com"
 DATA_DIR = ".ecos"

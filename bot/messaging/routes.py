@@ -18,7 +18,7 @@ def messaging_routes(
     messaging: Messaging, operator: Operator, further: Iterable[Handler[Any, Any]] = ()
 ) -> tuple[list[BaseRoute], Callable[[], None]]:
     """The routes, and a function that ends their waiting requests, so that the server can stop."""
-    caller = partial(messaging.tokens.caller, operator=operator)
+    caller = partial(messaging.tokens.caller, from_terminal=operator.sent)
     stream = Stream(messaging.feed, messaging.access, caller, messaging.group)
     handlers = (*TerminalRequests(messaging).handlers(), *remote.handlers(messaging.board))
     endpoint = Endpoint((*handlers, *further), caller, messaging.group)

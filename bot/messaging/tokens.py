@@ -1,6 +1,7 @@
 """The tokens of readers and workers: what each allows, from the log, which holds only their hashes."""
 
 import re
+from collections.abc import Callable
 from hashlib import sha256
 from pathlib import Path
 from secrets import token_hex
@@ -18,7 +19,6 @@ from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
 from bot.vocabulary import Index
-from bot.webhooks.operator import Operator
 from bot.webhooks.request_body import Refused
 
 _NAME = re.compile(r"[A-Za-z0-9][\w.-]{0,39}", re.ASCII)
@@ -90,13 +90,13 @@ class Tokens(Grants):
     def holder(self, token: str) -> Grant | None:
         return self._grants.get(_digest(token))
 
-    def caller(self, request: Request, operator: Operator) -> Grant:
+    def caller(self, request: Request, from_terminal: Callable[[Request], bool]) -> Grant:
         """Who sent ``request``. Raises Refused."""
         scheme, _, token = request.headers.get("authorization", "").partition(" ")
         if scheme.lower() != "bearer":
             raise Refused(401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token")
         grant = self.holder(token.strip())
-        if grant is None and not operator.sent(request):
+        if grant is None and not from_terminal(request):
             raise Refused(
                 401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one"
             )

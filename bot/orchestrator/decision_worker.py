@@ -18,12 +18,13 @@ from bot.orchestrator.context import Context
 from bot.orchestrator.failures import broken, raised_at
 from bot.orchestrator.gather import GatherDependencies, Gathered, gather
 from bot.orchestrator.incoming_text import is_imported, lane_of, source_of
-from bot.orchestrator.questions import FEWEST_TARGETS, TARGET_LIMIT
+from bot.orchestrator.questions import TARGET_LIMIT
 from bot.orchestrator.read_set import keys_read
 from bot.orchestrator.repository_recheck import is_outdated
 from bot.orchestrator.response_cache import ResponseCache
 from bot.orchestrator.ruleset import RULES_VERSION, decide
 from bot.orchestrator.situation import Look, Looked, freeze, situation_of
+from bot.orchestrator.text_limits import FEWEST_TARGETS
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound
 from bot.record.listed import PageListed

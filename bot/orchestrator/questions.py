@@ -53,8 +53,6 @@ from bot.vocabulary import (
 
 TARGET_LIMIT = 500
 """Distinct items that are looked up for one text; further ones are ignored. An entry has room for fewer new ones."""
-FEWEST_TARGETS = 50
-"""At least so many are always looked up."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,10 +23,11 @@ from bot.orchestrator.decision_worker import (
 from bot.orchestrator.failures import broken
 from bot.orchestrator.gather import GatherDependencies, gather
 from bot.orchestrator.incoming_text import source_of
-from bot.orchestrator.questions import FEWEST_TARGETS, TARGET_LIMIT
+from bot.orchestrator.questions import TARGET_LIMIT
 from bot.orchestrator.recovery import recorded_at
 from bot.orchestrator.situation import Look, Looked
 from bot.orchestrator.survey_worker import is_undecided_survey
+from bot.orchestrator.text_limits import FEWEST_TARGETS
 from bot.record import codec
 from bot.record.entry import ENTRY_LIMIT, Proposal
 from bot.record.inbound import InstallationChanged

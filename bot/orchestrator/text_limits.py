@@ -4,12 +4,14 @@ Pure. The writer learns that something was left out, but not what.
 """
 
 from bot.orchestrator import name_lookup
-from bot.orchestrator.questions import FEWEST_TARGETS
 from bot.orchestrator.situation import ReadText, Situation
 from bot.record.inbound import RepositorySnapshot
 from bot.record.message import MistakeNoted
 from bot.record.mistake import MistakeKind
 from bot.state import keys
+
+FEWEST_TARGETS = 50
+"""At least so many are always looked up."""
 
 
 def shortfall(

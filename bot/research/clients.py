@@ -15,8 +15,9 @@ import arxiv
 import requests
 from habanero import Crossref
 
+from bot.config.research import ResearchSettings
 from bot.research.papers import Paper, keywords, words
-from bot.research.port import PAGE, Away, Query, ResearchSettings, Service
+from bot.research.port import PAGE, Away, Query, Service
 from bot.text.address import visible
 from bot.text.plain import shortened
 

@@ -1,15 +1,13 @@
-"""What can be asked of arXiv and Crossref, and the settings for that."""
+"""What can be asked of arXiv and Crossref: papers, by id, title or domain."""
 
 from collections.abc import Awaitable, Callable
 from enum import StrEnum
 
+from bot.config.research import ResearchSettings
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.research.papers import Paper
 
-ARXIV_API, CROSSREF_API = "https://export.arxiv.org/api/query", "https://api.crossref.org"
-STAND_INS = "/_stand-ins"
-"""Where the sandbox has its stand-ins."""
 PAGE = 20
 
 
@@ -44,25 +42,6 @@ class Away(Outage):
 
 Ask = Callable[[Query], Awaitable[tuple[Paper, ...]]]
 """Raises Away."""
-
-
-@dataclass(frozen=True, slots=True)
-class ResearchSettings:
-    """``private``: references of issues that are not public may be sent too. ``timeout``: seconds for a request."""
-
-    arxiv: str
-    crossref: str
-    mailto: str = ""
-    private: bool = False
-    timeout: float = 20
-
-    @property
-    def stand_ins(self) -> bool:
-        return STAND_INS in self.arxiv + self.crossref
-
-
-def stand_ins_at(sandbox: str) -> ResearchSettings:
-    return ResearchSettings(f"{sandbox}{STAND_INS}/arxiv", f"{sandbox}{STAND_INS}/crossref")
 
 
 async def _absent(query: Query) -> tuple[Paper, ...]:

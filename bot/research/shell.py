@@ -6,8 +6,9 @@ from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from threading import Thread
 
+from bot.config.research import ResearchSettings
 from bot.research.papers import Paper
-from bot.research.port import INTERVALS, Away, Query, ResearchSettings, Service
+from bot.research.port import INTERVALS, Away, Query, Service
 from bot.tasks import wait_for
 
 CACHED, DAY = 500, 86_400

@@ -12,9 +12,6 @@ import pytest
 from bot.cli.main import main
 from tests.cli.living import Life, converse
 from tests.cli.played import DRAFTED, Played, play
-from tests.sandbox.conftest import anyio_backend as anyio_backend
-from tests.sandbox.conftest import conformance as conformance
-from tests.sandbox.conftest import observer as observer
 
 Ecos = Callable[..., "Told"]
 

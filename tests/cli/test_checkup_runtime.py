@@ -18,7 +18,6 @@ from tests.cli.living import sandbox
 from tests.cluster.test_ledger import fill, slots
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_wrong_clock import YEAR, Clock, bot
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 
 def lines(folder: Path) -> list[str]:

@@ -18,7 +18,6 @@ from bot.config.saved import read_saved
 from bot.errors import Misconfigured, Outage
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.cli.living import sandbox
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 URL = ("--url", "https://ecos.example")
 MADE = Made(7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret")

@@ -8,7 +8,7 @@ import pytest
 from tests.cli.played import play
 from tests.conftest import CONFORMANCE
 
-STORIES = sorted((Path(__file__).parent.parent / "stories").glob("*.yml"))
+STORIES = sorted((Path(__file__).parents[1] / "stories").glob("*.yml"))
 LONGER = (
     *("adopt-cannot-be-undone", "bot-activity-hides-signal", "claim-ends-unannounced"),
     *(

@@ -12,7 +12,7 @@ from bot.sessions.binary import pack
 from bot.text.section import with_section
 from tests.sessions.writers import Writer
 
-TESTS = Path(__file__).parent.parent
+TESTS = Path(__file__).parents[1]
 
 FRAGMENTS = (
     *"#*_~`[]()<>!\\|&-+.,:;=?@\"'{}\n\r\t \x00\x01\x02\x0b\x0c\x1c\x85§«»“…²½٣ßİ🚀",

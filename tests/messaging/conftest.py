@@ -1,3 +1,2 @@
 from tests.messaging.members import held as held
 from tests.messaging.redis_servers import redis_server as redis_server
-from tests.sandbox.conftest import anyio_backend as anyio_backend

@@ -9,7 +9,6 @@ from bot.errors import Misconfigured, Outage
 from bot.messaging.rpc.caller import Address
 from bot.messaging.rpc.local import LocalCaller
 from bot.messaging.rpc.wire import Method, Nothing
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 pytestmark = pytest.mark.anyio
 

@@ -7,7 +7,6 @@ import pytest
 from bot.orchestrator.locks import Locks
 from bot.orchestrator.scheduler import Scheduler
 from bot.vocabulary import Instant
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 pytestmark = pytest.mark.anyio
 

@@ -7,7 +7,6 @@ import uvloop
 
 from bot.orchestrator.scheduler import TIMER_SLACK, Scheduler, Signal
 from bot.vocabulary import Instant
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 pytestmark = pytest.mark.anyio
 

@@ -18,7 +18,7 @@ from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, Language
 from tests.record.nouns import nouns_of
 
-ROOT = Path(__file__).parent.parent.parent
+ROOT = Path(__file__).parents[2]
 FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
 HOSTILE = "@anna #12 GH-3 octo/docs#4 https://evil.example www.evil.example <b>x</b> `y` $z$ [a](b)"
 CHOSEN: dict[str, tuple[object, ...]] = {

@@ -14,7 +14,6 @@ from bot.record.inbound import (
 )
 from bot.vocabulary import DeliveryId, InstallationId, Instant, IssueId
 from tests.orchestrator.decider import HERE, OWNER, WAZAA
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 pytestmark = pytest.mark.anyio
 ELSEWHERE = InstallationId(6)

@@ -14,9 +14,6 @@ from tests.cli.living import STORY, lived_in, sandbox, settled
 from tests.conftest import CONFORMANCE
 from tests.end_to_end.process import ecos, serving
 from tests.promises.told import told
-from tests.sandbox.conftest import anyio_backend as anyio_backend
-from tests.sandbox.conftest import conformance as conformance
-from tests.sandbox.conftest import observer as observer
 
 pytestmark = pytest.mark.anyio
 

@@ -45,7 +45,6 @@ from bot.vocabulary import Language
 from tests.promises.shapes import shape
 from tests.promises.test_what_was_offered import _metrics_of_a_group, methods
 from tests.promises.visit import Visit, visit
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 GOLDEN = Path(__file__).parent / "surface"
 SENT: dict[str, Any] = {

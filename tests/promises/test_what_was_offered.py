@@ -49,7 +49,6 @@ from tests.end_to_end.process import ecos as run
 from tests.end_to_end.test_demo_of_pbft import FIELDS as FIELDS_WITH_PBFT
 from tests.end_to_end.test_demo_of_replicas import FIELDS as FIELDS_WITH_REPLICAS
 from tests.programs import free_ports
-from tests.sandbox.conftest import anyio_backend as anyio_backend
 
 pytestmark = pytest.mark.anyio
 

@@ -4,11 +4,12 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
 
+from bot.config.research import stand_ins_at
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.world import World
-from bot.research.port import Library, stand_ins_at
+from bot.research.port import Library
 from bot.research.shell import DAY, Services
 from bot.vocabulary import Instant
 from tests.replica.village import village_store

@@ -4,9 +4,10 @@ from pathlib import Path
 
 import pytest
 
+from bot.config.research import ResearchSettings
 from bot.research.bibliography import bibliography
 from bot.research.papers import Paper
-from bot.research.port import Away, Library, Query, ResearchSettings
+from bot.research.port import Away, Library, Query
 from bot.text.section import section_in
 from bot.vocabulary import Language
 from tests.cli.living import STORY, lived_in, sandbox, settled

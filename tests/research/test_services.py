@@ -7,7 +7,7 @@ from itertools import repeat
 import pytest
 from markdown_it import MarkdownIt
 
-from bot.config.research import read_research
+from bot.config.research import ResearchSettings, read_research, stand_ins_at
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 from bot.features.drafts.proposal_check import flaw_of
@@ -17,7 +17,7 @@ from bot.lab.sandbox.wire import Response
 from bot.research import shell
 from bot.research.bibliography import bibliography
 from bot.research.matcher import Verdict
-from bot.research.port import Away, Query, ResearchSettings, Service, stand_ins_at
+from bot.research.port import Away, Query, Service
 from bot.research.references import Reference
 from bot.research.survey import Survey
 from bot.vocabulary import Language

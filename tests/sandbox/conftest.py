@@ -1,12 +1,9 @@
 """A small world to act in, held to GitHub's description where that is at hand."""
 
-import os
-
 import pytest
 
 from bot.lab.sandbox.story import parse_story
 from bot.lab.sandbox.world import World
-from tests.conformance.github_schema import Conformance
 from tests.conformance.observer import GitHubObserver
 from tests.sandbox.client import Client, world_from
 
@@ -49,23 +46,6 @@ acts:
   - {at: 2026-03-02T09:00:00Z, by: anna, comment: "WAZAA#29", body: hello}
 expect: []
 """
-
-
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
-@pytest.fixture(scope="session")
-def conformance() -> Conformance | None:
-    folder = os.environ.get("ECOS_CONFORMANCE_DATA")
-    return Conformance.load(folder) if folder else None
-
-
-@pytest.fixture
-def observer(conformance: Conformance | None) -> GitHubObserver | None:
-    """None where ``ECOS_CONFORMANCE_DATA`` is not set: then nothing is held to GitHub."""
-    return GitHubObserver(conformance) if conformance else None
 
 
 @pytest.fixture

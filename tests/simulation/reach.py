@@ -15,7 +15,7 @@ from typing import Any
 
 import coverage
 
-ROOT = Path(__file__).parent.parent.parent
+ROOT = Path(__file__).parents[2]
 SECONDS = 20
 BUSY = 15.0
 """Changes of the members, and of the lead, a minute: at least, for there lies what is seldom reached."""

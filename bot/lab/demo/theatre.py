@@ -20,6 +20,7 @@ from bot import app
 from bot.config.crews import crew_python
 from bot.config.folder import ledger_to_read
 from bot.config.policy import policy_in
+from bot.config.research import stand_ins_at
 from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
 from bot.features.drafts.table import OPEN
@@ -46,7 +47,6 @@ from bot.messaging.rpc.caller import Address
 from bot.messaging.rpc.client import Client
 from bot.messaging.rpc.wire import LONGEST
 from bot.record.policy import Policy
-from bot.research.port import stand_ins_at
 from bot.running import Running
 from bot.vocabulary import DAY, Duration
 

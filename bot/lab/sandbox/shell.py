@@ -25,6 +25,7 @@ from starlette.routing import BaseRoute, Mount, Route
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from bot.config.research import STAND_INS
 from bot.lab.sandbox import breaking, control, oauth, registering, site
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.pages import HERE
@@ -33,7 +34,6 @@ from bot.lab.sandbox.records import Links
 from bot.lab.sandbox.server import Server, break_off
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
-from bot.research.port import STAND_INS
 from bot.tasks import cancel, wait_for
 from bot.vocabulary import Instant
 
