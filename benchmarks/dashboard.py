@@ -16,12 +16,12 @@ from benchmarks.process import Process, free_port, python
 from benchmarks.report import Measures, Rows, percentile
 from benchmarks.size import Size
 from bot.cluster.collector import resting_collector
-from bot.cluster.reader import LedgerReader
 from bot.config.clock import wall_clock
 from bot.config.folder import events_in
 from bot.config.settings import read_settings
 from bot.dashboard.cookies import Cookies
 from bot.dashboard.service import cookie_key
+from bot.log.reader import LedgerReader
 from bot.messaging.events.store import Store
 
 MASTER = f"/masters/{town.SPEAKER}/{plans.REPOSITORIES[0]}/1"

@@ -20,9 +20,9 @@ from benchmarks import history, machine, peers
 from benchmarks.report import Measures, Rows
 from benchmarks.size import Size
 from bot.cluster.collector import resting_collector
-from bot.cluster.history import Change, Slot, Vote
-from bot.cluster.ledger import Ledger
-from bot.cluster.reader import LedgerReader
+from bot.log.history import Change, Slot, Vote
+from bot.log.ledger import Ledger
+from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.entry import Committed, Entry, EntryRow, Proposal
 from bot.record.payload import Payload

@@ -15,7 +15,7 @@ from benchmarks.load import Load
 from benchmarks.process import Process, free_port, python
 from benchmarks.report import Measures, Rows
 from benchmarks.size import Size
-from bot.cluster.reader import LedgerReader
+from bot.log.reader import LedgerReader
 
 WARM_UP = 1.0
 QUIET = 0.5

@@ -13,9 +13,9 @@ from benchmarks.size import Size
 from bot.agents.performance.report import WORK, report
 from bot.agents.performance.samples import Samples
 from bot.cluster.collector import resting_collector
-from bot.cluster.reader import LedgerReader
 from bot.features.claims.facts import ClaimEnded, End, ItemClaimed
 from bot.frozen import replace
+from bot.log.reader import LedgerReader
 from bot.record.fact import Fact, RepositoryObserved
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Payload, Received

@@ -10,10 +10,10 @@ from pathlib import Path
 from random import Random
 
 from benchmarks.town import SPEAKER, Town
-from bot.cluster.history import Change, Slot, Vote
-from bot.cluster.ledger import Ledger
 from bot.config.clock import wall_clock
 from bot.config.salts import salt
+from bot.log.history import Change, Slot, Vote
+from bot.log.ledger import Ledger
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved

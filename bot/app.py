@@ -25,11 +25,6 @@ from bot.agents.session_route import SessionEndpoint
 from bot.agents.staffing import Staffing
 from bot.clock import CheckedClock
 from bot.cluster.collector import resting_collector
-from bot.cluster.history import Snapshot
-from bot.cluster.ledger import Ledger
-from bot.cluster.port import Agreement, Log, Role
-from bot.cluster.schema import damage
-from bot.cluster.solo import Solo
 from bot.config.clock import steady_clock, wall_clock
 from bot.config.folder import replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
@@ -50,6 +45,11 @@ from bot.group import policy
 from bot.group.ownership import refuse_alone
 from bot.group.service import GroupService
 from bot.group.status import GroupMeters
+from bot.log.history import Snapshot
+from bot.log.ledger import Ledger
+from bot.log.port import Agreement, Log, Role
+from bot.log.schema import damage
+from bot.log.solo import Solo
 from bot.messaging.access import Access
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import Terms

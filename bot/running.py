@@ -8,12 +8,12 @@ from functools import partial
 
 from bot.app import Bot, Ground, Opened, Tempo
 from bot.cluster.private import write_private
-from bot.cluster.snapshots import Snapshots
 from bot.config.clock import wall_clock
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
 from bot.config.settings import Settings
 from bot.group import policy
 from bot.group.local import Shared
+from bot.log.snapshots import Snapshots
 from bot.messaging.bus.choice import open_bus
 from bot.replica import Duty
 from bot.supervisor import Task, attempt

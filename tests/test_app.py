@@ -7,12 +7,12 @@ import httpx
 import pytest
 
 from bot.app import Bot
-from bot.cluster import snapshots
-from bot.cluster.history import Snapshot
-from bot.cluster.reader import LedgerReader
 from bot.config.clock import wall_clock
 from bot.errors import Outage
 from bot.lab.sandbox import acts
+from bot.log import snapshots
+from bot.log.history import Snapshot
+from bot.log.reader import LedgerReader
 from bot.orchestrator.recovery import recover
 from bot.state.evolve import FOLD_VERSION
 from bot.state.model import State

@@ -67,9 +67,9 @@ BREACHES = {
     ),
     "the orchestrator opens the ledger": Breach(
         "bot/orchestrator/shortcut.py",
-        "import bot.cluster.ledger",
+        "import bot.log.ledger",
         "shells",
-        also="bot/cluster/ledger.py",
+        also="bot/log/ledger.py",
     ),
     "the auditor asks the state": Breach("bot/lab/audit/auditor.py", "import bot.state", "auditor"),
     "the auditor asks by a detour": Breach(

@@ -12,9 +12,9 @@ from starlette.applications import Starlette
 from starlette.types import ASGIApp
 
 from benchmarks.servers.run import serve
-from bot.cluster.ledger import Ledger
-from bot.cluster.solo import Solo
 from bot.config.salts import salt
+from bot.log.ledger import Ledger
+from bot.log.solo import Solo
 from bot.replica import ONCE_KINDS
 from bot.vocabulary import Instant, ReplicaId
 from bot.webhooks.door import Door, Hook

@@ -13,11 +13,11 @@ import uvloop
 
 from benchmarks import machine
 from benchmarks.report import Measures
-from bot.cluster.memory import Memory
-from bot.cluster.port import Fence, Receipt
 from bot.features.rollup.layout import roll_up
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
+from bot.log.memory import Memory
+from bot.log.port import Fence, Receipt
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies

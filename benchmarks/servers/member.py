@@ -20,19 +20,19 @@ from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.etcd.founding import upload
 from bot.cluster.journal import node_of, replica_of
-from bot.cluster.ledger import Ledger
-from bot.cluster.memory import Memory
 from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.mesh import Mesh
 from bot.cluster.pbft.engine import Pbft
 from bot.cluster.pbft.requests import replica_of as pbft_replica
-from bot.cluster.port import Engine, Log
 from bot.cluster.raft import Membership, Pace, Raft
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519, public_key
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Outage
+from bot.log.ledger import Ledger
+from bot.log.memory import Memory
+from bot.log.port import Engine, Log
 from bot.record.codec import erased_by
 from bot.record.entry import Proposal
 from bot.vocabulary import Instant, ReplicaId

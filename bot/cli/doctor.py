@@ -24,13 +24,13 @@ from bot.cli.loopback import speak
 from bot.cli.opened import is_scanned, opened_ledger, pbft_member
 from bot.cli.service import served, told_by_the_bot, unserved
 from bot.cli.terminal import Terminal
-from bot.cluster.history import Reading
 from bot.config.clock import wall_clock
 from bot.config.folder import ledger_in
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import without
+from bot.log.history import Reading
 from bot.orchestrator import name_lookup
 from bot.orchestrator.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits

@@ -12,9 +12,9 @@ from bot.cli.local_bot import address
 from bot.cli.loopback import speak
 from bot.cli.opened import Opened, opened_ledger
 from bot.cli.terminal import confirm_erasure, pass_environment
-from bot.cluster.history import Reading
-from bot.cluster.reader import LedgerReader
 from bot.errors import UserMistake
+from bot.log.history import Reading
+from bot.log.reader import LedgerReader
 from bot.orchestrator.cause_history import find_cause, life_of
 from bot.orchestrator.recovery import recover
 from bot.orchestrator.why.sentences import Sentences

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from bot.cluster.history import Reading
 from bot.features.claims.filing import IssueFiled
 from bot.features.claims.writes import CLAIM_LABEL, Assign
 from bot.features.drafts.closing import CloseProposal, ProposalClosed
 from bot.features.drafts.facts import ASPECTS
 from bot.features.drafts.table import OPEN, SECTIONS, is_theirs
 from bot.features.rollup.comment import ROLL_UP
+from bot.log.history import Reading
 from bot.record import codec
 from bot.record.action import (
     BLOCKED_LABEL,

@@ -10,17 +10,17 @@ import apsw
 from bot.cli.formatting import bare, show
 from bot.cli.index import FIRST_STEPS
 from bot.cluster.collector import resting_collector
-from bot.cluster.file_guard import refuse_lost
-from bot.cluster.history import Reading
-from bot.cluster.memory import Memory
-from bot.cluster.reader import LedgerReader
-from bot.cluster.schema import damage
 from bot.config.folder import ledger_to_read
 from bot.config.messaging import LOOPBACK, host_in
 from bot.config.pbft import pbft_name
 from bot.config.programs import refuse_tracked
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.log.file_guard import refuse_lost
+from bot.log.history import Reading
+from bot.log.memory import Memory
+from bot.log.reader import LedgerReader
+from bot.log.schema import damage
 from bot.orchestrator import name_lookup
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.earlier_entries import with_entries

@@ -1,4 +1,1 @@
-"""The log on disk, and the interface through which replicas agree on what is appended to it.
-
-This package handles bytes: it must never read a payload, decide anything, or call GitHub.
-"""
+"""What only several replicas need: the engines of Raft, etcd and PBFT, TLS between members, and the life of a group."""

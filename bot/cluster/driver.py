@@ -6,10 +6,7 @@ It does no IO, so the simulation runs the same code. The caller carries out each
 
 from collections.abc import Sequence
 
-from bot.cluster.admission import term_of
 from bot.cluster.frame import to_bytes
-from bot.cluster.outcome import NoLeader, OutcomeUnknown, Refused
-from bot.cluster.port import Receipt
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Entry
@@ -18,6 +15,9 @@ from bot.consensus.raft.node import Node
 from bot.consensus.raft.ready import Dropped, Persist, ReadReady, Ready
 from bot.errors import Outage
 from bot.frozen import dataclass, field
+from bot.log.admission import term_of
+from bot.log.outcome import NoLeader, OutcomeUnknown, Refused
+from bot.log.port import Receipt
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, Term
 

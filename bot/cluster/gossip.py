@@ -9,12 +9,12 @@ from random import Random
 import msgspec
 import structlog
 
-from bot.cluster.peers import Identity, Peers
 from bot.consensus.gossip.messages import Message, Stream
 from bot.consensus.gossip.node import Node
 from bot.consensus.gossip.pieces import Pieces
 from bot.consensus.gossip.port import ITEM_LIMIT, Standing, Streams
 from bot.errors import Outage
+from bot.messaging.peers import Identity, Peers
 
 TOPIC = "gossip"
 TICK = 0.1

@@ -10,9 +10,6 @@ from struct import Struct
 from msgspec import MsgspecError, msgpack
 
 from bot.cluster.frame import from_bytes, to_bytes
-from bot.cluster.history import START, History, Slot, Vote
-from bot.cluster.history import Change as Write
-from bot.cluster.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import (
     Command,
@@ -33,6 +30,9 @@ from bot.consensus.raft.membership import (
 from bot.consensus.raft.ready import Persist
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.frozen import replace
+from bot.log.history import START, History, Slot, Vote
+from bot.log.history import Change as Write
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Committed, Proposal
 from bot.record.payload import MembershipChanged

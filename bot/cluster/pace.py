@@ -4,7 +4,6 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from bot.cluster.driver import Patience
-from bot.cluster.history import START
 from bot.cluster.journal import node_of, replica_of
 from bot.cluster.turns import Write
 from bot.consensus.quorum import Joint, Majority, NodeId
@@ -13,6 +12,7 @@ from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import Window
 from bot.errors import Misconfigured
+from bot.log.history import START
 from bot.vocabulary import Index, ReplicaId
 
 KIB, MIB = 2**10, 2**20

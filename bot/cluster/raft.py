@@ -4,16 +4,16 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 
 from bot.cluster import wire
-from bot.cluster.admission import WAITING_LIMIT, admit
-from bot.cluster.history import History
 from bot.cluster.journal import NOBODY, node_of, replica_of
-from bot.cluster.outcome import NotCommitted, OutcomeUnknown, Overloaded, Stopped
 from bot.cluster.pace import Membership, Pace
-from bot.cluster.peers import Peers
-from bot.cluster.port import Electorate, Fence, Guarantees, Receipt, Role, Status
 from bot.cluster.runner import Runner
 from bot.consensus.raft import steering
 from bot.consensus.raft.membership import MembershipChange
+from bot.log.admission import WAITING_LIMIT, admit
+from bot.log.history import History
+from bot.log.outcome import NotCommitted, OutcomeUnknown, Overloaded, Stopped
+from bot.log.port import Electorate, Fence, Guarantees, Receipt, Role, Status
+from bot.messaging.peers import Peers
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 

@@ -8,17 +8,17 @@ from collections.abc import Callable
 
 from bot.cluster import wire
 from bot.cluster.driver import Answer, Driver, Ticket
-from bot.cluster.history import History
 from bot.cluster.journal import Journal, node_of, replica_of
-from bot.cluster.outcome import OutcomeUnknown
 from bot.cluster.pace import Membership, Pace
-from bot.cluster.peers import Identity, Peers
-from bot.cluster.port import Fence
 from bot.cluster.turns import Turns
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.messages import Forward, Peer
 from bot.consensus.raft.node import Node
+from bot.log.history import History
+from bot.log.outcome import OutcomeUnknown
+from bot.log.port import Fence
+from bot.messaging.peers import Identity, Peers
 from bot.record.entry import Committed
 from bot.vocabulary import Instant, ReplicaId
 

@@ -7,7 +7,7 @@ import asyncio
 import threading
 from queue import SimpleQueue
 
-from bot.cluster.history import Change, History
+from bot.log.history import Change, History
 from bot.record.entry import Committed
 
 _Run = tuple[Committed, ...]

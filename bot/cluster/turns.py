@@ -10,11 +10,11 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import TypeVarTuple
 
-from bot.cluster.history import Change, History
-from bot.cluster.outcome import Stopped
-from bot.cluster.port import Fence
 from bot.cluster.scribe import Scribe
-from bot.cluster.tail import Tail
+from bot.log.history import Change, History
+from bot.log.outcome import Stopped
+from bot.log.port import Fence
+from bot.log.tail import Tail
 from bot.record.entry import Committed
 
 Arguments = TypeVarTuple("Arguments")

@@ -7,9 +7,9 @@ import msgspec
 import structlog
 
 from bot.cluster.journal import node_of, replica_of
-from bot.cluster.peers import MESSAGE_LIMIT, Identity, Peers
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import AppendEntries, Peer
+from bot.messaging.peers import MESSAGE_LIMIT, Identity, Peers
 from bot.vocabulary import Index
 
 TOPIC = "raft"

@@ -6,9 +6,9 @@ from datetime import UTC, datetime
 from typing import Any, TypeVar, cast
 
 from bot.agents.calls import Calls
-from bot.cluster.history import Reading
 from bot.errors import UserMistake
 from bot.group.service import GroupService
+from bot.log.history import Reading
 from bot.messaging.events.feed import Feed
 from bot.messaging.service import Messaging
 from bot.orchestrator.audience import Audience

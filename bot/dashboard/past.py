@@ -10,12 +10,12 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from bot.cluster.reader import LedgerReader
 from bot.dashboard import replay
 from bot.dashboard.page import Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
 from bot.errors import Outage, UserMistake
 from bot.insight.view import seen_by
+from bot.log.reader import LedgerReader
 from bot.orchestrator.scan_view import counting_unknown
 from bot.state import snapshot
 from bot.state.imports import scanned

@@ -10,10 +10,10 @@ from pathlib import Path
 
 from immutables import Map
 
-from bot.cluster.history import Reading
-from bot.cluster.reader import LedgerReader
 from bot.features.rollup.picture import picture
 from bot.features.rollup.runs import RUNS
+from bot.log.history import Reading
+from bot.log.reader import LedgerReader
 from bot.orchestrator.audience import Audience, other_end
 from bot.orchestrator.earlier_entries import with_entries
 from bot.orchestrator.recovery import recover

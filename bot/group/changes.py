@@ -4,10 +4,10 @@ import asyncio
 from collections.abc import Callable, Collection
 from contextlib import suppress
 
-from bot.cluster.peers import Identity
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.group.member import ROUND, Member
+from bot.messaging.peers import Identity
 from bot.record.group import GroupChanged, Seat
 from bot.vocabulary import ReplicaId
 

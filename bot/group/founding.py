@@ -11,9 +11,7 @@ import yaml
 
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import upload
-from bot.cluster.history import Change, History, Slot
 from bot.cluster.mesh.certificates import Authority, Credentials
-from bot.cluster.port import TERM_STARTED
 from bot.cluster.private import write_private
 from bot.config.clock import wall_clock
 from bot.config.group import AUTHORITY, read_group_file
@@ -21,6 +19,8 @@ from bot.frozen import replace as changed
 from bot.group.ownership import assign, new_replica
 from bot.group.roster import KEY
 from bot.group.versions import own_version
+from bot.log.history import Change, History, Slot
+from bot.log.port import TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.group import GroupChanged, Seat

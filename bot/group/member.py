@@ -10,13 +10,13 @@ from contextlib import suppress
 import structlog
 
 from bot import __version__
-from bot.cluster.peers import Peers, Removed
-from bot.cluster.port import Engine, Fence
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.group.checkpoints import Checkpoints, Digest, in_thread
 from bot.group.reports import Report, Reports, Setup
 from bot.group.roster import KEY, Roster
 from bot.group.versions import AgreedLog, oldest
+from bot.log.port import Engine, Fence
+from bot.messaging.peers import Peers, Removed
 from bot.record import codec
 from bot.record.group import GroupChanged, Version
 from bot.record.payload import Payload

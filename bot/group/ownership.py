@@ -5,8 +5,8 @@ from dataclasses import replace
 from pathlib import Path
 from secrets import randbelow
 
-from bot.cluster.history import Change, History
 from bot.errors import Misconfigured
+from bot.log.history import Change, History
 from bot.vocabulary import ReplicaId
 
 

@@ -2,10 +2,10 @@
 
 from hashlib import sha256
 
-from bot.cluster.peers import Identity, Peers
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings
 from bot.frozen import dataclass
+from bot.messaging.peers import Identity, Peers
 from bot.record import codec
 from bot.record.group import Version
 from bot.vocabulary import Index, ReplicaId

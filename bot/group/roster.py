@@ -1,6 +1,6 @@
 """The members of a group and its version, folded from the log. Every version of ecos must get the same result."""
 
-from bot.cluster.history import Reading
+from bot.log.history import Reading
 from bot.record import codec
 from bot.record.group import GroupChanged, Seat, Version
 from bot.vocabulary import ReplicaId

@@ -8,12 +8,9 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
 from bot.cluster.etcd.engine import Etcd
-from bot.cluster.history import History
 from bot.cluster.journal import node_of
 from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.mesh import Mesh
-from bot.cluster.peers import Identity
-from bot.cluster.port import Engine
 from bot.cluster.raft import Membership, Pace, Raft
 from bot.config.group import GroupFile
 from bot.config.settings import Settings
@@ -25,6 +22,9 @@ from bot.group.reports import Setup
 from bot.group.roster import Roster
 from bot.group.status import GroupStatus, status_of, summary
 from bot.group.versions import own_version
+from bot.log.history import History
+from bot.log.port import Engine
+from bot.messaging.peers import Identity
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica

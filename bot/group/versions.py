@@ -4,9 +4,9 @@ import json
 from collections.abc import AsyncIterator, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
-from bot.cluster.outcome import NotCommitted
-from bot.cluster.port import Fence, Log, Receipt
 from bot.group.roster import Roster
+from bot.log.outcome import NotCommitted
+from bot.log.port import Fence, Log, Receipt
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record import upcasters
 from bot.record.entry import Committed, Proposal

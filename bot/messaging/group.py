@@ -6,11 +6,11 @@ from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from typing import Any, TypeVar
 
-from bot.cluster.outcome import NoLeader, OutcomeUnknown
-from bot.cluster.peers import GroupView, Identity
-from bot.cluster.port import Log
 from bot.errors import Outage
+from bot.log.outcome import NoLeader, OutcomeUnknown
+from bot.log.port import Log
 from bot.messaging.bell import Bell
+from bot.messaging.peers import GroupView, Identity
 from bot.record.entry import Proposal
 from bot.record.plain import from_plain, to_plain
 from bot.vocabulary import Index

@@ -11,12 +11,11 @@ import structlog
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
-from bot.cluster.history import Reading
-from bot.cluster.peers import GroupView
-from bot.cluster.port import Log
 from bot.config.folder import events_in
 from bot.config.messaging import QUEUES
 from bot.errors import Outage
+from bot.log.history import Reading
+from bot.log.port import Log
 from bot.messaging.access import Access
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import JobState, Queue, Terms
@@ -29,6 +28,7 @@ from bot.messaging.group import LOOK, Group
 from bot.messaging.jobs.board import LOCAL, Board, OwnSource
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.worker import SLOTS, Perform, Worker
+from bot.messaging.peers import GroupView
 from bot.messaging.rpc.wire import Nothing
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant, TokenChanged

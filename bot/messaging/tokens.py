@@ -8,11 +8,11 @@ from secrets import token_hex
 
 from starlette.requests import Request
 
-from bot.cluster.history import START, Reading
-from bot.cluster.port import Log
 from bot.config.folder import tokens_in
 from bot.config.values import quoted
 from bot.errors import BrokenInvariant, Misconfigured, UserMistake
+from bot.log.history import START, Reading
+from bot.log.port import Log
 from bot.messaging.bell import Bell
 from bot.messaging.group import Group, commit
 from bot.record import codec

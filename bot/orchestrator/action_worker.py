@@ -9,9 +9,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import TypeGuard, assert_never
 
-from bot.cluster.outcome import Stopped
 from bot.errors import Outage
 from bot.github.task import GivenUp, Performed, Postponed, Settled, Task
+from bot.log.outcome import Stopped
 from bot.orchestrator.action_queue import ActionQueue
 from bot.orchestrator.action_run import ActionRun, NotYet, Superseded
 from bot.orchestrator.context import Context

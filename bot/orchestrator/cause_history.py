@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from typing import Any
 
-from bot.cluster.history import Reading
-from bot.cluster.port import TERM_STARTED
 from bot.frozen import dataclass
+from bot.log.history import Reading
+from bot.log.port import TERM_STARTED
 from bot.orchestrator.recovery import recover
 from bot.record import codec
 from bot.record.action import action_id

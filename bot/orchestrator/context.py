@@ -12,13 +12,13 @@ from functools import partial
 from typing import Any
 
 from bot import frozen
-from bot.cluster.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
-from bot.cluster.port import Fence
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.notices import Notices
 from bot.github.pacer import Pacer
 from bot.github.port import Call, NoAnswer, NoToken, Outcome
+from bot.log.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
+from bot.log.port import Fence
 from bot.orchestrator.call_queue import CallQueue
 from bot.orchestrator.delays import Delays
 from bot.orchestrator.limits import Limits

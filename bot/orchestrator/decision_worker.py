@@ -9,10 +9,10 @@ from collections import deque
 from collections.abc import Callable, Hashable
 from typing import Protocol
 
-from bot.cluster.outcome import Disputed
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
+from bot.log.outcome import Disputed
 from bot.orchestrator.cause_queue import CauseQueue
 from bot.orchestrator.context import Context
 from bot.orchestrator.failures import broken, raised_at

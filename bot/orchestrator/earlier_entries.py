@@ -6,8 +6,8 @@ issue.
 
 from collections.abc import Callable, Iterable, Iterator
 
-from bot.cluster.history import Reading
 from bot.frozen import replace
+from bot.log.history import Reading
 from bot.orchestrator import name_lookup
 from bot.orchestrator.feature_worker import FeatureWorker
 from bot.orchestrator.reading import reading_of

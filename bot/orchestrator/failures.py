@@ -5,7 +5,7 @@ from hashlib import sha256
 from itertools import count
 from traceback import extract_tb
 
-from bot.cluster.outcome import Stopped
+from bot.log.outcome import Stopped
 from bot.orchestrator.context import Context
 from bot.record import codec
 from bot.record.failure import WorkFailed

@@ -5,12 +5,12 @@ from typing import Protocol
 
 import structlog
 
-from bot.cluster.history import Reading
-from bot.cluster.port import Log
 from bot.crews.port import Crews
 from bot.crews.title_matcher import TitleMatcher
 from bot.frozen import dataclass, field
 from bot.github.port import GitHub
+from bot.log.history import Reading
+from bot.log.port import Log
 from bot.record.payload import Payload
 from bot.record.session import SessionId
 from bot.research.port import Library

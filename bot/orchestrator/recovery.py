@@ -5,8 +5,8 @@ A snapshot only saves time. If it does not load as the state that it names, it i
 
 from hashlib import sha256
 
-from bot.cluster.history import Reading, Snapshot
 from bot.errors import BrokenInvariant, NewerLedger
+from bot.log.history import Reading, Snapshot
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.entry import Committed

@@ -7,9 +7,9 @@ the entry that brought it says who wrote it.
 import re
 from collections.abc import Iterator
 
-from bot.cluster.history import Reading
 from bot.github.port import Call
 from bot.github.standing import standing_call
+from bot.log.history import Reading
 from bot.orchestrator.incoming_text import brought, spoken_in
 from bot.record import codec
 from bot.record.inbound import Actor, RelationChanged, Source, SweepDue, TextDue

@@ -8,7 +8,7 @@ from typing import Protocol
 
 import structlog
 
-from bot.cluster.port import Fence
+from bot.log.port import Fence
 from bot.orchestrator.context import Context
 from bot.record.entry import Committed
 from bot.record.fact import OperatorAnswered

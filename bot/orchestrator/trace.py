@@ -2,8 +2,8 @@
 
 from collections.abc import Callable, Iterable
 
-from bot.cluster.history import Reading
 from bot.frozen import dataclass
+from bot.log.history import Reading
 from bot.orchestrator.log_text import LogText
 from bot.record.entry import Entry
 from bot.vocabulary import IssueId

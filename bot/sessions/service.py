@@ -8,10 +8,10 @@ from operator import attrgetter
 from time import monotonic
 
 from bot.cluster.gossip import Gossip
-from bot.cluster.peers import Peers
 from bot.consensus.gossip.port import Health, Standing
 from bot.errors import UserMistake
 from bot.messaging.bell import Bell
+from bot.messaging.peers import Peers
 from bot.record.payload import Erased, Payload
 from bot.record.session import TASK_KINDS, Erasure, Note, NoteKind, SessionId, Strategy
 from bot.sessions.document import RESERVED, Document

@@ -6,7 +6,6 @@ from pathlib import Path
 
 import yaml
 
-from bot.cluster.history import Change, Head, History
 from bot.cluster.mesh.certificates import Authority, Credentials
 from bot.cluster.pbft.requests import replica_of
 from bot.cluster.private import write_private
@@ -17,6 +16,7 @@ from bot.consensus.pbft.ed25519 import KEY_BYTES, public_key
 from bot.errors import Misconfigured
 from bot.group.founding import GroupFolder
 from bot.group.ownership import assign, enrolled
+from bot.log.history import Change, Head, History
 from bot.record.group import Seat
 
 

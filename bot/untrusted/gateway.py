@@ -9,11 +9,11 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 from bot.cluster.pbft.requests import replica_of
-from bot.cluster.peers import Identity, Peers
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.errors import Outage, UserMistake
 from bot.github.grant import grant_call
 from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
+from bot.messaging.peers import Identity, Peers
 from bot.orchestrator.incoming_text import source_of
 from bot.record.inbound import InstallationChanged
 from bot.replica import Replica

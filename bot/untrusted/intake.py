@@ -10,11 +10,11 @@ from collections.abc import Callable
 
 import structlog
 
-from bot.cluster.outcome import OutcomeUnknown, Overloaded
-from bot.cluster.port import Log
 from bot.errors import Outage
 from bot.github.port import GitHub
 from bot.github.reconcile import Attempt
+from bot.log.outcome import OutcomeUnknown, Overloaded
+from bot.log.port import Log
 from bot.record.entry import Proposal
 from bot.record.payload import cause_of
 from bot.replica import Replica

@@ -7,12 +7,9 @@ from dataclasses import dataclass, replace
 import structlog
 
 from bot import __version__
-from bot.cluster.history import History
 from bot.cluster.mesh.mesh import Mesh
-from bot.cluster.outcome import Refused
 from bot.cluster.pbft.engine import Pbft
 from bot.cluster.pbft.requests import replica_of
-from bot.cluster.port import Fence, Log, Receipt
 from bot.config.pbft import PbftFile
 from bot.config.settings import Settings
 from bot.consensus.pbft.committee import Committee
@@ -27,6 +24,9 @@ from bot.group.reports import Report, Reports, Setup
 from bot.group.service import Speak, listen_for_members
 from bot.group.status import GroupStatus, has_quorum, summary
 from bot.group.versions import own_version
+from bot.log.history import History
+from bot.log.outcome import Refused
+from bot.log.port import Fence, Log, Receipt
 from bot.record import codec
 from bot.record.entry import Committed, Proposal
 from bot.record.payload import Decided, Parked, Payload

@@ -6,11 +6,11 @@ from typing import Any
 import pytest
 
 from bot.agents.tools import Claim, Context, Discovered, Note, Ready, Release
-from bot.cluster.outcome import OutcomeUnknown
 from bot.errors import UserMistake
 from bot.features.claims.acts import MOST_NOTES
 from bot.features.claims.filing import BUDGET
 from bot.lab.sandbox import acts
+from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
 from bot.text.priority import priority_of

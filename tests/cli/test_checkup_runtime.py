@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 
 from bot.cli.checkup.runtime import clock, runtime, tasks
-from bot.cluster import snapshots
-from bot.cluster.history import Change
-from bot.cluster.ledger import Ledger
 from bot.config.clock import wall_clock
 from bot.config.folder import ledger_in
+from bot.log import snapshots
+from bot.log.history import Change
+from bot.log.ledger import Ledger
 from bot.vocabulary import DAY, Index, Instant
 from tests.cli.living import sandbox
-from tests.cluster.test_ledger import fill, slots
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_wrong_clock import YEAR, Clock, bot
+from tests.log.test_ledger import fill, slots
 
 
 def lines(folder: Path) -> list[str]:

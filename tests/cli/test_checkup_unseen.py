@@ -15,9 +15,9 @@ import pytest
 
 from bot.cli import doctor
 from bot.cli.checkup import deliveries, gates, machine
-from bot.cluster.reader import LedgerReader
 from bot.config.folder import address_in, ledger_in, settings_in
 from bot.github.check_run import DEPENDENCIES
+from bot.log.reader import LedgerReader
 from bot.orchestrator.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait
 from bot.state.backlog import What

@@ -11,10 +11,10 @@ import structlog
 
 from bot.cli.logs import configure_logs
 from bot.cli.redaction import Redaction, secrets_of
-from bot.cluster.history import Reading
-from bot.cluster.port import Log
 from bot.crews.settings import HIDDEN
 from bot.github.port import GitHub
+from bot.log.history import Reading
+from bot.log.port import Log
 from bot.orchestrator.ports import Ports
 from tests.sandbox.client import START, app_jwt, private_key
 

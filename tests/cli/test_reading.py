@@ -10,8 +10,8 @@ import pytest
 
 from bot.cli.opened import Opened
 from bot.cli.status import _overview
-from bot.cluster.memory import Memory
-from bot.cluster.reader import LedgerReader
+from bot.log.memory import Memory
+from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.action import action_id
 from bot.record.fact import InstallationObserved

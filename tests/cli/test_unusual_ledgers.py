@@ -10,7 +10,7 @@ from tempfile import TemporaryDirectory
 import apsw
 import pytest
 
-from bot.cluster.ledger import Ledger
+from bot.log.ledger import Ledger
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.state.evolve import FOLD_VERSION
 from tests.cli.conftest import Ecos

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from bot.cluster.reader import LedgerReader
 from bot.features.drafts.facts import DraftAsked
+from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.payload import Decided
 from tests.cli.played import Played

@@ -13,8 +13,8 @@ from bot.cluster.etcd.engine import Etcd
 from bot.cluster.etcd.founding import upload
 from bot.cluster.etcd.gateway import TXN, Gateway
 from bot.cluster.etcd.keys import Stored, transaction
-from bot.cluster.history import History
-from bot.cluster.memory import Memory
+from bot.log.history import History
+from bot.log.memory import Memory
 from bot.record.codec import erased_by
 from bot.record.entry import Proposal
 from bot.record.text import Text

@@ -17,8 +17,8 @@ import structlog
 
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.engine import Etcd
-from bot.cluster.ledger import Ledger
-from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown
+from bot.log.ledger import Ledger
+from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown
 from bot.record.entry import Proposal
 from bot.record.text import salted
 from bot.vocabulary import Instant, ReplicaId

@@ -6,14 +6,14 @@ from dataclasses import dataclass, field, replace
 from typing import cast
 
 from bot.cluster.driver import Patience
-from bot.cluster.history import History
 from bot.cluster.journal import node_of, replica_of
-from bot.cluster.memory import Memory
-from bot.cluster.peers import Hear, Identity, Peers
-from bot.cluster.port import Role
 from bot.cluster.raft import Membership, Pace, Raft
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
+from bot.log.history import History
+from bot.log.memory import Memory
+from bot.log.port import Role
+from bot.messaging.peers import Hear, Identity, Peers
 from bot.vocabulary import Index, Instant, ReplicaId
 
 ONCE = ("received",)

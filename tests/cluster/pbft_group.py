@@ -8,15 +8,15 @@ from pathlib import Path
 from typing import cast
 
 from bot.app import open_ledger
-from bot.cluster.ledger import Ledger
 from bot.cluster.pbft.engine import Check, Pace, Pbft
 from bot.cluster.pbft.requests import replica_of
 from bot.cluster.pbft.runner import anything
-from bot.cluster.peers import Hear, Identity, Peers
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import Ed25519, public_key
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
+from bot.log.ledger import Ledger
+from bot.messaging.peers import Hear, Identity, Peers
 from bot.vocabulary import Instant, ReplicaId
 
 NEVER = 10**9

@@ -17,12 +17,12 @@ from bot.cluster.etcd.keys import revision_of, transaction
 from bot.cluster.etcd.layout import ERASE, HEAD, LEADER, LOG, STAGED, TEXT, WINDOW, Row
 from bot.cluster.etcd.mirror import PAGE
 from bot.cluster.etcd.sweeper import Sweeper
-from bot.cluster.history import Change, Vote
-from bot.cluster.ledger import Ledger
-from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
-from bot.cluster.port import Guarantees, Role
-from bot.cluster.solo import Solo
 from bot.errors import Misconfigured
+from bot.log.history import Change, Vote
+from bot.log.ledger import Ledger
+from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
+from bot.log.port import Guarantees, Role
+from bot.log.solo import Solo
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Erased

@@ -16,12 +16,12 @@ import pytest
 
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import upload
-from bot.cluster.ledger import Ledger
-from bot.cluster.port import TERM_STARTED
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot, Unplaced
 from bot.lab.simulation.linear import violations
+from bot.log.ledger import Ledger
+from bot.log.port import TERM_STARTED
 from bot.record.entry import Entry
 from bot.record.text import salted
 from bot.vocabulary import Index

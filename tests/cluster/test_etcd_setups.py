@@ -21,8 +21,8 @@ from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
 from bot.cluster.etcd.gateway import Gateway
 from bot.cluster.mesh import certificates
-from bot.cluster.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.errors import Misconfigured, Outage
+from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import salted
 from bot.tasks import cancel
 from tests.cluster.etcd_group import PATIENT, founded, keys_in, memory, said, until

@@ -1,13 +1,13 @@
 """What a journal remembers of a history is what stands there."""
 
 from bot.cluster.frame import to_bytes
-from bot.cluster.history import PAGE, Slot
 from bot.cluster.journal import Journal
-from bot.cluster.memory import Memory
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.ready import Persist
+from bot.log.history import PAGE, Slot
+from bot.log.memory import Memory
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Term
 

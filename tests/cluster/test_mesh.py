@@ -12,8 +12,8 @@ import uvloop
 from bot.cluster.mesh import mesh as module
 from bot.cluster.mesh.certificates import Authority
 from bot.cluster.mesh.link import HEAD, QUEUE_LIMIT, Kind
-from bot.cluster.peers import MESSAGE_LIMIT, Identity
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.messaging.peers import MESSAGE_LIMIT, Identity
 from bot.vocabulary import ReplicaId
 from tests.cluster.meshes import Meshes, meshes, until
 

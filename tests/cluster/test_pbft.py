@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.outcome import Disputed, NotCommitted, OutcomeUnknown, Refused
-from bot.cluster.reader import LedgerReader
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
+from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown, Refused
+from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Erased

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.outcome import Disputed
 from bot.consensus.quorum import NodeId
+from bot.log.outcome import Disputed
 from bot.record.entry import Proposal
 from bot.record.text import Place, Text, salted
 from bot.vocabulary import RepoId

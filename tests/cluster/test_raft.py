@@ -11,14 +11,14 @@ from msgspec import msgpack
 
 from bot.cluster import wire
 from bot.cluster.driver import Patience
-from bot.cluster.ledger import Ledger
-from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.cluster.pace import MIB, OPTIONS, Membership
-from bot.cluster.port import Fence
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position
 from bot.consensus.raft.messages import AppendEntries, Forward, Heartbeat
 from bot.errors import Misconfigured
+from bot.log.ledger import Ledger
+from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
+from bot.log.port import Fence
 from bot.record.entry import Proposal
 from bot.record.text import salted
 from bot.vocabulary import Index, ReplicaId, Term

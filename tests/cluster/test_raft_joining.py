@@ -6,15 +6,15 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.history import PAGE, Change, History, Slot, Vote
 from bot.cluster.journal import replica_of
-from bot.cluster.ledger import Ledger
-from bot.cluster.memory import Memory
 from bot.cluster.pace import MIB, OPTIONS, Membership
-from bot.cluster.port import TERM_STARTED, Electorate
 from bot.cluster.raft import Raft
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
+from bot.log.history import PAGE, Change, History, Slot, Vote
+from bot.log.ledger import Ledger
+from bot.log.memory import Memory
+from bot.log.port import TERM_STARTED, Electorate
 from bot.record.entry import Proposal
 from bot.record.text import salted
 from bot.vocabulary import Index, Instant, Term

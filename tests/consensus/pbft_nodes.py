@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from itertools import count
 
-from bot.cluster.memory import Memory
 from bot.cluster.pbft.journal import Journal
 from bot.cluster.pbft.requests import request_of
 from bot.consensus.pbft import messages as m
@@ -13,6 +12,7 @@ from bot.consensus.pbft.node import Node
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.pbft.keys import HashKeys
+from bot.log.memory import Memory
 from bot.record.entry import Proposal
 
 SIZE = 4

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 
 from benchmarks import plans, town
-from bot.cluster.reader import LedgerReader
 from bot.dashboard import past
 from bot.dashboard.replay import replayed
 from bot.errors import Outage, UserMistake
+from bot.log.reader import LedgerReader
 from bot.vocabulary import IssueId
 from tests.agents.office import Office
 from tests.dashboard.visitor import parts_of

@@ -19,7 +19,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
-from bot.cluster.reader import LedgerReader
+from bot.log.reader import LedgerReader
 from bot.state import evolve
 from bot.state.model import State
 from bot.webhooks.server import Server, listen, url_of

@@ -17,12 +17,12 @@ from mcp.types import CallToolResult, ListToolsResult, TextContent
 
 from bot.agents.mcp_route import McpEndpoint
 from bot.agents.tools import TOOLS
-from bot.cluster.memory import Memory
-from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
 from bot.config.messaging import McpSettings, read_mcp
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
+from bot.log.memory import Memory
+from bot.log.solo import Solo
 from bot.messaging.group import Group
 from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant

@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.ledger import Ledger
-from bot.cluster.port import Role
-from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.wire import Observer
+from bot.log.ledger import Ledger
+from bot.log.port import Role
+from bot.log.solo import Solo
 from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Parked, Received

@@ -7,8 +7,8 @@ from pathlib import Path
 import apsw
 import pytest
 
-from bot.cluster.ledger import Ledger
 from bot.lab.sandbox.wire import Observer
+from bot.log.ledger import Ledger
 from tests.cli.living import sandbox
 from tests.end_to_end.process import ecos, serving
 

@@ -11,8 +11,8 @@ import httpx
 import pytest
 
 from bot.cli.main import main
-from bot.cluster.reader import LedgerReader
 from bot.lab.sandbox.wire import Observer
+from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.payload import Done
 from bot.state.evolve import FOLD_VERSION

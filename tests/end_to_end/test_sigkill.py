@@ -5,8 +5,8 @@ from signal import SIGKILL
 
 import pytest
 
-from bot.cluster.reader import LedgerReader
 from bot.lab.sandbox.wire import Observer
+from bot.log.reader import LedgerReader
 from tests.cli.living import Life, sandbox
 from tests.end_to_end.process import alive, folded, gate, until
 

@@ -3,13 +3,13 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_in
 from bot.config.group import read_group_file
 from bot.lab.audit.auditor import audit
 from bot.lab.audit.evidence import Scene
 from bot.lab.sandbox.journal import Delivered
 from bot.lab.simulation.linear import violations
+from bot.log.reader import LedgerReader
 from bot.record.entry import Entry
 from bot.record.payload import cause_of
 from tests.faults.github import GitHub

@@ -27,15 +27,15 @@ from bot.app import Bot
 from bot.cli import serve
 from bot.cli.main import main
 from bot.cluster.etcd.engine import Etcd
-from bot.cluster.history import Change
-from bot.cluster.ledger import Ledger
-from bot.cluster.outcome import NotCommitted
 from bot.cluster.raft import Raft
 from bot.config.settings import Settings
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits
 from bot.github.marker import marker_of, marks_roll_up
 from bot.github.task import Patience
+from bot.log.history import Change
+from bot.log.ledger import Ledger
+from bot.log.outcome import NotCommitted
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.context import Context
 from bot.record.entry import Committed, Proposal

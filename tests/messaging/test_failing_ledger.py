@@ -3,8 +3,8 @@
 import apsw
 import pytest
 
-from bot.cluster.memory import Memory
 from bot.errors import Outage
+from bot.log.memory import Memory
 from bot.messaging.events.store import Store
 from bot.vocabulary import Index
 

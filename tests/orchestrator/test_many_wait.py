@@ -12,12 +12,12 @@ from typing import Any
 import pytest
 
 from bot.cluster.collector import resting_collector
-from bot.cluster.memory import Memory
-from bot.cluster.port import Fence, Receipt
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
 from bot.lab.simulation.event_loop import virtual_loop
+from bot.log.memory import Memory
+from bot.log.port import Fence, Receipt
 from bot.orchestrator import replies
 from bot.orchestrator.context import Context
 from bot.orchestrator.gather import GatherDependencies

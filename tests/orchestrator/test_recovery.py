@@ -5,9 +5,9 @@ from hashlib import sha256
 
 import pytest
 
-from bot.cluster.history import Change, Slot, Snapshot
-from bot.cluster.memory import Memory
 from bot.errors import BrokenInvariant
+from bot.log.history import Change, Slot, Snapshot
+from bot.log.memory import Memory
 from bot.orchestrator.recovery import from_snapshot, received, recover, snapshot_of
 from bot.record import codec
 from bot.record.payload import Received

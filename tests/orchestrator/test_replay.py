@@ -90,7 +90,7 @@ def digest(decider: Decider, again: list[Replayed]) -> str:
 SAY_DIGEST = """
 from bot.orchestrator.replay import replay
 from tests.orchestrator.decider import a_decider
-from tests.orchestrator.test_replay import digest
+
 decider = a_decider()
 print(digest(decider, list(replay(decider.entries, decider.words))))
 """

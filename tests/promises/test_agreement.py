@@ -8,17 +8,17 @@ from typing import Any
 
 import pytest
 
-from bot.cluster.admission import KEY_LIMIT, WAITING_LIMIT
 from bot.cluster.etcd.engine import Etcd
-from bot.cluster.ledger import Ledger
-from bot.cluster.memory import Memory
-from bot.cluster.outcome import NotCommitted, Overloaded, Refused, Stopped
-from bot.cluster.port import MEMBERSHIP_CHANGED, TERM_STARTED, Agreement, Guarantees, Role
-from bot.cluster.recent import KEPT_BYTES
-from bot.cluster.solo import Solo
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Misconfigured
+from bot.log.admission import KEY_LIMIT, WAITING_LIMIT
+from bot.log.ledger import Ledger
+from bot.log.memory import Memory
+from bot.log.outcome import NotCommitted, Overloaded, Refused, Stopped
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Agreement, Guarantees, Role
+from bot.log.recent import KEPT_BYTES
+from bot.log.solo import Solo
 from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Committed, Proposal
 from bot.record.text import salted
 from bot.vocabulary import Index, Instant, ReplicaId

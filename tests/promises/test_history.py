@@ -8,20 +8,11 @@ from struct import pack
 
 import pytest
 
-from bot.cluster.exchange import verify_export
-from bot.cluster.history import (
-    RETENTION,
-    Change,
-    History,
-    LogCheck,
-    Slot,
-    Snapshot,
-    Tip,
-    Vote,
-)
-from bot.cluster.ledger import Ledger
-from bot.cluster.memory import Memory
 from bot.errors import BrokenInvariant
+from bot.log.exchange import verify_export
+from bot.log.history import RETENTION, Change, History, LogCheck, Slot, Snapshot, Tip, Vote
+from bot.log.ledger import Ledger
+from bot.log.memory import Memory
 from bot.record.entry import Committed, Entry
 from bot.record.text import Place, Text, salted
 from bot.vocabulary import (

@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 
-from bot.cluster.history import Change
-from bot.cluster.ledger import Ledger
-from bot.cluster.memory import Memory
-from bot.cluster.outcome import NotCommitted, OutcomeUnknown
-from bot.cluster.solo import Solo
 from bot.errors import Misconfigured
 from bot.lab.demo.power import Disk, plugged_in
+from bot.log.history import Change
+from bot.log.ledger import Ledger
+from bot.log.memory import Memory
+from bot.log.outcome import NotCommitted, OutcomeUnknown
+from bot.log.solo import Solo
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 from tests.conftest import LONG

@@ -18,7 +18,6 @@ import pytest
 from bot.cli.main import ecos
 from bot.cluster import frame
 from bot.cluster.etcd import layout
-from bot.cluster.history import Vote
 from bot.commands.catalogue import catalogue
 from bot.consensus.gossip import messages as gossip
 from bot.consensus.pbft import messages as pbft
@@ -33,6 +32,7 @@ from bot.lab.sandbox import journal
 from bot.lab.sandbox.acts import ACT_TYPES
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.simulation.options import Options
+from bot.log.history import Vote
 from bot.messaging.bus import queue
 from bot.messaging.events.record import Record
 from bot.messaging.jobs import board, crews, pages

@@ -24,7 +24,6 @@ from websockets.exceptions import InvalidStatus
 
 from bot.agents.tools import TOOLS
 from bot.cli.main import ecos
-from bot.cluster import schema
 from bot.cluster.mesh.mesh import PROTOCOL
 from bot.commands.catalogue import catalogue
 from bot.config import agents, profiles
@@ -34,6 +33,7 @@ from bot.dashboard.registry import all_pages
 from bot.group.status import GroupMeters, GroupStatus
 from bot.lab.demo.demo_report import NO_BOOKS, Aftermath, DemoReport
 from bot.lab.sandbox.story import load_story
+from bot.log import schema
 from bot.messaging.events import store
 from bot.messaging.events.event import PREFIX, all_types
 from bot.messaging.rpc.wire import NO_METHOD, Method

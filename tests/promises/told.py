@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from bot.cluster.reader import LedgerReader
+from bot.log.reader import LedgerReader
 from bot.orchestrator.recovery import recover
 from bot.record.link import Provenance
 from bot.state.model import State

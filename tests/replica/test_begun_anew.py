@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from bot.cluster.outcome import OutcomeUnknown
-from bot.cluster.port import Receipt
+from bot.log.outcome import OutcomeUnknown
+from bot.log.port import Receipt
 from bot.orchestrator import decision_worker, situation
 from bot.record import codec
 from bot.record.entry import Proposal

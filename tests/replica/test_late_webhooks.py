@@ -4,10 +4,10 @@ from copy import deepcopy
 
 import pytest
 
-from bot.cluster.history import Change
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Webhook
+from bot.log.history import Change
 from bot.vocabulary import Index, RepoName, Visibility
 from tests.replica.test_missed import HOUR, MINUTE, settled
 from tests.replica.village import Village, place

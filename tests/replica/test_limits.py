@@ -4,10 +4,10 @@ from collections import Counter
 
 import pytest
 
-from bot.cluster.outcome import Stopped
 from bot.errors import BrokenInvariant
 from bot.github.task import Result, Task
 from bot.lab.sandbox import acts
+from bot.log.outcome import Stopped
 from bot.orchestrator import action_worker, decision_worker, replies
 from bot.orchestrator.action_queue import ActionQueue
 from bot.orchestrator.audience import Audience

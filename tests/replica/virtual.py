@@ -12,10 +12,6 @@ from functools import cache, partial
 from heapq import heappop, heappush
 from itertools import count
 
-from bot.cluster.history import Change, Slot, Vote
-from bot.cluster.memory import Memory
-from bot.cluster.port import TERM_STARTED, Fence, Receipt
-from bot.cluster.tail import Tail
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.github.limits import Limits as Allowance
@@ -27,6 +23,10 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.lab.simulation.pipeline import delivered
+from bot.log.history import Change, Slot, Vote
+from bot.log.memory import Memory
+from bot.log.port import TERM_STARTED, Fence, Receipt
+from bot.log.tail import Tail
 from bot.orchestrator.limits import Limits
 from bot.orchestrator.ports import Ports, SessionReader
 from bot.record import codec

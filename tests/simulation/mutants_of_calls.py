@@ -4,7 +4,6 @@ from typing import Any
 
 from bot.cluster.driver import Answer, Driver
 from bot.cluster.journal import Journal
-from bot.cluster.port import Receipt
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import leading, reading
 from bot.consensus.raft.member import Member
@@ -12,6 +11,7 @@ from bot.consensus.raft.messages import (
     ReadIndex,
 )
 from bot.consensus.raft.sessions import Sessions
+from bot.log.port import Receipt
 from bot.vocabulary import Instant, Term
 from tests.simulation.mutants import Patch, Table, cut_off, planting, unsteady
 

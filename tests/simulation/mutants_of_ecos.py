@@ -7,7 +7,6 @@ import asyncio
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.port import Receipt
 from bot.cluster.raft import Raft
 from bot.commands import catalogue
 from bot.commands.command import Command
@@ -20,6 +19,7 @@ from bot.github import reply
 from bot.github.own_comments import Found
 from bot.github.port import Call
 from bot.github.task import Task
+from bot.log.port import Receipt
 from bot.orchestrator import edit_conflict
 from bot.orchestrator.action_run import ActionRun
 from bot.orchestrator.context import Context

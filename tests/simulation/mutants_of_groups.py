@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import Any
 
 from bot.cluster import journal
-from bot.cluster.history import Change, History
 from bot.cluster.journal import Journal
 from bot.cluster.raft import Raft
 from bot.consensus.raft import steering
@@ -18,6 +17,7 @@ from bot.group.member import Member
 from bot.group.reports import Report
 from bot.group.roster import Roster
 from bot.lab.simulation.options import Options
+from bot.log.history import Change, History
 from bot.orchestrator.survey_worker import SurveyWorker
 from bot.record.group import GroupChanged, Version
 from bot.replica import Replica

@@ -3,7 +3,6 @@
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.history import Change as Write
 from bot.cluster.journal import Journal
 from bot.consensus.quorum import Joint, Majority
 from bot.consensus.raft import election, following, leading, reconfiguring, step
@@ -16,6 +15,7 @@ from bot.consensus.raft.messages import (
     Heartbeat,
     Peer,
 )
+from bot.log.history import Change as Write
 from bot.vocabulary import Index
 from tests.simulation.mutants import Patch, Table, cut_off, planting
 

@@ -5,11 +5,11 @@ from collections import Counter
 import pytest
 
 from bot.cli.main import main
-from bot.cluster.history import Change
 from bot.lab.simulation.disk import Disk
 from bot.lab.simulation.host import Point
 from bot.lab.simulation.pbft.run import PbftRun
 from bot.lab.simulation.pbft.setup import Lie, Setup, drawn
+from bot.log.history import Change
 from tests.simulation import mutants_of_pbft
 from tests.simulation.mutants import must_be_found
 from tests.simulation.mutants_of_pbft import BUGS, lying

@@ -7,11 +7,11 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from bot.app import Bot, Ground, Tempo
-from bot.cluster.history import Head
-from bot.cluster.outcome import Disputed
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import read_settings
 from bot.group.founding import GroupFolder
+from bot.log.history import Head
+from bot.log.outcome import Disputed
 from bot.record.entry import Proposal
 from bot.record.group import Seat
 from bot.running import Running, running

@@ -10,7 +10,6 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.cluster.outcome import Refused
 from bot.cluster.pbft.runner import TOPIC
 from bot.config.clock import wall_clock
 from bot.errors import UserMistake
@@ -18,6 +17,7 @@ from bot.frozen import replace
 from bot.github import reader
 from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.lab.sandbox import acts
+from bot.log.outcome import Refused
 from bot.orchestrator.recheck import DIFFERENT, OUTDATED, Recheck
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged

@@ -13,8 +13,6 @@ from bot.cli.remote import as_operator
 from bot.cli.running_demo import is_demo
 from bot.cli.service import told_by_the_bot
 from bot.cli.session import accepted, call
-from bot.cluster.history import Reading
-from bot.cluster.reader import LedgerReader
 from bot.config.clock import wall_clock
 from bot.config.crews import KEY_FILE, read_crew_settings
 from bot.config.folder import bus_in, ledger_to_read, local_group_in
@@ -30,6 +28,8 @@ from bot.group.roster import Roster
 from bot.group.status import UP, GroupStatus
 from bot.insight.architecture.model import Finding, Group, Queues, Setup, unchecked
 from bot.insight.architecture.plans import divergent
+from bot.log.history import Reading
+from bot.log.reader import LedgerReader
 from bot.messaging.bus.queue import JobState
 from bot.messaging.bus.sqlite import unread_in
 from bot.messaging.rpc.wire import Nothing

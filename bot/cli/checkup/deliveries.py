@@ -6,11 +6,11 @@ from typing import Any
 from bot.cli.checkup.finding import Finding, ok, skip, warn
 from bot.cli.checkup.registration import Ask, answered
 from bot.cli.formatting import counted
-from bot.cluster.history import Reading
 from bot.errors import Outage
 from bot.github.port import Answer
 from bot.github.reconcile import IGNORED, Attempt, read_attempts
 from bot.github.registration import DELIVERIES
+from bot.log.history import Reading
 from bot.orchestrator.limits import Limits
 from bot.orchestrator.log_text import when
 from bot.orchestrator.recovery import recorded_at

@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterator, Mapping
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
 from bot.cli.formatting import counted
 from bot.cli.loopback import ready
-from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_to_read
 from bot.config.settings import misspelt, read_settings
 from bot.config.variables import KEY, KEY_PATH, VARIABLES, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
+from bot.log.reader import LedgerReader
 from bot.orchestrator.log_text import when
 from bot.state.model import State
 from bot.state.views import parked

@@ -8,10 +8,10 @@ from bot.agents.caller import caller_of
 from bot.agents.ready import ready
 from bot.cli.opened import Opened
 from bot.cli.scan.report import trusted
-from bot.cluster.memory import Memory
-from bot.cluster.solo import Solo
 from bot.config.clock import wall_clock
 from bot.github.port import Call, NoAnswer
+from bot.log.memory import Memory
+from bot.log.solo import Solo
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.ports import Ports

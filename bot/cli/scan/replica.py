@@ -8,9 +8,7 @@ from pathlib import Path
 from bot.cli.scan.github import Interrupted, ReadOnly
 from bot.clock import CheckedClock
 from bot.cluster.collector import resting_collector
-from bot.cluster.ledger import Ledger
 from bot.cluster.private import write_private
-from bot.cluster.solo import Solo
 from bot.config.clock import steady_clock, wall_clock
 from bot.config.folder import (
     key_in,
@@ -27,6 +25,8 @@ from bot.errors import Misconfigured
 from bot.github.limits import Limits as Allowance
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
+from bot.log.ledger import Ledger
+from bot.log.solo import Solo
 from bot.orchestrator.context import Context
 from bot.orchestrator.decision_worker import DecisionWorker
 from bot.orchestrator.erase_worker import EraseWorker

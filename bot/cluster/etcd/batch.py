@@ -8,8 +8,8 @@ from bot.cluster.etcd import layout
 from bot.cluster.etcd.gateway import TXN, Gateway
 from bot.cluster.etcd.keys import Json, Keys, revision_of, transaction
 from bot.cluster.etcd.layout import ERASE, HEAD, LOG, OPERATIONS, REQUEST, STAGED, Position, Row
-from bot.cluster.history import Slot
-from bot.cluster.outcome import Refused
+from bot.log.history import Slot
+from bot.log.outcome import Refused
 from bot.record.entry import Proposal
 from bot.record.text import Text
 from bot.vocabulary import Instant, TextId

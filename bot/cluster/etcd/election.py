@@ -15,9 +15,9 @@ from bot.cluster.etcd.gateway import TXN, Gateway, LeaseGone
 from bot.cluster.etcd.keys import ABSENT, only, transaction
 from bot.cluster.etcd.layout import LEADER, Row
 from bot.cluster.etcd.mirror import Mirror, rest
-from bot.cluster.outcome import NoLeader, NotCommitted
-from bot.cluster.port import TERM_STARTED, Fence
 from bot.errors import EcosError
+from bot.log.outcome import NoLeader, NotCommitted
+from bot.log.port import TERM_STARTED, Fence
 from bot.vocabulary import Instant, ReplicaId
 
 RENEW = 0.5

@@ -4,7 +4,6 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
 from typing import Any, TypeVar
 
-from bot.cluster.admission import admit, term_of
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.election import Election, Pace
@@ -13,9 +12,10 @@ from bot.cluster.etcd.layout import NOW
 from bot.cluster.etcd.mirror import Mirror
 from bot.cluster.etcd.sender import Sender
 from bot.cluster.etcd.sweeper import Sweeper
-from bot.cluster.history import History
-from bot.cluster.outcome import NoLeader, Stopped
-from bot.cluster.port import Electorate, Fence, Guarantees, Receipt, Role, Status
+from bot.log.admission import admit, term_of
+from bot.log.history import History
+from bot.log.outcome import NoLeader, Stopped
+from bot.log.port import Electorate, Fence, Guarantees, Receipt, Role, Status
 from bot.record.entry import Committed, Proposal
 from bot.tasks import cancel
 from bot.vocabulary import Index, Instant, ReplicaId

@@ -10,8 +10,8 @@ from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TXN, Gateway, NoEtcd
 from bot.cluster.etcd.keys import ABSENT, Json, only, transaction
 from bot.cluster.etcd.layout import FOUNDED, HEAD, Founded, Position
-from bot.cluster.history import PAGE, History
 from bot.errors import Misconfigured, Outage
+from bot.log.history import PAGE, History
 from bot.vocabulary import Index
 
 CHECK_PATIENCE = 5.0

@@ -14,8 +14,8 @@ import structlog
 
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.keys import Json, Keys, Stored
-from bot.cluster.outcome import NoLeader
 from bot.errors import Misconfigured, Outage
+from bot.log.outcome import NoLeader
 from bot.tasks import cancel
 
 _logger = structlog.get_logger()

@@ -22,8 +22,8 @@ from typing import TypeVar
 import msgspec
 
 from bot.cluster import frame
-from bot.cluster.history import NO_TERM, START
 from bot.errors import BrokenInvariant
+from bot.log.history import NO_TERM, START
 from bot.record.codec import erased_by
 from bot.record.entry import Entry, Proposal
 from bot.record.text import Text

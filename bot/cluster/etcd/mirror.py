@@ -13,10 +13,10 @@ from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TXN, Gateway, TooLarge
 from bot.cluster.etcd.keys import ABSENT, Json, Stored, only, revision_of, transaction
 from bot.cluster.etcd.layout import FOUNDED, HEAD, LEADER, LOG, WINDOW, Founded, Position, Row
-from bot.cluster.history import NO_TERM, Change, History, Slot
-from bot.cluster.port import TERM_STARTED
-from bot.cluster.tail import Tail
 from bot.errors import BrokenInvariant, Misconfigured
+from bot.log.history import NO_TERM, Change, History, Slot
+from bot.log.port import TERM_STARTED
+from bot.log.tail import Tail
 from bot.record.text import Text
 from bot.vocabulary import Index, Term, TextId
 

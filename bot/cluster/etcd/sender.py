@@ -10,14 +10,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from secrets import token_hex
 
-from bot.cluster.admission import WAITING_LIMIT
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import Gateway
 from bot.cluster.etcd.layout import LEADER, WINDOW
 from bot.cluster.etcd.mirror import PAGE, Mirror
-from bot.cluster.history import Slot
-from bot.cluster.outcome import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
-from bot.cluster.port import Receipt
+from bot.log.admission import WAITING_LIMIT
+from bot.log.history import Slot
+from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
+from bot.log.port import Receipt
 from bot.vocabulary import Term
 
 

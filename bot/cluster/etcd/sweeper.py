@@ -11,7 +11,7 @@ from bot.cluster.etcd.gateway import TXN, Gateway
 from bot.cluster.etcd.keys import Stored, only, transaction
 from bot.cluster.etcd.layout import ERASE, LOG, OPERATIONS, STAGED, Row
 from bot.cluster.etcd.mirror import Mirror
-from bot.cluster.history import Reading
+from bot.log.history import Reading
 from bot.vocabulary import TextId
 
 EVERY = 1.0

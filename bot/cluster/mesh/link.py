@@ -10,7 +10,7 @@ from struct import Struct
 from typing import NamedTuple, cast
 
 from bot.cluster.mesh.certificates import holder
-from bot.cluster.peers import MESSAGE_LIMIT, Identity
+from bot.messaging.peers import MESSAGE_LIMIT, Identity
 
 QUEUE_LIMIT = 16 * 1024 * 1024
 """While so many bytes wait to be sent, further frames are dropped."""

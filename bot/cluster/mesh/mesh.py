@@ -12,8 +12,8 @@ import structlog
 
 from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.link import Frame, Kind, Link
-from bot.cluster.peers import Hear, Identity, Removed, Serve
 from bot.errors import Outage, UserMistake
+from bot.messaging.peers import Hear, Identity, Removed, Serve
 from bot.vocabulary import ReplicaId
 
 PROTOCOL = "1"

@@ -2,14 +2,14 @@
 
 from collections.abc import AsyncIterator, Callable, Sequence
 
-from bot.cluster.admission import admit, term_of
-from bot.cluster.history import History
-from bot.cluster.outcome import NotCommitted, OutcomeUnknown, Stopped
 from bot.cluster.pbft.requests import replica_of
 from bot.cluster.pbft.runner import Check, Pace, Runner
-from bot.cluster.peers import Peers
-from bot.cluster.port import Fence, Guarantees, Receipt, Role, Status
 from bot.consensus.pbft.committee import Committee
+from bot.log.admission import admit, term_of
+from bot.log.history import History
+from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
+from bot.log.port import Fence, Guarantees, Receipt, Role, Status
+from bot.messaging.peers import Peers
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant
 

@@ -6,16 +6,16 @@ that all members have the same hashes.
 
 from collections.abc import Sequence
 
-from bot.cluster.admission import term_of
 from bot.cluster.frame import text_to_bytes
-from bot.cluster.history import Change, History, Slot
 from bot.cluster.pbft.requests import proposals_in
-from bot.cluster.port import TERM_STARTED, Receipt
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_of
 from bot.consensus.pbft.storage import Executed, Kind, Ready
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
+from bot.log.admission import term_of
+from bot.log.history import Change, History, Slot
+from bot.log.port import TERM_STARTED, Receipt
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Received

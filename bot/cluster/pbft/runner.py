@@ -5,13 +5,8 @@ from collections import defaultdict
 from collections.abc import Awaitable, Callable, Sequence
 from itertools import count
 
-from bot.cluster.admission import admit
-from bot.cluster.history import History
-from bot.cluster.outcome import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
 from bot.cluster.pbft.journal import Journal
 from bot.cluster.pbft.requests import is_sound, proposals_in, replica_of, request_of
-from bot.cluster.peers import MESSAGE_LIMIT, Peers
-from bot.cluster.port import TERM_STARTED, Fence, Receipt
 from bot.cluster.turns import Turns, Write
 from bot.consensus.pbft.committee import EXECUTOR, Committee
 from bot.consensus.pbft.member import Member
@@ -21,6 +16,11 @@ from bot.consensus.pbft.options import Options
 from bot.consensus.pbft.storage import Outgoing
 from bot.consensus.quorum import NodeId
 from bot.frozen import dataclass, field
+from bot.log.admission import admit
+from bot.log.history import History
+from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
+from bot.log.port import TERM_STARTED, Fence, Receipt
+from bot.messaging.peers import MESSAGE_LIMIT, Peers
 from bot.record.entry import Proposal
 from bot.vocabulary import Instant, ReplicaId, Term
 

@@ -6,7 +6,6 @@ command, and the section's own. They are found by the facts that name the draft.
 
 from collections.abc import Iterator, Mapping
 
-from bot.cluster.history import Reading
 from bot.features.drafts.facts import (
     ASPECTS,
     DraftApproved,
@@ -15,6 +14,7 @@ from bot.features.drafts.facts import (
     SectionFact,
 )
 from bot.frozen import dataclass
+from bot.log.history import Reading
 from bot.orchestrator.cause_history import Event, life_of, took_hold
 from bot.record import codec
 from bot.record.action import ActionId, Refresh, action_id

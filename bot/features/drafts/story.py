@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.cluster.history import Reading
 from bot.crews import spelling
 from bot.crews.brief import Brief
 from bot.features.drafts.draft_history import Moment, drafts_of, life_of_draft
@@ -12,6 +11,7 @@ from bot.features.drafts.inbounds import BRIEF
 from bot.features.drafts.sentences import SECTION_ENDS
 from bot.features.drafts.sentences import fact as spoken
 from bot.frozen import dataclass
+from bot.log.history import Reading
 from bot.orchestrator.log_text import LogText, when, who
 from bot.orchestrator.trace import Trace, Traced
 from bot.record.draft import Spent

@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator, Sequence
 
-from bot.cluster.port import Agreement, Fence, Guarantees, Receipt, Status
+from bot.log.port import Agreement, Fence, Guarantees, Receipt, Status
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index
 

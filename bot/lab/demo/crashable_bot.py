@@ -11,14 +11,14 @@ from dataclasses import dataclass, field, replace
 from enum import Enum
 
 from bot.app import Ground, Tempo
-from bot.cluster.outcome import Stopped
-from bot.cluster.port import Agreement, Receipt
 from bot.config.settings import Settings
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
 from bot.group.local import Shared
 from bot.lab.demo.between import Between
 from bot.lab.demo.machine import Machine
+from bot.log.outcome import Stopped
+from bot.log.port import Agreement, Receipt
 from bot.record.entry import Proposal
 from bot.running import Running, running
 

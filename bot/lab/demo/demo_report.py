@@ -6,7 +6,6 @@ from pathlib import Path
 
 import apsw
 
-from bot.cluster.reader import LedgerReader
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.lab.audit.auditor import Audit, audit, gather
 from bot.lab.audit.checks import pulls_of
@@ -16,6 +15,7 @@ from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.demo.tempo import APP_ID
 from bot.lab.demo.theatre import Theatre, journal_of, ledger_of
 from bot.lab.sandbox.story import Story
+from bot.log.reader import LedgerReader
 from bot.state import evolve
 from bot.state.snapshot import state_hash
 from bot.vocabulary import StateHash

@@ -7,7 +7,6 @@ from contextlib import suppress
 
 from bot.app import Bot
 from bot.cluster.pbft.runner import TOPIC, anything
-from bot.cluster.port import Agreement, Receipt
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.messages import (
     Message,
@@ -22,6 +21,7 @@ from bot.consensus.pbft.messages import (
 from bot.errors import Outage
 from bot.frozen import replace
 from bot.lab.demo.between import Between
+from bot.log.port import Agreement, Receipt
 from bot.orchestrator.incoming_text import lane_of
 from bot.record import codec
 from bot.record.action import Reply

@@ -10,8 +10,6 @@ from pathlib import Path
 import click
 
 from bot.app import Ground, Tempo
-from bot.cluster.history import Head
-from bot.cluster.reader import LedgerReader
 from bot.config.folder import ledger_in, make_folder
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.settings import Settings
@@ -21,6 +19,8 @@ from bot.group.status import UP, GroupStatus
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
+from bot.log.history import Head
+from bot.log.reader import LedgerReader
 from bot.orchestrator.incoming_text import source_of
 from bot.record.payload import cause_of
 from bot.running import Running

@@ -7,11 +7,11 @@ Production code does not know it.
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from bot.cluster.port import Agreement, Receipt
 from bot.github.marker import marker_of, reply_marker
 from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.lab.demo.between import Between
 from bot.lab.demo.machine import Machine
+from bot.log.port import Agreement, Receipt
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.entry import Entry, Proposal

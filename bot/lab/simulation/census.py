@@ -3,12 +3,12 @@
 from collections import defaultdict
 
 from bot.cluster.journal import node_of
-from bot.cluster.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.electorate import Electorate
 from bot.lab.simulation.releases import NOVELTY
 from bot.lab.simulation.world import World
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Committed
 from bot.record.group import GroupChanged, Seat

@@ -9,11 +9,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Protocol
 
-from bot.cluster.chain import link
 from bot.cluster.frame import from_bytes
-from bot.cluster.history import Head, Vote
 from bot.cluster.journal import replica_of
-from bot.cluster.port import MEMBERSHIP_CHANGED
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, Content, Entry
@@ -21,6 +18,9 @@ from bot.consensus.raft.member import Member
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import AppendEntriesResponse, Peer, RequestVoteResponse
 from bot.lab.simulation.electorate import Electorate
+from bot.log.chain import link
+from bot.log.history import Head, Vote
+from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Term
 

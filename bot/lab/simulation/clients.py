@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from bot.cluster.driver import Answer
-from bot.cluster.outcome import NotCommitted
 from bot.lab.simulation.call import Call
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group
@@ -19,6 +18,7 @@ from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.witness import Operation, command_of, key_of
 from bot.lab.simulation.world import World
 from bot.lab.simulation.zones import unexplained
+from bot.log.outcome import NotCommitted
 from bot.record.entry import Proposal
 from bot.vocabulary import Index
 

@@ -9,7 +9,6 @@ from dataclasses import replace
 from struct import Struct
 
 from bot.cluster.frame import from_bytes, to_bytes
-from bot.cluster.history import Change, Slot
 from bot.cluster.journal import Journal
 from bot.consensus.raft.entry import Entry, Snapshot
 from bot.consensus.raft.membership import Configuration
@@ -17,6 +16,7 @@ from bot.consensus.raft.ready import Persist
 from bot.errors import BrokenInvariant
 from bot.lab.simulation.disk import Disk, Keeping, Kept
 from bot.lab.simulation.options import Compaction
+from bot.log.history import Change, Slot
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Instant, Term
 

@@ -5,11 +5,11 @@ A change is there as a whole or not at all, and never without those before it.
 
 from enum import StrEnum
 
-from bot.cluster.history import Change, Slot, Vote
-from bot.cluster.memory import Memory
-from bot.cluster.outcome import NotCommitted, OutcomeUnknown
 from bot.consensus.raft.entry import Snapshot
 from bot.frozen import dataclass, replace
+from bot.log.history import Change, Slot, Vote
+from bot.log.memory import Memory
+from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.record import codec
 from bot.record.entry import Committed
 from bot.record.payload import Received

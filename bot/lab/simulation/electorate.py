@@ -6,9 +6,9 @@ Source: dissertation §4.1, §4.3. It must not ask the code under test.
 import re
 from dataclasses import dataclass, replace
 
-from bot.cluster.port import MEMBERSHIP_CHANGED
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration
+from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec
 from bot.record.entry import Committed
 from bot.record.payload import MembershipChanged

@@ -4,10 +4,7 @@ import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from bot.cluster.history import Change
 from bot.cluster.journal import entry_of, node_of
-from bot.cluster.peers import Identity
-from bot.cluster.port import MEMBERSHIP_CHANGED, TERM_STARTED, Role
 from bot.cluster.raft import Membership, Pace, Raft
 from bot.consensus.raft.member import Member
 from bot.lab.simulation.event_loop import virtual_loop
@@ -15,6 +12,9 @@ from bot.lab.simulation.host import Host, Point, Program
 from bot.lab.simulation.mesh import Connections
 from bot.lab.simulation.timeline import SECOND, Timeline
 from bot.lab.simulation.world import World
+from bot.log.history import Change
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Role
+from bot.messaging.peers import Identity
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Term
 

@@ -4,7 +4,6 @@ from collections import Counter
 from pathlib import Path
 
 from bot.cluster.journal import node_of, replica_of
-from bot.cluster.peers import Identity
 from bot.consensus.quorum import NodeId
 from bot.errors import NewerLedger
 from bot.group.ownership import enrolled
@@ -12,6 +11,7 @@ from bot.lab.simulation.census import DISKS, GROUP
 from bot.lab.simulation.host import Host, Hosts
 from bot.lab.simulation.mesh import Packet
 from bot.lab.simulation.pipeline import Pipeline, Setup, Town
+from bot.messaging.peers import Identity
 
 
 class Fleet(Hosts[Pipeline]):

@@ -3,9 +3,7 @@
 from collections.abc import Sequence
 from functools import partial
 
-from bot.cluster.history import Change, Slot, Vote
 from bot.cluster.journal import replica_of
-from bot.cluster.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.config.policy import policy_hash
 from bot.group import founding
 from bot.group.ownership import assign
@@ -16,6 +14,8 @@ from bot.lab.simulation.github import APP_ID
 from bot.lab.simulation.host import Host, Program
 from bot.lab.simulation.pipeline import salt
 from bot.lab.simulation.releases import version_of
+from bot.log.history import Change, Slot, Vote
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.group import GroupChanged, Seat

@@ -10,12 +10,12 @@ from functools import partial
 
 from bot.cluster import wire
 from bot.cluster.mesh.mesh import ROUND, SILENCE
-from bot.cluster.peers import Hear, Identity, Serve
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import RequestVoteResponse
 from bot.lab.simulation.event_loop import VirtualLoop
 from bot.lab.simulation.host import HEARD, Point, Program
 from bot.lab.simulation.world import World
+from bot.messaging.peers import Hear, Identity, Serve
 from bot.vocabulary import ReplicaId
 
 _HELLO, _CLOSED, _REVOKED = "hello", "closed", "revoked"

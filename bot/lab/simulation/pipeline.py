@@ -12,8 +12,6 @@ from functools import partial
 from typing import Any
 
 from bot.cluster.journal import node_of, replica_of
-from bot.cluster.peers import Identity
-from bot.cluster.port import Fence, Receipt
 from bot.cluster.raft import Membership
 from bot.crews.port import Job
 from bot.errors import Misconfigured, NewerLedger, Outage
@@ -35,6 +33,8 @@ from bot.lab.simulation.releases import NOVELTY, digest, version_of
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.watch import Watch
 from bot.lab.simulation.world import World
+from bot.log.port import Fence, Receipt
+from bot.messaging.peers import Identity
 from bot.orchestrator.limits import Limits
 from bot.orchestrator.ports import Ports
 from bot.record.codec import kind_of

@@ -4,11 +4,11 @@ from bisect import bisect_right
 from collections.abc import Iterable
 
 from bot.cluster.journal import entry_of, from_words
-from bot.cluster.port import MEMBERSHIP_CHANGED
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.lab.simulation.member import Replica
 from bot.lab.simulation.world import World
+from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec
 from bot.record.payload import MembershipChanged
 from bot.vocabulary import Index

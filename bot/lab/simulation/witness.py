@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from bot.cluster.history import Slot as Written
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.call import Call
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot
 from bot.lab.simulation.machine import KIND
+from bot.log.history import Slot as Written
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Term
 

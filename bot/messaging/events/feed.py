@@ -5,8 +5,8 @@ from collections import deque
 from collections.abc import Callable
 from time import monotonic
 
-from bot.cluster.history import START, Reading
 from bot.errors import Outage
+from bot.log.history import START, Reading
 from bot.messaging.bell import Bell
 from bot.messaging.events.event import sources
 from bot.messaging.events.record import records

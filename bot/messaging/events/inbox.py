@@ -4,8 +4,8 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.port import Log
 from bot.errors import Outage, UserMistake
+from bot.log.port import Log
 from bot.messaging.access import Access
 from bot.messaging.events.event import Event
 from bot.messaging.events.feed import Feed

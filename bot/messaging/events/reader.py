@@ -4,9 +4,9 @@ import asyncio
 from dataclasses import dataclass
 from sys import maxsize
 
-from bot.cluster.history import START
 from bot.config.values import quoted
 from bot.errors import UserMistake
+from bot.log.history import START
 from bot.messaging.access import Access
 from bot.messaging.events.event import Event
 from bot.messaging.events.feed import Feed

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import apsw
 
-from bot.cluster.history import START, Reading
 from bot.errors import Outage
+from bot.log.history import START, Reading
 from bot.messaging.bus.port import BATCH
 from bot.messaging.database import Database
 from bot.messaging.events.record import Position, Record

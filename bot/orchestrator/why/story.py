@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Mapping
 
-from bot.cluster.history import Reading
 from bot.frozen import dataclass
+from bot.log.history import Reading
 from bot.orchestrator.cause_history import (
     Event,
     leader_of,

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from bot.cluster.history import Reading
+from bot.log.history import Reading
 from bot.orchestrator.log_text import when
 from bot.orchestrator.recovery import recorded_at
 from bot.record import codec

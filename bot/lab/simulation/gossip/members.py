@@ -5,7 +5,6 @@ from collections.abc import Coroutine
 from typing import Any
 
 from bot.cluster.gossip import TICK, TOPIC, Gossip, decode
-from bot.cluster.peers import Identity
 from bot.consensus.gossip.messages import MESSAGE_LIMIT
 from bot.consensus.gossip.other import SUSPICION
 from bot.consensus.gossip.port import Health
@@ -18,6 +17,7 @@ from bot.lab.simulation.host import Host, Hosts, Program
 from bot.lab.simulation.mesh import Connections, Packet
 from bot.lab.simulation.options import MILLI
 from bot.lab.simulation.world import World
+from bot.messaging.peers import Identity
 from bot.vocabulary import ReplicaId
 
 

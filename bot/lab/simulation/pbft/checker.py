@@ -3,7 +3,6 @@
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from bot.cluster.history import Change
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.storage import Hard, Kind, Promise
 from bot.consensus.quorum import NodeId
@@ -12,6 +11,7 @@ from bot.lab.simulation.host import Host, Program
 from bot.lab.simulation.pbft.setup import Setup
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.world import World
+from bot.log.history import Change
 from bot.record.entry import Committed
 
 FALSE, DISPUTED = "false", "disputed"

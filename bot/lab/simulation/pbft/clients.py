@@ -4,8 +4,6 @@ import asyncio
 from collections.abc import Coroutine, Iterator
 from typing import Any
 
-from bot.cluster.outcome import Disputed, NotCommitted, OutcomeUnknown
-from bot.cluster.port import TERM_STARTED
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.pbft.storage import Kind
 from bot.lab.simulation.dice import Dice
@@ -13,6 +11,8 @@ from bot.lab.simulation.pbft.checker import DISPUTED, FALSE
 from bot.lab.simulation.pbft.members import Group, Process
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.world import World
+from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown
+from bot.log.port import TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Erased

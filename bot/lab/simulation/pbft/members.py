@@ -6,11 +6,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import cast
 
-from bot.cluster.history import Change
-from bot.cluster.outcome import NotCommitted, OutcomeUnknown
 from bot.cluster.pbft.engine import Pace, Pbft
 from bot.cluster.pbft.requests import replica_of
-from bot.cluster.peers import Hear, Identity, Peers
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.member import Member
 from bot.consensus.pbft.storage import Kind
@@ -23,6 +20,9 @@ from bot.lab.simulation.pbft.keys import HashKeys
 from bot.lab.simulation.pbft.setup import Setup
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.world import World
+from bot.log.history import Change
+from bot.log.outcome import NotCommitted, OutcomeUnknown
+from bot.messaging.peers import Hear, Identity, Peers
 from bot.record import codec
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Instant, ReplicaId, Term

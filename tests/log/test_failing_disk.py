@@ -7,12 +7,12 @@ from pathlib import Path
 import apsw
 import pytest
 
-from bot.cluster.history import Change, Slot
-from bot.cluster.ledger import Ledger
-from bot.cluster.outcome import NotCommitted, OutcomeUnknown, Stopped
-from bot.cluster.port import Role
-from bot.cluster.solo import Solo
 from bot.lab.demo.power import Disk, plugged_in
+from bot.log.history import Change, Slot
+from bot.log.ledger import Ledger
+from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
+from bot.log.port import Role
+from bot.log.solo import Solo
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
@@ -83,7 +83,7 @@ def test_a_failed_checkpoint_stops_the_writer(tmp_path: Path) -> None:
 def test_a_checkpoint_that_fails_behind_the_writers_back_stops_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.cluster.checkpoint.STEP", 1)
+    monkeypatch.setattr("bot.log.checkpoint.STEP", 1)
     disk = Disk(0)
     with plugged_in(disk) as vfs:
         ledger = Ledger(tmp_path / "ledger", vfs=vfs)

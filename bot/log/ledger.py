@@ -13,11 +13,12 @@ from typing import Any, NoReturn
 
 import apsw
 
-from bot.cluster import tables
-from bot.cluster.chain import settle
-from bot.cluster.checkpoint import Checkpointer
-from bot.cluster.file_guard import FileGuard, LedgerLost, refuse_lost
-from bot.cluster.history import (
+from bot.errors import Misconfigured
+from bot.log import tables
+from bot.log.chain import settle
+from bot.log.checkpoint import Checkpointer
+from bot.log.file_guard import FileGuard, LedgerLost, refuse_lost
+from bot.log.history import (
     PAGE,
     SNAPSHOTS_KEPT,
     Change,
@@ -30,11 +31,10 @@ from bot.cluster.history import (
     check,
     erases_nothing,
 )
-from bot.cluster.outcome import NotCommitted, OutcomeUnknown, Stopped
-from bot.cluster.port import MEMBERSHIP_CHANGED
-from bot.cluster.reader import LedgerReader
-from bot.cluster.schema import WriterLock, close, damage, open_checkpointer, open_writer
-from bot.errors import Misconfigured
+from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
+from bot.log.port import MEMBERSHIP_CHANGED
+from bot.log.reader import LedgerReader
+from bot.log.schema import WriterLock, close, damage, open_checkpointer, open_writer
 from bot.record.entry import Committed
 from bot.vocabulary import Index, TextId
 

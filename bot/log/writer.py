@@ -10,9 +10,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from queue import SimpleQueue
 
-from bot.cluster.history import Change, History, Slot
-from bot.cluster.port import Receipt
 from bot.frozen import dataclass
+from bot.log.history import Change, History, Slot
+from bot.log.port import Receipt
 from bot.record.entry import BATCH_LIMIT, Committed, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.history import Change, Slot
-from bot.cluster.ledger import Ledger
-from bot.cluster.port import MEMBERSHIP_CHANGED
 from bot.lab.demo.power import Disk, plugged_in
+from bot.log.history import Change, Slot
+from bot.log.ledger import Ledger
+from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record.entry import Entry
 from bot.vocabulary import Index, Instant, Term, TextId
 

@@ -8,9 +8,9 @@ from operator import itemgetter
 
 import apsw
 
-from bot.cluster.history import Slot
-from bot.cluster.rows import Row, slot_of, text_of, text_row
 from bot.frozen import replace
+from bot.log.history import Slot
+from bot.log.rows import Row, slot_of, text_of, text_row
 from bot.record.entry import BATCH_LIMIT, Committed
 from bot.vocabulary import Index, Instant, TextId
 

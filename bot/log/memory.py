@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 
-from bot.cluster.chain import audit, settle
-from bot.cluster.exchange import line
-from bot.cluster.history import (
+from bot.log.chain import audit, settle
+from bot.log.exchange import line
+from bot.log.history import (
     PAGE,
     SNAPSHOTS_KEPT,
     START,

@@ -3,9 +3,9 @@
 import asyncio
 from collections.abc import AsyncIterator
 
-from bot.cluster.history import Reading
-from bot.cluster.outcome import Stopped
-from bot.cluster.recent import Recent
+from bot.log.history import Reading
+from bot.log.outcome import Stopped
+from bot.log.recent import Recent
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Instant
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from hashlib import sha256
 from struct import Struct
 
-from bot.cluster.history import RETENTION, Head, LogCheck, Slot
+from bot.log.history import RETENTION, Head, LogCheck, Slot
 from bot.record.entry import Committed, Entry
 from bot.vocabulary import Index, Instant
 

@@ -9,8 +9,8 @@ from collections.abc import Callable
 
 import apsw
 
-from bot.cluster.file_guard import FileGuard
-from bot.cluster.schema import close
+from bot.log.file_guard import FileGuard
+from bot.log.schema import close
 
 _TRUNCATE = apsw.SQLITE_CHECKPOINT_TRUNCATE
 STEP = 1_000

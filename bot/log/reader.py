@@ -16,11 +16,11 @@ from typing import Any, Self
 
 import apsw
 
-from bot.cluster.chain import audit
-from bot.cluster.exchange import line
-from bot.cluster.history import PAGE, START, Head, LogCheck, Snapshot, Tip
-from bot.cluster.rows import Row
-from bot.cluster.schema import close, open_reader
+from bot.log.chain import audit
+from bot.log.exchange import line
+from bot.log.history import PAGE, START, Head, LogCheck, Snapshot, Tip
+from bot.log.rows import Row
+from bot.log.schema import close, open_reader
 from bot.record.entry import BATCH_LIMIT, Committed, Entry, EntryRow
 from bot.record.text import CREW, Place, text_id
 from bot.vocabulary import CommentId, Index, Instant, IssueId, StateHash, TextId

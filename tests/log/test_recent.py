@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.cluster.memory import Memory
-from bot.cluster.recent import KEPT_BYTES, Recent
-from bot.cluster.tail import Tail
+from bot.log.memory import Memory
+from bot.log.recent import KEPT_BYTES, Recent
+from bot.log.tail import Tail
 from bot.record.entry import Committed, Entry
 from bot.vocabulary import Index, Instant, Term
 

@@ -6,12 +6,12 @@ The replica leads from its first claim until it is closed or its disk fails; the
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 
-from bot.cluster.admission import WAITING_LIMIT, admit
-from bot.cluster.history import History
-from bot.cluster.outcome import NotCommitted, Overloaded, Stopped
-from bot.cluster.port import TERM_STARTED, Fence, Guarantees, Receipt, Role, Status
-from bot.cluster.tail import Tail
-from bot.cluster.writer import Asked, Listener, Writer
+from bot.log.admission import WAITING_LIMIT, admit
+from bot.log.history import History
+from bot.log.outcome import NotCommitted, Overloaded, Stopped
+from bot.log.port import TERM_STARTED, Fence, Guarantees, Receipt, Role, Status
+from bot.log.tail import Tail
+from bot.log.writer import Asked, Listener, Writer
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 

@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from bot.cluster.outcome import Refused
-from bot.cluster.port import PROTOCOL_KINDS
+from bot.log.outcome import Refused
+from bot.log.port import PROTOCOL_KINDS
 from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Proposal
 from bot.vocabulary import Term
 

@@ -6,8 +6,8 @@ Snapshots only save time: if one cannot be saved, the supervisor logs that and t
 import asyncio
 from collections.abc import Callable
 
-from bot.cluster.history import Snapshot
-from bot.cluster.ledger import Ledger
+from bot.log.history import Snapshot
+from bot.log.ledger import Ledger
 from bot.state.model import State
 
 EVERY = 10_000

@@ -8,8 +8,8 @@ from base64 import b64decode, b64encode
 from binascii import Error as Base64Error
 from collections.abc import Iterable, Iterator
 
-from bot.cluster.chain import audit
-from bot.cluster.history import LogCheck
+from bot.log.chain import audit
+from bot.log.history import LogCheck
 from bot.record.entry import Committed, Entry
 from bot.vocabulary import Index, Instant, Term
 

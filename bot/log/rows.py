@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bot.cluster.history import Slot
+from bot.log.history import Slot
 from bot.record.text import Place, Text
 from bot.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
 

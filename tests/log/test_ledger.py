@@ -6,12 +6,12 @@ from pathlib import Path
 import apsw
 import pytest
 
-from bot.cluster.history import Change, Slot, Vote
-from bot.cluster.ledger import Ledger
-from bot.cluster.outcome import OutcomeUnknown, Stopped
-from bot.cluster.reader import LedgerReader
 from bot.errors import Misconfigured
 from bot.lab.demo.power import Disk, plugged_in
+from bot.log.history import Change, Slot, Vote
+from bot.log.ledger import Ledger
+from bot.log.outcome import OutcomeUnknown, Stopped
+from bot.log.reader import LedgerReader
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.text import Text, salted
 from bot.vocabulary import Index, Instant, ReplicaId, Term
@@ -219,7 +219,7 @@ def test_an_erased_text_is_in_no_file(tmp_path: Path) -> None:
 def test_an_erased_text_leaves_the_write_ahead_log_once_a_reader_lets_go(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.cluster.checkpoint.RETRY", 0.01)
+    monkeypatch.setattr("bot.log.checkpoint.RETRY", 0.01)
     path = tmp_path / "ledger"
     ledger = erasing(path)
     fill(ledger, 1, 3, SECRET)
@@ -270,8 +270,8 @@ def dark_before(disk: Disk, name: str) -> Callable[[str, str], None]:
 def test_the_write_ahead_log_is_bounded_although_nobody_asks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.cluster.checkpoint.BOUND", 1_000)
-    monkeypatch.setattr("bot.cluster.checkpoint.STEP", 10**9)
+    monkeypatch.setattr("bot.log.checkpoint.BOUND", 1_000)
+    monkeypatch.setattr("bot.log.checkpoint.STEP", 10**9)
     ledger = Ledger(tmp_path / "ledger", synchronous="OFF")
     wal = tmp_path / "ledger-wal"
     largest = 0
@@ -287,7 +287,7 @@ def test_the_write_ahead_log_is_bounded_although_nobody_asks(
 def test_a_reader_that_holds_on_does_not_stop_the_writer(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.cluster.checkpoint.BOUND", 20)
+    monkeypatch.setattr("bot.log.checkpoint.BOUND", 20)
     ledger = Ledger(tmp_path / "ledger", synchronous="OFF")
     fill(ledger, 1, 1)
     holder = apsw.Connection(str(tmp_path / "ledger"), flags=apsw.SQLITE_OPEN_READONLY)

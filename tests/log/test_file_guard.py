@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.ledger import Ledger
-from bot.cluster.outcome import OutcomeUnknown, Stopped
-from bot.cluster.reader import LedgerReader
 from bot.errors import Misconfigured
-from tests.cluster.test_ledger import fill
+from bot.log.ledger import Ledger
+from bot.log.outcome import OutcomeUnknown, Stopped
+from bot.log.reader import LedgerReader
+from tests.log.test_ledger import fill
 
 
 @pytest.fixture

@@ -8,9 +8,9 @@ from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule
 
-from bot.cluster.history import Change, History, Slot
-from bot.cluster.ledger import Ledger
-from bot.cluster.memory import Memory
+from bot.log.history import Change, History, Slot
+from bot.log.ledger import Ledger
+from bot.log.memory import Memory
 from bot.record.text import salted
 from bot.vocabulary import Index, Instant, Term
 
