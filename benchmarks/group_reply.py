@@ -13,7 +13,7 @@ from benchmarks.report import Rows
 from benchmarks.size import Size
 from bot.cli.group import ask
 from bot.cli.group_init import init
-from bot.group.founding import GroupFolder
+from bot.cluster.group.founding import GroupFolder
 from bot.lab.sandbox import shell
 from bot.record.group import Seat
 from tests.programs import free_ports

@@ -25,6 +25,13 @@ from bot.agents.session_route import SessionEndpoint
 from bot.agents.staffing import Staffing
 from bot.clock import CheckedClock
 from bot.cluster.collector import resting_collector
+from bot.cluster.group import policy
+from bot.cluster.group.ownership import refuse_alone
+from bot.cluster.group.service import GroupService
+from bot.cluster.group.status import GroupMeters
+from bot.cluster.untrusted.service import PbftService
+from bot.cluster.untrusted.status import DropMeters
+from bot.cluster.untrusted.times import Times
 from bot.config.clock import steady_clock, wall_clock
 from bot.config.folder import replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
@@ -41,10 +48,6 @@ from bot.github.client import GithubkitClient
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
-from bot.group import policy
-from bot.group.ownership import refuse_alone
-from bot.group.service import GroupService
-from bot.group.status import GroupMeters
 from bot.log.history import Snapshot
 from bot.log.ledger import Ledger
 from bot.log.port import Agreement, Log, Role
@@ -72,9 +75,6 @@ from bot.sessions.service import Sessions
 from bot.sessions.store import Store
 from bot.state.model import State
 from bot.supervisor import Supervisor
-from bot.untrusted.service import PbftService
-from bot.untrusted.status import DropMeters
-from bot.untrusted.times import Times
 from bot.vocabulary import Instant
 from bot.webhooks.door import Hook
 from bot.webhooks.health import Check, Health

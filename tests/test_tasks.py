@@ -5,10 +5,10 @@ from contextlib import suppress
 
 import pytest
 
+from bot.cluster.untrusted.deliveries import Deliveries
 from bot.github.port import Answer, Call
 from bot.github.reconcile import Attempt, attempts_call
 from bot.tasks import cancel
-from bot.untrusted.deliveries import Deliveries
 from bot.vocabulary import AttemptId, DeliveryId, Instant
 
 DAY = 86_400

@@ -20,14 +20,14 @@ from bot.cli.group_init import (
 from bot.cli.loopback import speak
 from bot.cli.opened import pbft_member
 from bot.cli.terminal import pass_environment
+from bot.cluster.group.founding import GroupFolder
+from bot.cluster.group.status import GroupStatus, summary
+from bot.cluster.untrusted.advice import after_lies
 from bot.config.group import AUTHORITY, read_group_file
 from bot.config.pbft import FIXED
 from bot.errors import Misconfigured, UserMistake
-from bot.group.founding import GroupFolder
-from bot.group.status import GroupStatus, summary
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
-from bot.untrusted.advice import after_lies
 
 _NO_TRANSFER = "the replicas of a PBFT group choose their primary: restart the current one, and the next takes over"
 

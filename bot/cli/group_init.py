@@ -18,22 +18,22 @@ from bot.cli.log import copy_ledger, copy_sessions, sessions_beside
 from bot.cli.terminal import pass_environment
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
+from bot.cluster.group.changes import check_seats
+from bot.cluster.group.founding import GroupFolder, found
+from bot.cluster.untrusted import advice
+from bot.cluster.untrusted import founding as untrusted
 from bot.config.folder import ledger_in, make_folder, refuse_emptied, sessions_in
 from bot.config.group import etcd_endpoint, host_and_port, member_name
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
 from bot.config.values import quoted
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured
-from bot.group.changes import check_seats
-from bot.group.founding import GroupFolder, found
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.log.schema import damage
 from bot.messaging.tokens import tokens_to_import
 from bot.orchestrator.recovery import refuse_newer
 from bot.record.group import Seat
-from bot.untrusted import advice
-from bot.untrusted import founding as untrusted
 
 SEAT = "NAME=HOST:PORT"
 NO_ETCD = "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"

@@ -14,12 +14,12 @@ import click
 from bot.cli.formatting import counted, show
 from bot.cli.opened import opened_ledger
 from bot.cli.terminal import pass_environment
+from bot.cluster.group.roster import has_joined
 from bot.cluster.private import make_private
 from bot.config.folder import ledger_to_read, sessions_in
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.group.roster import has_joined
 from bot.log.exchange import verify_export
 from bot.log.history import LogCheck
 from bot.log.reader import LedgerReader

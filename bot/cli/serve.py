@@ -13,6 +13,7 @@ from bot.app import Ground
 from bot.cli.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
 from bot.cluster.collector import calm_collector
+from bot.cluster.group.local import Shared
 from bot.config.folder import make_folder
 from bot.config.group import GroupFile
 from bot.config.pbft import PbftFile, read_member_file
@@ -21,7 +22,6 @@ from bot.config.settings import Settings, misspelt, read_settings
 from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.event_loop import new_event_loop
 from bot.github.app_auth import load_key
-from bot.group.local import Shared
 from bot.running import Running, running
 
 log = structlog.get_logger()

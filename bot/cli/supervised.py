@@ -7,8 +7,8 @@ import time
 from collections.abc import Sequence
 from threading import Thread
 
+from bot.cluster.group.local import Shared
 from bot.errors import Misconfigured
-from bot.group.local import Shared
 
 STOP_S = 15.0
 """Seconds that a member gets to stop."""

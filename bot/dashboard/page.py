@@ -6,8 +6,9 @@ from datetime import UTC, datetime
 from typing import Any, TypeVar, cast
 
 from bot.agents.calls import Calls
+from bot.cluster.group.service import GroupService
+from bot.cluster.untrusted.service import PbftService
 from bot.errors import UserMistake
-from bot.group.service import GroupService
 from bot.log.history import Reading
 from bot.messaging.events.feed import Feed
 from bot.messaging.service import Messaging
@@ -15,7 +16,6 @@ from bot.orchestrator.audience import Audience
 from bot.record.snapshots import Actor
 from bot.sessions.service import Sessions
 from bot.state.model import State
-from bot.untrusted.service import PbftService
 from bot.vocabulary import Instant, IssueId, Permission, RepoId
 
 Data = dict[str, Any]

@@ -8,13 +8,13 @@ from dataclasses import replace
 from socket import socket
 from urllib.parse import urlsplit
 
+from bot.cluster.group.local import Shared
+from bot.cluster.group.service import GroupService
 from bot.config.dashboard import HOST, PORT
 from bot.config.settings import Settings
 from bot.dashboard.page import Parts
 from bot.dashboard.sign_in import Provider
 from bot.dashboard.web import Dashboard
-from bot.group.local import Shared
-from bot.group.service import GroupService
 from bot.supervisor import Supervisor
 from bot.webhooks.connection import Limits, usual_limits
 from bot.webhooks.server import Server, listen, url_of

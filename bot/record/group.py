@@ -1,4 +1,4 @@
-"""What the log says about a group of replicas. It is not part of the state: see ``bot/group/roster.py``."""
+"""What the log says about a group of replicas. It is not part of the state: see ``bot/cluster/group/roster.py``."""
 
 from bot.frozen import dataclass
 from bot.record.kind import kind

@@ -12,19 +12,19 @@ from bot.app import open_ledger
 from bot.cli.main import main
 from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.pbft import for_replicas
+from bot.cluster.group.local import LocalGroup
+from bot.cluster.untrusted.founding import enrol
 from bot.config.folder import ledger_in, ledger_to_read, local_group_in, sessions_in
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.variables import VARIABLES
 from bot.errors import Misconfigured
-from bot.group.local import LocalGroup
 from bot.log.history import Change, Slot
 from bot.log.port import TERM_STARTED
 from bot.log.reader import LedgerReader
-from bot.untrusted.founding import enrol
 from bot.vocabulary import Index, Instant, Term
 from tests.cli.living import environment
+from tests.cluster.group.bots import free_address
 from tests.end_to_end.test_orchestrate import refused
-from tests.group.bots import free_address
 
 Captured = pytest.CaptureFixture[str]
 PBFT = "--consensus-algorithm pbft"

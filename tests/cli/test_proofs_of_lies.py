@@ -14,19 +14,19 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from bot.app import open_ledger
 from bot.cli.group_init import init_pbft, seat_of
 from bot.cli.main import main
+from bot.cluster.group.founding import GroupFolder
+from bot.cluster.untrusted.advice import after_lies
 from bot.config.folder import ledger_in
 from bot.config.settings import read_settings
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import Ed25519
 from bot.consensus.pbft.messages import Phase, Proof, encode, hash_of
 from bot.consensus.pbft.storage import Kind
-from bot.group.founding import GroupFolder
 from bot.log.history import Change
 from bot.running import running
-from bot.untrusted.advice import after_lies
 from tests.cli.living import PATIENT, sandbox
 from tests.cli.test_pbft_group import member
-from tests.group.bots import free_address
+from tests.cluster.group.bots import free_address
 
 pytestmark = pytest.mark.anyio
 

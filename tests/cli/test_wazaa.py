@@ -9,8 +9,8 @@ import pytest
 from bot.cli.group_init import seat_of
 from bot.cli.main import main
 from bot.cluster.etcd.address import EtcdAddress
-from bot.group.founding import GroupFolder
-from bot.group.member import PATIENCE
+from bot.cluster.group.founding import GroupFolder
+from bot.cluster.group.member import PATIENCE
 from bot.insight.architecture.model import SOURCES
 from bot.insight.architecture.work import APPEND
 from bot.vocabulary import ReplicaId

@@ -17,7 +17,7 @@ from bot.messaging.bus.port import Message
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.vocabulary import DAY, RepoName
 from tests.cli.living import STORY, lived_in, sandbox, settled
-from tests.group.bots import bots
+from tests.cluster.group.bots import bots
 
 pytestmark = pytest.mark.anyio
 Capture = pytest.CaptureFixture[str]

@@ -1,7 +1,7 @@
 """What a journal remembers of a history is what stands there."""
 
 from bot.cluster.frame import to_bytes
-from bot.cluster.journal import Journal
+from bot.cluster.raft.journal import Journal
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.membership import Configuration

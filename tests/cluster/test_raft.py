@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from msgspec import msgpack
 
-from bot.cluster import wire
-from bot.cluster.driver import Patience
-from bot.cluster.pace import MIB, OPTIONS, Membership
+from bot.cluster.raft import wire
+from bot.cluster.raft.driver import Patience
+from bot.cluster.raft.settings import MIB, OPTIONS, Membership
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position
 from bot.consensus.raft.messages import AppendEntries, Forward, Heartbeat
@@ -22,8 +22,8 @@ from bot.log.port import Fence
 from bot.record.entry import Proposal
 from bot.record.text import salted
 from bot.vocabulary import Index, ReplicaId, Term
-from tests.cluster.group import NEVER, Group
 from tests.cluster.meshes import until
+from tests.cluster.raft_group import NEVER, Group
 
 ONE, TWO, THREE = map(NodeId, (1, 2, 3))
 SOME = [Proposal("received", "k", b"")]

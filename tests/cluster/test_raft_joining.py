@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.journal import replica_of
-from bot.cluster.pace import MIB, OPTIONS, Membership
-from bot.cluster.raft import Raft
+from bot.cluster.raft.engine import Raft
+from bot.cluster.raft.journal import replica_of
+from bot.cluster.raft.settings import MIB, OPTIONS, Membership
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
 from bot.log.history import PAGE, Change, History, Slot, Vote
@@ -18,8 +18,8 @@ from bot.log.port import TERM_STARTED, Electorate
 from bot.record.entry import Proposal
 from bot.record.text import salted
 from bot.vocabulary import Index, Instant, Term
-from tests.cluster.group import ONCE, Group
 from tests.cluster.meshes import until
+from tests.cluster.raft_group import ONCE, Group
 
 WORDS = salted("words", bytes(16))
 SOME = [Proposal("received", "k", b"")]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cluster.journal import in_words
+from bot.cluster.raft.journal import in_words
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.steering import LAG, next_step

@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from tests.cli.living import sandbox
-from tests.group.bots import bots, free_address
+from tests.cluster.group.bots import bots, free_address
 
 
 @pytest.mark.long

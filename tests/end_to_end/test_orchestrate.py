@@ -17,9 +17,9 @@ import pytest
 from bot.app import open_ledger
 from bot.cli.main import main
 from bot.cli.orchestrate import child, folder
+from bot.cluster.group.local import LocalGroup, Shared
 from bot.config.folder import ledger_in, ledger_to_read, local_group_in
 from bot.config.group import read_group_file
-from bot.group.local import LocalGroup, Shared
 from bot.log.reader import LedgerReader
 from tests.cli.living import Life, environment, lived_in, sandbox, settled
 from tests.cluster.etcd_servers import EtcdCluster

@@ -7,9 +7,9 @@ from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP
 
 import pytest
 
+from bot.cluster.group.local import LocalGroup
 from bot.config.folder import local_group_in, settings_in, token_in
 from bot.config.saved import saved_text
-from bot.group.local import LocalGroup
 from tests.cli.living import lived_in, sandbox, settled
 from tests.cli.test_proofs_of_lies import store_lie
 from tests.end_to_end.process import ecos, until

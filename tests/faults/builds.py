@@ -7,13 +7,13 @@ from dataclasses import replace
 from typing import Any
 
 import bot.features
-from bot.cluster.raft import Raft
+from bot.cluster.group.member import Member
+from bot.cluster.group.reports import Report
+from bot.cluster.raft.engine import Raft
 from bot.features.claims import acts
 from bot.frozen import dataclass
 from bot.github import reply
 from bot.github.own_comments import Found
-from bot.group.member import Member
-from bot.group.reports import Report
 from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.feature import Feature
 from bot.record.inbound import CommentWritten

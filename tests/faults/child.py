@@ -27,7 +27,7 @@ from bot.app import Bot
 from bot.cli import serve
 from bot.cli.main import main
 from bot.cluster.etcd.engine import Etcd
-from bot.cluster.raft import Raft
+from bot.cluster.raft.engine import Raft
 from bot.config.settings import Settings
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits

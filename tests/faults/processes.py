@@ -14,13 +14,13 @@ from typing import Any
 
 from bot.cli.group_init import init, seat_of
 from bot.cluster.etcd.address import EtcdAddress
+from bot.cluster.group.founding import GroupFolder
 from bot.consensus.quorum import NodeId
-from bot.group.founding import GroupFolder
 from tests.cli.living import environment
+from tests.cluster.group.bots import free_address
 from tests.end_to_end.process import ROOT, forked
 from tests.faults.machines import PATH, Machines
 from tests.faults.trace import Trace
-from tests.group.bots import free_address
 
 GLANCE = 0.02
 KILLED = 256 - signal.SIGKILL

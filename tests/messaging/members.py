@@ -15,8 +15,8 @@ from bot.messaging.rpc.client import Client, http_client
 from bot.messaging.rpc.wire import LONGEST, Method, Params, Result
 from bot.orchestrator.context import Context
 from bot.vocabulary import Index
+from tests.cluster.group.bots import Bots
 from tests.cluster.meshes import until
-from tests.group.bots import Bots
 
 
 @pytest.fixture
@@ -32,8 +32,8 @@ def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
             yield run
 
     monkeypatch.setattr(Context, "tail", late)
-    monkeypatch.setattr("bot.group.member.PATIENCE", LONGEST)
-    monkeypatch.setattr("bot.group.member.ROUND", 0.04)
+    monkeypatch.setattr("bot.cluster.group.member.PATIENCE", LONGEST)
+    monkeypatch.setattr("bot.cluster.group.member.ROUND", 0.04)
     return ledgers
 
 

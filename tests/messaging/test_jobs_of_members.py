@@ -26,11 +26,11 @@ from bot.messaging.rpc.wire import Nothing
 from bot.record.draft import Engine
 from bot.vocabulary import DAY, ReplicaId
 from tests.cli.living import STORY, WAZAA, Life, sandbox
+from tests.cluster.group.bots import bots
 from tests.cluster.meshes import Meshes, meshes, until
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
 from tests.end_to_end.test_worker import worker
-from tests.group.bots import bots
 
 pytestmark = pytest.mark.anyio
 

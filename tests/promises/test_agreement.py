@@ -25,7 +25,7 @@ from bot.vocabulary import Index, Instant, ReplicaId
 from tests.cluster.etcd_group import founded
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
-from tests.cluster.group import ONCE, Group
+from tests.cluster.raft_group import ONCE, Group
 
 Story = Callable[[Agreement], Awaitable[Any]]
 NOW = Instant(7)

@@ -18,6 +18,8 @@ import pytest
 from bot.cli.main import ecos
 from bot.cluster import frame
 from bot.cluster.etcd import layout
+from bot.cluster.group.reports import Report
+from bot.cluster.group.status import GroupStatus
 from bot.commands.catalogue import catalogue
 from bot.consensus.gossip import messages as gossip
 from bot.consensus.pbft import messages as pbft
@@ -26,8 +28,6 @@ from bot.consensus.raft import messages as raft
 from bot.consensus.raft.entry import Snapshot
 from bot.crews import answers, port, settings, tape
 from bot.github.port import Answer, Call
-from bot.group.reports import Report
-from bot.group.status import GroupStatus
 from bot.lab.sandbox import journal
 from bot.lab.sandbox.acts import ACT_TYPES
 from bot.lab.sandbox.faults import FaultPlan

@@ -24,13 +24,14 @@ from websockets.exceptions import InvalidStatus
 
 from bot.agents.tools import TOOLS
 from bot.cli.main import ecos
+from bot.cluster.group.status import GroupMeters, GroupStatus
 from bot.cluster.mesh.mesh import PROTOCOL
+from bot.cluster.untrusted.status import DropMeters
 from bot.commands.catalogue import catalogue
 from bot.config import agents, profiles
 from bot.config.file_keys import KEYS
 from bot.config.variables import VARIABLES
 from bot.dashboard.registry import all_pages
-from bot.group.status import GroupMeters, GroupStatus
 from bot.lab.demo.demo_report import NO_BOOKS, Aftermath, DemoReport
 from bot.lab.sandbox.story import load_story
 from bot.log import schema
@@ -41,7 +42,6 @@ from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
 from bot.running import Running
 from bot.state.evolve import FOLD_VERSION
-from bot.untrusted.status import DropMeters
 from bot.vocabulary import StateHash
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.conftest import CONFORMANCE

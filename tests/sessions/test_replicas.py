@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.group import member
+from bot.cluster.group import member
 from bot.messaging.group import CUT_OFF
 from tests.cli.living import sandbox
-from tests.group.bots import Bots, bots
+from tests.cluster.group.bots import Bots, bots
 from tests.sessions.served import Served, serving, story
 
 SECRET = "xylophone"

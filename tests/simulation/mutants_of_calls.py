@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from bot.cluster.driver import Answer, Driver
-from bot.cluster.journal import Journal
+from bot.cluster.raft.driver import Answer, Driver
+from bot.cluster.raft.journal import Journal
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import leading, reading
 from bot.consensus.raft.member import Member

@@ -7,7 +7,7 @@ import asyncio
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.raft import Raft
+from bot.cluster.raft.engine import Raft
 from bot.commands import catalogue
 from bot.commands.command import Command
 from bot.commands.row import Row

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.journal import Journal
+from bot.cluster.raft.journal import Journal
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft import election, step
 from bot.consensus.raft.entry import HardState, Position

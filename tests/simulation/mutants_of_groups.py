@@ -1,21 +1,21 @@
-"""Bugs in the Raft engine and in ``bot/group``, planted one at a time. The simulation of all of ecos must find each."""
+"""Bugs in the Raft engine and in ``bot/cluster/group``, planted one at a time. The simulation of all of ecos must find each."""
 
 import asyncio
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster import journal
-from bot.cluster.journal import Journal
-from bot.cluster.raft import Raft
+from bot.cluster.group import changes, founding, member, ownership, versions
+from bot.cluster.group.checkpoints import Checkpoints
+from bot.cluster.group.member import Member
+from bot.cluster.group.reports import Report
+from bot.cluster.group.roster import Roster
+from bot.cluster.raft import journal
+from bot.cluster.raft.engine import Raft
+from bot.cluster.raft.journal import Journal
 from bot.consensus.raft import steering
 from bot.errors import Outage
 from bot.frozen import replace as changed
-from bot.group import changes, founding, member, ownership, versions
-from bot.group.checkpoints import Checkpoints
-from bot.group.member import Member
-from bot.group.reports import Report
-from bot.group.roster import Roster
 from bot.lab.simulation.options import Options
 from bot.log.history import Change, History
 from bot.orchestrator.survey_worker import SurveyWorker

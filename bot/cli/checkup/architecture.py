@@ -13,6 +13,9 @@ from bot.cli.remote import as_operator
 from bot.cli.running_demo import is_demo
 from bot.cli.service import told_by_the_bot
 from bot.cli.session import accepted, call
+from bot.cluster.group.local import LocalGroup
+from bot.cluster.group.roster import Roster
+from bot.cluster.group.status import UP, GroupStatus
 from bot.config.clock import wall_clock
 from bot.config.crews import KEY_FILE, read_crew_settings
 from bot.config.folder import bus_in, ledger_to_read, local_group_in
@@ -23,9 +26,6 @@ from bot.config.policy import read_policy
 from bot.config.settings import misspelt
 from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.group.local import LocalGroup
-from bot.group.roster import Roster
-from bot.group.status import UP, GroupStatus
 from bot.insight.architecture.model import Finding, Group, Queues, Setup, unchecked
 from bot.insight.architecture.plans import divergent
 from bot.log.history import Reading

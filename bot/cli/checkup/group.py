@@ -8,14 +8,14 @@ from typing import Any
 import apsw
 
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
+from bot.cluster.group.status import GroupStatus, Lie, summary
+from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies
+from bot.cluster.untrusted.founding import check_start, credentials_of
 from bot.config.pbft import PbftFile
 from bot.errors import Misconfigured
-from bot.group.status import GroupStatus, Lie, summary
 from bot.log.history import Head
 from bot.log.reader import LedgerReader
 from bot.record.plain import from_plain
-from bot.untrusted.advice import HOW_TO_VERIFY, after_lies
-from bot.untrusted.founding import check_start, credentials_of
 
 
 def group(told: Mapping[str, Any]) -> Iterator[Finding]:

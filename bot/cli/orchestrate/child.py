@@ -14,12 +14,12 @@ import httpx
 
 from bot.cli import local_bot
 from bot.cli.supervised import STOP_S
+from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared
+from bot.cluster.group.status import UP, GroupStatus
 from bot.cluster.private import make_private
 from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
-from bot.group.local import LOOPBACK, LocalGroup, Shared
-from bot.group.status import UP, GroupStatus
 from bot.record.plain import from_plain
 
 LOOK_S = 0.25

@@ -14,6 +14,9 @@ from bot.app import open_ledger
 from bot.cli.group_init import NO_ETCD, init, init_pbft
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
+from bot.cluster.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
+from bot.cluster.group.local import LocalGroup, local_seats
+from bot.cluster.group.ownership import refuse_alone
 from bot.config.folder import (
     bus_in,
     events_in,
@@ -27,9 +30,6 @@ from bot.config.folder import (
 from bot.config.group import host_and_port, read_group_file
 from bot.config.pbft import EXECUTOR_NAME, FIXED, PbftFile, read_member_file
 from bot.errors import Misconfigured, Outage
-from bot.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
-from bot.group.local import LocalGroup, local_seats
-from bot.group.ownership import refuse_alone
 
 
 @contextmanager

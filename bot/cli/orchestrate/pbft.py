@@ -5,12 +5,12 @@ from collections.abc import Mapping, Sequence
 
 from bot.cli.orchestrate.child import Child
 from bot.cli.orchestrate.supervisor import LEADERLESS_S, TOO_FEW, Supervisor
+from bot.cluster.group.local import Shared
+from bot.cluster.group.status import summary
 from bot.config.crews import PASSED_ON
 from bot.config.pbft import EXECUTOR_NAME
 from bot.consensus.pbft.committee import quorum
 from bot.errors import Misconfigured
-from bot.group.local import Shared
-from bot.group.status import summary
 
 _FOR_REPLICAS = (
     *("ECOS_APP_ID", "ECOS_WEBHOOK_SECRET", "ECOS_GITHUB_API_URL", "ECOS_DATA_DIR"),

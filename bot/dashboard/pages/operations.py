@@ -9,18 +9,18 @@ from dataclasses import asdict
 from typing import Any
 
 from bot import __version__
+from bot.cluster.group.status import summary
+from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies
 from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
 from bot.dashboard.pages.deliveries import address, may_open, reads_all
 from bot.dashboard.paging import ROWS, paged
 from bot.dashboard.threads import in_thread
 from bot.errors import Outage
-from bot.group.status import summary
 from bot.messaging.jobs.board import JobRow
 from bot.messaging.rpc.wire import Nothing
 from bot.orchestrator.why.waits import Wait, waits
 from bot.state.owed import Refusal
 from bot.state.views import WaitingRow, parked
-from bot.untrusted.advice import HOW_TO_VERIFY, after_lies
 from bot.vocabulary import IssueId
 
 PATIENCE = 2.0

@@ -11,10 +11,10 @@ from dataclasses import dataclass, field, replace
 from enum import Enum
 
 from bot.app import Ground, Tempo
+from bot.cluster.group.local import Shared
 from bot.config.settings import Settings
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
-from bot.group.local import Shared
 from bot.lab.demo.between import Between
 from bot.lab.demo.machine import Machine
 from bot.log.outcome import Stopped

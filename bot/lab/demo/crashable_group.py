@@ -9,15 +9,15 @@ from functools import partial
 import click
 
 from bot.app import Ground, Tempo, open_ledger
+from bot.cluster.group.founding import opening
+from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared, local_seats
+from bot.cluster.group.ownership import assign, new_replica
+from bot.cluster.group.status import GroupStatus
 from bot.cluster.private import write_private
 from bot.config.folder import address_in, ledger_in, local_group_in, make_folder, operator_token
 from bot.config.group import read_group_file
 from bot.config.settings import Settings
 from bot.github.port import Call, GitHub, Outcome
-from bot.group.founding import opening
-from bot.group.local import LOOPBACK, LocalGroup, Shared, local_seats
-from bot.group.ownership import assign, new_replica
-from bot.group.status import GroupStatus
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
 from bot.running import Running

@@ -10,12 +10,13 @@ from pathlib import Path
 import click
 
 from bot.app import Ground, Tempo
+from bot.cluster.group.local import LocalGroup, local_seats
+from bot.cluster.group.status import UP, GroupStatus
+from bot.cluster.untrusted.founding import write_files
 from bot.config.folder import ledger_in, make_folder
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.settings import Settings
 from bot.errors import BrokenInvariant
-from bot.group.local import LocalGroup, local_seats
-from bot.group.status import UP, GroupStatus
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
@@ -24,7 +25,6 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.incoming_text import source_of
 from bot.record.payload import cause_of
 from bot.running import Running
-from bot.untrusted.founding import write_files
 from bot.vocabulary import DeliveryId, Instant
 
 NAMES = "abcd"

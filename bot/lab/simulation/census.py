@@ -1,8 +1,8 @@
-"""The members, voters and release of a group by the agreed log. It checks each change, without ``bot/group``."""
+"""The members, voters and release of a group by the agreed log. It checks each change, without ``bot/cluster/group``."""
 
 from collections import defaultdict
 
-from bot.cluster.journal import node_of
+from bot.cluster.raft.journal import node_of
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.electorate import Electorate

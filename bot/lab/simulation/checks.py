@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Protocol
 
 from bot.cluster.frame import from_bytes
-from bot.cluster.journal import replica_of
+from bot.cluster.raft.journal import replica_of
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, Content, Entry

@@ -6,7 +6,7 @@ A proposal with an unknown outcome is never repeated: another attempt is another
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from bot.cluster.driver import Answer
+from bot.cluster.raft.driver import Answer
 from bot.lab.simulation.call import Call
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group

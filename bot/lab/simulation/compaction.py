@@ -9,7 +9,7 @@ from dataclasses import replace
 from struct import Struct
 
 from bot.cluster.frame import from_bytes, to_bytes
-from bot.cluster.journal import Journal
+from bot.cluster.raft.journal import Journal
 from bot.consensus.raft.entry import Entry, Snapshot
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.ready import Persist

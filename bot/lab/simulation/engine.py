@@ -4,8 +4,8 @@ import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from bot.cluster.journal import entry_of, node_of
-from bot.cluster.raft import Membership, Pace, Raft
+from bot.cluster.raft.engine import Membership, Pace, Raft
+from bot.cluster.raft.journal import entry_of, node_of
 from bot.consensus.raft.member import Member
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.lab.simulation.host import Host, Point, Program

@@ -3,10 +3,10 @@
 from collections import Counter
 from pathlib import Path
 
-from bot.cluster.journal import node_of, replica_of
+from bot.cluster.group.ownership import enrolled
+from bot.cluster.raft.journal import node_of, replica_of
 from bot.consensus.quorum import NodeId
 from bot.errors import NewerLedger
-from bot.group.ownership import enrolled
 from bot.lab.simulation.census import DISKS, GROUP
 from bot.lab.simulation.host import Host, Hosts
 from bot.lab.simulation.mesh import Packet

@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from functools import partial
 
-from bot.cluster.journal import replica_of
+from bot.cluster.group import founding
+from bot.cluster.group.ownership import assign
+from bot.cluster.group.roster import KEY
+from bot.cluster.raft.journal import replica_of
 from bot.config.policy import policy_hash
-from bot.group import founding
-from bot.group.ownership import assign
-from bot.group.roster import KEY
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.simulation.census import FOUNDER, GROUP
 from bot.lab.simulation.github import APP_ID

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 
-from bot.cluster.driver import Answer
+from bot.cluster.raft.driver import Answer
 from bot.record.entry import Committed
 
 KIND = "proposal"

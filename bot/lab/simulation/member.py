@@ -1,6 +1,6 @@
 """One replica with registers above its log."""
 
-from bot.cluster.journal import replica_of
+from bot.cluster.raft.journal import replica_of
 from bot.errors import Misconfigured
 from bot.lab.simulation.host import Host
 from bot.lab.simulation.process import Process

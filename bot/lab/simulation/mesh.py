@@ -8,8 +8,8 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from functools import partial
 
-from bot.cluster import wire
 from bot.cluster.mesh.mesh import ROUND, SILENCE
+from bot.cluster.raft import wire
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import RequestVoteResponse
 from bot.lab.simulation.event_loop import VirtualLoop

@@ -7,7 +7,7 @@ what another would show. Disks are lost only if the group can recover: see ``ope
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, is_dataclass
 
-from bot.cluster.driver import Patience
+from bot.cluster.raft.driver import Patience
 from bot.consensus.raft.options import Options as RaftOptions
 from bot.consensus.raft.progress import Window
 from bot.lab.simulation.dice import Dice

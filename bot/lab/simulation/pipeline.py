@@ -11,15 +11,15 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from bot.cluster.journal import node_of, replica_of
-from bot.cluster.raft import Membership
+from bot.cluster.group.changes import Changes
+from bot.cluster.group.member import Member, refuse_older
+from bot.cluster.group.roster import KEY, Roster
+from bot.cluster.raft.engine import Membership
+from bot.cluster.raft.journal import node_of, replica_of
 from bot.crews.port import Job
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
-from bot.group.changes import Changes
-from bot.group.member import Member, refuse_older
-from bot.group.roster import KEY, Roster
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.simulation.census import DISKS, FOUNDER, GROUP, Census
 from bot.lab.simulation.checks import Violated

@@ -6,7 +6,7 @@ It may end at any moment. It must not do more for the driver than production doe
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.cluster.driver import Driver, Settled, Ticket, Turn
+from bot.cluster.raft.driver import Driver, Settled, Ticket, Turn
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Opening
 from bot.consensus.raft.membership import MembershipChange

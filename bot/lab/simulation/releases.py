@@ -2,8 +2,8 @@
 
 from functools import cache
 
-from bot.group.checkpoints import in_thread
-from bot.group.versions import own_version
+from bot.cluster.group.checkpoints import in_thread
+from bot.cluster.group.versions import own_version
 from bot.record import codec
 from bot.record.clients import InboxRead
 from bot.record.group import Version

@@ -3,7 +3,7 @@
 from bisect import bisect_right
 from collections.abc import Iterable
 
-from bot.cluster.journal import entry_of, from_words
+from bot.cluster.raft.journal import entry_of, from_words
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.lab.simulation.member import Replica

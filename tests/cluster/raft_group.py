@@ -1,0 +1,113 @@
+"""Members of one Raft group in one process, with a wire between them that can be cut."""
+
+import asyncio
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from typing import cast
+
+from bot.cluster.raft.driver import Patience
+from bot.cluster.raft.engine import Membership, Pace, Raft
+from bot.cluster.raft.journal import node_of, replica_of
+from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.raft.membership import Configuration
+from bot.log.history import History
+from bot.log.memory import Memory
+from bot.log.port import Role
+from bot.messaging.peers import Hear, Identity, Peers
+from bot.vocabulary import Index, Instant, ReplicaId
+
+ONCE = ("received",)
+NEVER = 10**9
+"""Ticks: whoever waits for a slow machine does not give up."""
+
+
+@dataclass
+class Wire:
+    """Everything arrives in the next turn of the loop, unless one of both ends is cut off."""
+
+    members: dict[NodeId, Raft] = field(default_factory=dict)
+    cut: set[NodeId] = field(default_factory=set)
+    ends: dict[NodeId, "End"] = field(default_factory=dict)
+    largest: int = 0
+
+    def links(self, one: NodeId, other: NodeId) -> bool:
+        return one != other and {one, other} <= self.members.keys() - self.cut
+
+    def lose(self, node: NodeId) -> None:
+        """Cut it off, and tell the others, as when its process is killed."""
+        self.cut.add(node)
+        for other in self.members.keys() - self.cut:
+            self.ends[other].lost(replica_of(node))
+
+
+class End:
+    """The part of ``Peers`` that Raft uses."""
+
+    heard: Hear
+    lost: Callable[[ReplicaId], None]
+
+    def __init__(self, wire: Wire, node: NodeId) -> None:
+        self.me = Identity(f"member-{node}", str(node), replica_of(node))
+        self._wire, self._node = wire, node
+        wire.ends[node] = self
+
+    @property
+    def connected(self) -> list[Identity]:
+        return [end.me for to, end in self._wire.ends.items() if self._wire.links(self._node, to)]
+
+    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+        self._wire.largest = max(self._wire.largest, len(body))
+        asyncio.get_running_loop().call_soon(self._arrive, node_of(to), body)
+        return True
+
+    def hear(self, topic: str, handler: Hear) -> None:
+        self.heard = handler
+
+    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+        self.lost = handler
+
+    def _arrive(self, to: NodeId, body: bytes) -> None:
+        if self._wire.links(self._node, to):
+            self._wire.ends[to].heard(self.me, body)
+
+
+class Group:
+    """``size`` founders, started at once, each on its own history."""
+
+    pace = Pace(tick=0.01, patience=Patience(again=10, give_up=NEVER))
+    founded = Index(0)
+
+    def __init__(
+        self, size: int, now: int = 7, disk: Callable[[NodeId], History] = lambda _: Memory(ONCE)
+    ) -> None:
+        self.now = Instant(now)
+        self.wire = Wire()
+        ids = [NodeId(number) for number in range(1, size + 1)]
+        self.founders = Configuration(Joint(Majority(frozenset(ids))))
+        self.histories: dict[NodeId, History] = {node: disk(node) for node in ids}
+        for node in ids:
+            self.start(node, fresh=True)
+
+    def start(self, node: NodeId, *, fresh: bool = False) -> Raft:
+        member = Membership(node, self.founders, fresh, self.founded)
+        peers, pace = cast("Peers", End(self.wire, node)), replace(self.pace, seed=node)
+        raft = Raft(self.histories[node], member, peers, lambda: self.now, pace)
+        self.wire.members[node] = raft
+        return raft
+
+    @property
+    def members(self) -> list[Raft]:
+        return list(self.wire.members.values())
+
+    def leader(self) -> Raft:
+        return next(one for one in self.members if one.status().role is Role.LEADER)
+
+    def follower(self) -> Raft:
+        return next(one for one in self.members if one.status().role is Role.FOLLOWER)
+
+    async def close(self) -> None:
+        async def close(node: NodeId) -> None:
+            await self.wire.members[node].close()
+            self.wire.lose(node)
+
+        await asyncio.gather(*map(close, self.wire.members))

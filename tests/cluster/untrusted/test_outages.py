@@ -1,0 +1,133 @@
+"""An honest group while GitHub refuses something. It ends as a single bot does."""
+
+import asyncio
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import pytest
+
+from bot.app import Ground
+from bot.cluster.group.status import has_quorum
+from bot.cluster.pbft.engine import Pace
+from bot.cluster.untrusted import deliveries
+from bot.config.clock import wall_clock
+from bot.errors import Outage
+from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.lab.sandbox import acts
+from bot.vocabulary import DAY, Duration, Instant
+from tests.cluster.pbft_group import NEVER
+from tests.cluster.untrusted.parties import NAMES, TIMES, parties
+
+pytestmark = pytest.mark.anyio
+RESTARTING = replace(TIMES, pace=Pace(patience=NEVER))
+"""With the usual view changes, for a batch that a restart interrupts."""
+
+
+@dataclass
+class NoRights:
+    real: GitHub
+
+    async def send(self, call: Call) -> Outcome:
+        return Answer(500) if call.path.endswith("/permission") else await self.real.send(call)
+
+
+@pytest.mark.long
+async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: Path) -> None:
+    passed = [0]
+    ground = Ground(lambda: Instant(wall_clock() + passed[0]), github=NoRights, steady=None)
+    async with parties(tmp_path, RESTARTING) as group:
+        loop = replace(group.tempo.loop, first_retry=Duration(10), longest_retry=Duration(10))
+        group.tempo = replace(group.tempo, loop=loop)
+        await group.kill("a", "b", "c", "d")
+        for name in "abcd":
+            await group.start(name, ground)
+        await group.until(lambda: not group.service("d").starting)
+        group.deliver_to("d")
+        group.life.say("anna", "/ecos link FLUENCE#20")
+        await group.until(lambda: all(group[name].state.waiting for name in NAMES))
+        (cause,) = group["executor"].state.waiting
+        await group.kill(*NAMES[1:])
+
+        passed[0] = DAY
+        for name in "abcd":
+            await group.start(name, ground)
+        await group.until(lambda: group["executor"].state.waiting[cause].parked)
+
+        assert "500" in str(group["executor"].state.waiting[cause].parked)
+
+
+async def test_replicas_that_never_asked_github_agree_to_an_uninstall(tmp_path: Path) -> None:
+    async with parties(tmp_path, RESTARTING) as group:
+        for name in "bcd":
+            await group.kill(name)
+            await group.start(name)
+        await group.until(lambda: not group.service("d").starting)
+        group.deliver_to("d")
+
+        group.life.world.act(acts.Uninstall("anna", "gerivdb"), wall_clock())
+        group.life.box.touched()
+
+        await group.until(lambda: not group["executor"].state.installations)
+        assert not group["executor"].state.repositories
+
+
+@pytest.mark.long
+async def test_missed_webhooks_beyond_the_executors_list_are_read_and_checked(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(deliveries, "PAGES", 0)
+    async with parties(tmp_path, RESTARTING) as group:
+        await group.kill("executor")
+        group.life.box.webhook_url = None
+        for _ in range(8):
+            group.life.say("anna", "/ecos help")
+        await group.until(group.life.box.idle)
+        loop = replace(group.tempo.loop, grace=Duration(0))
+        group.tempo = replace(group.tempo, loop=loop)
+        await group.start("executor")
+        await group.until(lambda: len(group.life.comments()) == 8)
+
+        sent = group.life.world.store.deliveries.values()
+        commands = [one for one in sent if b'"body":"/ecos help"' in one.body]
+        assert [len(one.attempts) for one in commands] == [1] * 8, "none was sent again"
+
+
+async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
+    tmp_path: Path,
+) -> None:
+    async with parties(tmp_path, RESTARTING) as group:
+        world, (home,) = group.life.world, group["b"].state.installations
+        held = {
+            name: one
+            for name, one in world.store.app.permissions.items()
+            if name != "pull_requests"
+        }
+        world.store = replace(world.store, app=replace(world.store.app, permissions=held))
+
+        token = await group["b"].github.send(
+            Call(None, "POST", f"/app/installations/{home}/access_tokens")
+        )
+
+        assert isinstance(token, Answer)
+        assert token.body["permissions"] == {"metadata": "read", "issues": "read"}
+
+
+@pytest.mark.long
+async def test_the_status_names_a_replica_that_cannot_check_and_a_missing_quorum(
+    tmp_path: Path,
+) -> None:
+    async with parties(tmp_path, RESTARTING) as group:
+        executor = group.service("executor")
+        await group.kill("c")
+        await group.start("c", Ground(github=NoRights))
+        await group.kill("b")  # so that c must take part
+
+        group.life.say("anna", "/ecos help")
+        await group.until(lambda: group.life.comments() and not executor.status().members[3].checks)
+
+        assert "GitHub answered 500" in executor.status().members[3].note
+        await group.kill("c")
+        await group.until(lambda: not has_quorum(executor.status()))
+        speak = executor.speaking(group["executor"].replica, lambda act: asyncio.sleep(0, act))
+        with pytest.raises(Outage, match=r"3 are needed\. The command was not sent"):
+            await speak({"words": ["status"]})

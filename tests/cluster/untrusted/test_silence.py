@@ -1,0 +1,73 @@
+"""Members that keep silent, by intention or because they crash. Each command is still answered once."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import pytest
+
+from bot.app import Ground
+from bot.config.clock import wall_clock
+from bot.github.port import Call, GitHub, Outcome
+from bot.github.task import Patience
+from bot.lab.sandbox import acts
+from bot.vocabulary import Duration
+from tests.cli.living import WAZAA
+from tests.cluster.untrusted.parties import TIMES, parties
+
+pytestmark = pytest.mark.anyio
+
+
+@dataclass
+class Watched:
+    real: GitHub
+    commented: Callable[[], None]
+
+    async def send(self, call: Call) -> Outcome:
+        outcome = await self.real.send(call)
+        if call.method == "POST" and call.path.endswith("/comments"):
+            self.commented()
+        return outcome
+
+
+async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with parties(tmp_path, replace(TIMES, sweep=0.05, overdue=0.3)) as group:
+        world, liar = group.life.world, group["a"].shell
+        liar.yield_lead()
+        monkeypatch.setattr(liar, "lead", lambda *_: None)
+        world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
+        (hook,) = world.due_webhooks(wall_clock())
+        world.delivered(hook, 204, wall_clock())  # a liar says that ecos ignores it
+
+        await group.settled(replies=1)
+
+        assert len(group.life.comments()) == 1
+        assert group.service("b").engine.member.view > 0
+
+
+async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: Path) -> None:
+    async with parties(tmp_path, replace(TIMES, sweep=0.05)) as group:
+        quick = Patience(Duration(0), Duration(0))
+        group.tempo = replace(group.tempo, loop=replace(group.tempo.loop, patience=quick))
+        died = []
+
+        def die() -> None:
+            died.append(group.up.pop("executor"))
+            died[0].kill()
+
+        await group.kill("executor")
+        await group.start("executor", Ground(github=lambda real: Watched(real, die)))
+        group.life.say("anna", "/ecos help")
+        await group.until(lambda: died)
+        group.up["executor"] = died[0]
+        await group.kill("executor")
+        group.life.say("anna", "/ecos status")
+        await group.until(lambda: not group.service("b").status().acting and group.life.box.idle())
+
+        await group.start("executor")
+        await group.settled(replies=2)
+
+        assert len(group.life.comments()) == 2
+        assert len({run.bot.ledger.head() for run in group.up.values()}) == 1
