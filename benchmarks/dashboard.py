@@ -15,14 +15,14 @@ from benchmarks import machine, plans, town
 from benchmarks.process import Process, free_port, python
 from benchmarks.report import Measures, Rows, percentile
 from benchmarks.size import Size
-from bot.cluster.collector import resting_collector
-from bot.config.clock import wall_clock
 from bot.config.folder import events_in
 from bot.config.settings import read_settings
 from bot.dashboard.cookies import Cookies
 from bot.dashboard.service import cookie_key
 from bot.log.reader import LedgerReader
 from bot.messaging.events.store import Store
+from bot.system.clock import wall_clock
+from bot.system.garbage_collector import resting_collector
 
 MASTER = f"/masters/{town.SPEAKER}/{plans.REPOSITORIES[0]}/1"
 BARE = "Starlette and Jinja"

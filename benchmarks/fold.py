@@ -19,7 +19,6 @@ from immutables import Map
 from benchmarks import history, machine, peers
 from benchmarks.report import Measures, Rows
 from benchmarks.size import Size
-from bot.cluster.collector import resting_collector
 from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
@@ -29,6 +28,7 @@ from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS
 from bot.state import evolve, facts
 from bot.state.model import State
+from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 CHUNK = 10_000

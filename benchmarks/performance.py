@@ -12,7 +12,6 @@ from benchmarks.report import Rows
 from benchmarks.size import Size
 from bot.agents.performance.report import WORK, report
 from bot.agents.performance.samples import Samples
-from bot.cluster.collector import resting_collector
 from bot.features.claims.facts import ClaimEnded, End, ItemClaimed
 from bot.frozen import replace
 from bot.log.reader import LedgerReader
@@ -21,6 +20,7 @@ from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Payload, Received
 from bot.state.claims import CLAIMS, Holder
 from bot.state.evolve import fold_to
+from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import HOUR
 
 

@@ -10,7 +10,6 @@ from pathlib import Path
 from random import Random
 
 from benchmarks.town import SPEAKER, Town
-from bot.config.clock import wall_clock
 from bot.config.salts import salt
 from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
@@ -24,6 +23,7 @@ from bot.record.payload import Decided, Received
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
 from bot.record.text import Place, Text, salted
 from bot.replica import ONCE_KINDS
+from bot.system.clock import wall_clock
 from bot.vocabulary import (
     DAY,
     Index,

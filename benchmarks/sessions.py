@@ -21,8 +21,8 @@ from benchmarks.claimants import Caller
 from benchmarks.process import python
 from benchmarks.report import Measures, Rows, percentile
 from benchmarks.size import Size
-from bot.cluster.collector import calm_collector
 from bot.config.folder import address_in, token_in
+from bot.system.garbage_collector import calm_collector
 from tests.clients.with_pycrdt import Client
 
 BARE = "pycrdt, "

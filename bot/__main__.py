@@ -3,7 +3,7 @@
 import sys
 
 from bot.cli.main import main as run
-from bot.cluster.collector import calm_collector
+from bot.system.garbage_collector import calm_collector
 
 
 def main() -> int:

@@ -23,8 +23,6 @@ from bot.agents.registry import Registry
 from bot.agents.roster import Roster
 from bot.agents.session_route import SessionEndpoint
 from bot.agents.staffing import Staffing
-from bot.clock import CheckedClock
-from bot.cluster.collector import resting_collector
 from bot.cluster.group import policy
 from bot.cluster.group.ownership import refuse_alone
 from bot.cluster.group.service import GroupService
@@ -32,7 +30,6 @@ from bot.cluster.group.status import GroupMeters
 from bot.cluster.untrusted.service import PbftService
 from bot.cluster.untrusted.status import DropMeters
 from bot.cluster.untrusted.times import Times
-from bot.config.clock import steady_clock, wall_clock
 from bot.config.folder import replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.salts import salt
@@ -74,7 +71,10 @@ from bot.research.shell import Services
 from bot.sessions.service import Sessions
 from bot.sessions.store import Store
 from bot.state.model import State
-from bot.supervisor import Supervisor
+from bot.system.checked_clock import CheckedClock
+from bot.system.clock import steady_clock, wall_clock
+from bot.system.garbage_collector import resting_collector
+from bot.system.supervisor import Supervisor
 from bot.vocabulary import Instant
 from bot.webhooks.door import Hook
 from bot.webhooks.health import Check, Health

@@ -17,7 +17,7 @@ from bot.record.inbound import OperatorSpoke
 from bot.record.leaving import ThreadLeft
 from bot.record.payload import Erased, ParkedChoice, Received, Unparked
 from bot.replica import Replica
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 
 ANSWER_PATIENCE = 30.0
 """Seconds that the terminal waits for its answer."""

@@ -9,14 +9,14 @@ from functools import partial
 from bot.app import Bot, Ground, Opened, Tempo
 from bot.cluster.group import policy
 from bot.cluster.group.local import Shared
-from bot.cluster.private import write_private
-from bot.config.clock import wall_clock
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
 from bot.config.settings import Settings
 from bot.log.snapshots import Snapshots
 from bot.messaging.bus.choice import open_bus
 from bot.replica import Duty
-from bot.supervisor import Task, attempt
+from bot.system.clock import wall_clock
+from bot.system.private_files import write_private
+from bot.system.supervisor import Task, attempt
 from bot.webhooks.server import Server, listen, url_of
 
 LEDGER_INTERVAL = 1.0

@@ -21,11 +21,11 @@ from httpx._config import DEFAULT_TIMEOUT_CONFIG
 from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
-from bot.cluster.collector import calm_collector, resting_collector
 from bot.orchestrator.own_entries import OwnEntries
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Payload
+from bot.system.garbage_collector import calm_collector, resting_collector
 from tests.choice import left_out
 from tests.cluster import etcd_servers
 from tests.conformance.github_schema import Conformance

@@ -7,7 +7,6 @@ import httpx
 import pytest
 
 from bot.app import Bot
-from bot.config.clock import wall_clock
 from bot.errors import Outage
 from bot.lab.sandbox import acts
 from bot.log import snapshots
@@ -17,6 +16,7 @@ from bot.orchestrator.recovery import recover
 from bot.state.evolve import FOLD_VERSION
 from bot.state.model import State
 from bot.state.snapshot import state_hash
+from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, lived_in, sandbox, settled
 
 pytestmark = pytest.mark.anyio
@@ -54,7 +54,7 @@ async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved
 
     monkeypatch.setattr(snapshots, "EVERY", 1)
     monkeypatch.setattr(snapshots, "PAUSE", 0.01)
-    monkeypatch.setattr("bot.supervisor.PAUSE", 0.01)
+    monkeypatch.setattr("bot.system.supervisor.PAUSE", 0.01)
     monkeypatch.setattr(Bot, "snapshot", snapshot)
     async with (
         sandbox(tmp_path) as life,

@@ -13,8 +13,8 @@ from typing import Any
 
 import yaml
 
-from bot.cluster.collector import resting_collector
 from bot.github import grant
+from bot.system.garbage_collector import resting_collector
 
 ROOT = Path(__file__).parents[1]
 CODE = sorted((ROOT / "bot").rglob("*.py"))
@@ -199,7 +199,7 @@ def test_no_test_fails_because_the_machine_is_slow() -> None:
 
 
 def test_waits_use_the_function_that_loses_no_cancellation() -> None:
-    """That is ``bot.tasks.wait_for``."""
+    """That is ``bot.system.tasks.wait_for``."""
     assert [
         path_of(file) for file in CODE if re.search(r"asyncio\.wait_for\(", file.read_text("utf-8"))
     ] == []

@@ -16,7 +16,6 @@ import uvloop
 from benchmarks.servers.river import UNPACED
 from benchmarks.servers.run import until_told
 from bot.app import Bot
-from bot.config.clock import wall_clock
 from bot.config.salts import salt
 from bot.config.settings import read_settings
 from bot.record import codec
@@ -27,6 +26,7 @@ from bot.record.snapshots import Actor, ItemSnapshot
 from bot.record.text import Place, salted
 from bot.running import running
 from bot.state.model import Repository
+from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, IssueId, ItemKind, ItemState
 
 REPOSITORIES = tuple(f"part-{nth}" for nth in range(10))

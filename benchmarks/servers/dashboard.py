@@ -16,12 +16,12 @@ import uvloop
 
 from benchmarks.servers.run import until_told
 from bot.app import Bot
-from bot.config.clock import wall_clock
 from bot.config.settings import read_settings
 from bot.record import codec
 from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.running import running
+from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, ItemState
 
 PAUSE, TICK = 0.1, 0.005

@@ -15,7 +15,6 @@ import structlog
 import uvloop
 
 from benchmarks.servers.proposer import PAYLOAD, Proposer
-from bot.cluster.collector import calm_collector
 from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.etcd.founding import upload
@@ -35,6 +34,7 @@ from bot.log.memory import Memory
 from bot.log.port import Engine, Log
 from bot.record.codec import erased_by
 from bot.record.entry import Proposal
+from bot.system.garbage_collector import calm_collector
 from bot.vocabulary import Instant, ReplicaId
 
 KIND = "received"

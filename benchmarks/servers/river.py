@@ -12,9 +12,9 @@ from benchmarks.servers.run import until_told
 from bot.app import Tempo
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings
-from bot.event_loop import new_event_loop
 from bot.github.limits import Limits
 from bot.running import running
+from bot.system.event_loop import new_event_loop
 from bot.vocabulary import Duration
 
 ENDLESS = 10**9

@@ -8,7 +8,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager
 import uvloop
 from starlette.types import ASGIApp
 
-from bot.cluster.collector import calm_collector
+from bot.system.garbage_collector import calm_collector
 from bot.webhooks.server import Server, listen
 
 

@@ -24,7 +24,7 @@ from bot.record.payload import Decided, Done, Erased, Failed, ParkedChoice, Rece
 from bot.record.text import Place, Text, salted
 from bot.replica import Replica
 from bot.state.claims import CLAIMS, Holder
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.vocabulary import Index, IssueId, TextId
 
 LOOK = 0.02

@@ -32,7 +32,7 @@ from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.sessions.service import Sessions
 from bot.state.claims import TERMINAL, Claim, deciding_pull
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.vocabulary import Duration, Index, IssueId
 from bot.work.order import Selection
 from bot.work.texts import reasons_words

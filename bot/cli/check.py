@@ -12,7 +12,6 @@ from bot.cli.formatting import bare, show, unmarked
 from bot.cli.terminal import pass_settings
 from bot.cli.thread_reader import ThreadReader
 from bot.cli.workflow import annotate, pull_of, summarize
-from bot.config.clock import wall_clock
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
@@ -30,6 +29,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.observed import AppSeen
 from bot.record.policy import Policy
 from bot.state.model import State
+from bot.system.clock import wall_clock
 from bot.text.escape import inert
 from bot.text.mentions import read_reference
 from bot.text.relations import grammar

@@ -23,7 +23,6 @@ from bot.commands.catalogue import catalogue
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_line
 from bot.commands.row import Place, Row
-from bot.config.clock import wall_clock
 from bot.errors import UserMistake
 from bot.orchestrator import name_lookup, replies
 from bot.orchestrator.command_answer import Speaker
@@ -33,6 +32,7 @@ from bot.orchestrator.situation import Situation
 from bot.record.link import Provenance
 from bot.record.message import Message
 from bot.record.observed import Observed
+from bot.system.clock import wall_clock
 from bot.vocabulary import Permission, UserId
 
 _ITEMS = {Slot.TARGET, Slot.SOURCE, Slot.ISSUE}

@@ -22,7 +22,6 @@ import structlog
 from bot.cli.running_demo import Demo, announced
 from bot.cli.stories import AUDITED, SHOWCASE, TEAM, read_story, story_path, wrong_story
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
-from bot.event_loop import new_event_loop
 from bot.lab.audit.projection import Projection
 from bot.lab.demo import showcase
 from bot.lab.demo.cast import Cast
@@ -34,6 +33,7 @@ from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.demo.theatre import Theatre, Variant, journal_of, ledger_of, theatre
 from bot.lab.sandbox.story import Story
+from bot.system.event_loop import new_event_loop
 
 Result = TypeVar("Result")
 

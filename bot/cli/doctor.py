@@ -24,7 +24,6 @@ from bot.cli.loopback import speak
 from bot.cli.opened import is_scanned, opened_ledger, pbft_member
 from bot.cli.service import served, told_by_the_bot, unserved
 from bot.cli.terminal import Terminal
-from bot.config.clock import wall_clock
 from bot.config.folder import ledger_in
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import data_dir
@@ -36,6 +35,7 @@ from bot.orchestrator.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
 from bot.state.backlog import What
 from bot.state.model import State
+from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
 
 _NEED_A_START = ("ledger", "replica", "service", "waits")

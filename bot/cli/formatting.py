@@ -11,8 +11,8 @@ from typing import Any
 import click
 from immutables import Map
 
-from bot.config.clock import wall_clock
 from bot.config.plain_text import unquoted
+from bot.system.clock import wall_clock
 from bot.text.address import is_hidden
 from bot.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 

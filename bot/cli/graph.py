@@ -8,11 +8,11 @@ import click
 from bot.cli.formatting import read_time, show
 from bot.cli.opened import Opened, opened
 from bot.cli.terminal import pass_environment
-from bot.cluster.private import make_private
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.mermaid import draw
 from bot.orchestrator import mermaid, replies, wording
 from bot.record.message import GraphShown
+from bot.system.private_files import make_private
 from bot.vocabulary import IssueId
 
 _SHEET = """<style>

@@ -15,7 +15,6 @@ from bot.cli.formatting import counted, show
 from bot.cli.opened import opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.cluster.group.roster import has_joined
-from bot.cluster.private import make_private
 from bot.config.folder import ledger_to_read, sessions_in
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
 from bot.config.variables import data_dir
@@ -28,6 +27,7 @@ from bot.orchestrator.replay import Outcome, Replayed, replay
 from bot.state.evolve import FOLD_VERSION, evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash
+from bot.system.private_files import make_private
 
 _SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
 NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_ONE}"

@@ -9,7 +9,6 @@ import apsw
 
 from bot.cli.formatting import bare, show
 from bot.cli.index import FIRST_STEPS
-from bot.cluster.collector import resting_collector
 from bot.config.folder import ledger_to_read
 from bot.config.messaging import LOOPBACK, host_in
 from bot.config.pbft import pbft_name
@@ -32,6 +31,7 @@ from bot.record.observed import AppSeen
 from bot.record.payload import Decided
 from bot.state.imports import scanned
 from bot.state.model import State
+from bot.system.garbage_collector import resting_collector
 from bot.text.mentions import read_reference
 from bot.vocabulary import Index, Instant, IssueId, UserId
 

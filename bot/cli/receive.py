@@ -18,7 +18,6 @@ from bot.cli.dry_run import Ask, Rehearsal, Unasked, asking, says
 from bot.cli.formatting import show, show_json
 from bot.cli.opened import Opened, app_of, opened_or_empty
 from bot.cli.terminal import pass_settings
-from bot.config.clock import wall_clock
 from bot.config.given import webhook_secrets
 from bot.config.plain_text import NotText, decoded
 from bot.config.policy import policy_hash
@@ -35,6 +34,7 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Decided, cause_of
 from bot.record.text import SALT_BYTES
 from bot.state.model import State
+from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId
 from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, translate
 

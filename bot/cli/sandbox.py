@@ -18,11 +18,9 @@ from immutables import Map
 from bot.cli import sandbox_folder as files
 from bot.cli.formatting import show
 from bot.cli.stories import AUDITED, read_story, story_path, wrong_story
-from bot.config.clock import wall_clock
 from bot.config.folder import key_in, ledger_in, local_group_in
 from bot.config.values import http_address, key_file
 from bot.errors import Misconfigured, UserMistake
-from bot.event_loop import new_event_loop
 from bot.lab.demo.dashboard import port_beside
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.records import Repository, User
@@ -32,6 +30,8 @@ from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.story import Story
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
+from bot.system.clock import wall_clock
+from bot.system.event_loop import new_event_loop
 from bot.vocabulary import Permission
 
 PORT = 8030

@@ -11,7 +11,6 @@ from urllib.parse import quote, urlsplit
 
 import yaml
 
-from bot.cluster.private import make_private, write_private
 from bot.config.folder import key_in, private_files, settings_in
 from bot.config.research import stand_ins_at
 from bot.config.saved import saved_text
@@ -19,6 +18,7 @@ from bot.errors import Misconfigured
 from bot.lab.sandbox.oauth import admins
 from bot.lab.sandbox.seed import new_key
 from bot.lab.sandbox.store import Store
+from bot.system.private_files import make_private, write_private
 
 APP_ID = 29
 

@@ -12,7 +12,6 @@ import structlog
 from bot.app import Ground
 from bot.cli.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
-from bot.cluster.collector import calm_collector
 from bot.cluster.group.local import Shared
 from bot.config.folder import make_folder
 from bot.config.group import GroupFile
@@ -20,9 +19,10 @@ from bot.config.pbft import PbftFile, read_member_file
 from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
 from bot.errors import BrokenInvariant, Misconfigured, Outage
-from bot.event_loop import new_event_loop
 from bot.github.app_auth import load_key
 from bot.running import Running, running
+from bot.system.event_loop import new_event_loop
+from bot.system.garbage_collector import calm_collector
 
 log = structlog.get_logger()
 

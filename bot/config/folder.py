@@ -4,8 +4,8 @@ import uuid
 from pathlib import Path
 from secrets import token_urlsafe
 
-from bot.cluster.private import make_private, write_private
 from bot.errors import Misconfigured
+from bot.system.private_files import make_private, write_private
 from bot.vocabulary import ReplicaId
 
 _ID = "replica.id"

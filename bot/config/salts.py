@@ -3,8 +3,8 @@
 import os
 from struct import Struct
 
-from bot.config.clock import wall_clock
 from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
+from bot.system.clock import wall_clock
 
 _BLOCK = Struct(f"{SALT_BYTES - LEAD_BYTES}s" * 256)
 """Random bytes are fetched for many salts at once, since a webhook needs up to four and each fetch is a system call."""

@@ -11,7 +11,7 @@ from starlette.types import Receive, Scope, Send
 
 from bot.dashboard.page import Parts
 from bot.errors import Outage, UserMistake
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.webhooks.connection import STREAMS
 from bot.webhooks.share import Share, address_of
 

@@ -20,7 +20,7 @@ from bot.orchestrator.scan_view import counting_unknown
 from bot.state import snapshot
 from bot.state.imports import scanned
 from bot.state.model import State
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.vocabulary import Index, Instant, IssueId
 
 SHORT = 2_000

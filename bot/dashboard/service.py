@@ -15,7 +15,7 @@ from bot.config.settings import Settings
 from bot.dashboard.page import Parts
 from bot.dashboard.sign_in import Provider
 from bot.dashboard.web import Dashboard
-from bot.supervisor import Supervisor
+from bot.system.supervisor import Supervisor
 from bot.webhooks.connection import Limits, usual_limits
 from bot.webhooks.server import Server, listen, url_of
 

@@ -20,7 +20,7 @@ from bot.errors import Misconfigured
 from bot.github.fields import instant
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
-from bot.tasks import cancel
+from bot.system.tasks import cancel
 from bot.vocabulary import Duration, InstallationId, Instant
 
 BACK_DATED = Duration(60_000)

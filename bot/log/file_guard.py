@@ -11,10 +11,10 @@ from pathlib import Path
 import apsw
 import structlog
 
-from bot.cluster.private import make_private, write_private
 from bot.errors import Misconfigured
 from bot.log.history import Head
 from bot.log.schema import open_reader
+from bot.system.private_files import make_private, write_private
 
 _WHOLE = "SELECT count(*) = coalesce(max(idx), 0) FROM entries"
 _HASH = "SELECT hash FROM entries WHERE idx = ?"

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import apsw
 
-from bot.cluster.private import make_private
 from bot.errors import Misconfigured, NewerLedger
+from bot.system.private_files import make_private
 
 APPLICATION_ID = 0x65636F73
 """``ecos`` in SQLite's header. ecos never writes to a database without it."""

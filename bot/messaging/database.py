@@ -7,8 +7,8 @@ from typing import Any
 
 import apsw
 
-from bot.cluster.private import make_private
 from bot.errors import Outage
+from bot.system.private_files import make_private
 
 BUSY = 250
 """Milliseconds to wait for another process that writes."""

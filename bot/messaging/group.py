@@ -9,10 +9,10 @@ from typing import Any, TypeVar
 from bot.errors import Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown
 from bot.log.port import Log
-from bot.messaging.bell import Bell
 from bot.messaging.peers import GroupView, Identity
 from bot.record.entry import Proposal
 from bot.record.plain import from_plain, to_plain
+from bot.system.notifier import Bell
 from bot.vocabulary import Index
 
 Params = TypeVar("Params")

@@ -34,7 +34,7 @@ from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant, TokenChanged
 from bot.record.payload import Payload
 from bot.state.model import State
-from bot.supervisor import Part, Supervisor
+from bot.system.supervisor import Part, Supervisor
 from bot.vocabulary import Instant
 
 

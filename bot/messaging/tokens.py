@@ -13,11 +13,11 @@ from bot.config.values import quoted
 from bot.errors import BrokenInvariant, Misconfigured, UserMistake
 from bot.log.history import START, Reading
 from bot.log.port import Log
-from bot.messaging.bell import Bell
 from bot.messaging.group import Group, commit
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
+from bot.system.notifier import Bell
 from bot.vocabulary import Index
 from bot.webhooks.request_body import Refused
 

@@ -9,7 +9,7 @@ from threading import Thread
 from bot.config.research import ResearchSettings
 from bot.research.papers import Paper
 from bot.research.port import INTERVALS, Away, Query, Service
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 
 CACHED, DAY = 500, 86_400
 """How many answers are kept, and for how many seconds."""

@@ -7,7 +7,6 @@ from contextlib import nullcontext, suppress
 from functools import partial
 from typing import Protocol
 
-from bot.config.clock import wall_clock
 from bot.errors import Outage, UserMistake
 from bot.record.session import SessionId
 from bot.sessions.authorship import check
@@ -18,6 +17,7 @@ from bot.sessions.service import SIZE, Sessions
 from bot.sessions.update import UNCHANGED, decode
 from bot.sessions.warnings import warnings
 from bot.state.sessions import MOST_EDITORS, Session
+from bot.system.clock import wall_clock
 
 CURSOR_SIZE = 4_000
 """Characters of a client's awareness state."""

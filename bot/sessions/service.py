@@ -10,7 +10,6 @@ from time import monotonic
 from bot.cluster.gossip import Gossip
 from bot.consensus.gossip.port import Health, Standing
 from bot.errors import UserMistake
-from bot.messaging.bell import Bell
 from bot.messaging.peers import Peers
 from bot.record.payload import Erased, Payload
 from bot.record.session import TASK_KINDS, Erasure, Note, NoteKind, SessionId, Strategy
@@ -22,6 +21,7 @@ from bot.sessions.store import OVERHEAD, PAGE, Store
 from bot.sessions.update import Insertion, Update, encode
 from bot.state.model import State
 from bot.state.sessions import SESSIONS, Contents, logged_notes, task_name
+from bot.system.notifier import Bell
 from bot.vocabulary import Instant, TextId
 
 SIZE = 8_000_000

@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.app import Tempo
-from bot.config.clock import wall_clock
 from bot.config.research import stand_ins_at
 from bot.config.settings import Settings, read_settings
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
@@ -16,6 +15,7 @@ from bot.lab.sandbox.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
 from bot.running import Running, running
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
 from tests.sandbox.client import APP_ID, SECRET, private_key, world_from
 

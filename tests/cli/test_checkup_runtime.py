@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from bot.cli.checkup.runtime import clock, runtime, tasks
-from bot.config.clock import wall_clock
 from bot.config.folder import ledger_in
 from bot.log import snapshots
 from bot.log.history import Change
 from bot.log.ledger import Ledger
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Index, Instant
 from tests.cli.living import sandbox
 from tests.end_to_end.process import ecos

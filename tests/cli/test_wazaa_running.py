@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from bot.config.clock import wall_clock
 from bot.config.folder import bus_in
 from bot.lab.sandbox import acts
 from bot.messaging.bus.port import Message
 from bot.messaging.bus.sqlite import SqliteBus
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
 from tests.cli.living import STORY, lived_in, sandbox, settled
 from tests.cluster.group.bots import bots

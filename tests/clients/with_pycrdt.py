@@ -11,8 +11,8 @@ from pycrdt import Doc, Map, Text, create_sync_message, create_update_message, h
 from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import ConnectionClosed, InvalidHandshake
 
-from bot.config.clock import wall_clock
 from bot.sessions.binary import Reader, pack
+from bot.system.clock import wall_clock
 
 
 def socket_to(url: str, token: str = "", **more: Any) -> connect:

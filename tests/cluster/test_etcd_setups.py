@@ -24,7 +24,7 @@ from bot.cluster.mesh import certificates
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import salted
-from bot.tasks import cancel
+from bot.system.tasks import cancel
 from tests.cluster.etcd_group import PATIENT, founded, keys_in, memory, said, until
 from tests.cluster.etcd_servers import EtcdCluster
 

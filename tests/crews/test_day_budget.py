@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
 from bot.record.draft import Spent
 from bot.running import Running
 from bot.state.spent import spent_today
+from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.crews.provider import Messages, Provider, Reply
 from tests.crews.test_house import children

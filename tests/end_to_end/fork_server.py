@@ -13,7 +13,7 @@ from pathlib import Path
 import bot
 from bot.cli.index import ENTRIES
 from bot.cli.main import main
-from bot.cluster.collector import calm_collector
+from bot.system.garbage_collector import calm_collector
 from bot.text.templates import Texts
 from bot.vocabulary import Language
 from tests.pauses import shorten_pauses_of_uvicorn

@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 import yaml
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
+from bot.system.clock import wall_clock
 from tests.cli.living import Life, sandbox
 from tests.end_to_end.process import ROOT, forked
 from tests.end_to_end.runner import ACTION, Runner

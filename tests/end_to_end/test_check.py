@@ -5,10 +5,10 @@ from typing import Any
 
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Observer
+from bot.system.clock import wall_clock
 from bot.vocabulary import IssueRef, RepoName
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos

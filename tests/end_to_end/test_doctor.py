@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.github.grant import OPTIONAL
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
+from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_operator import park

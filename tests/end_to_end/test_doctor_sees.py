@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 from immutables import Map
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Observer
+from bot.system.clock import wall_clock
 from tests.cli.living import STORY, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos, until
 

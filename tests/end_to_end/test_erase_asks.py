@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.record.comment import comment_of
 from bot.running import Running
+from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import begin, ecos

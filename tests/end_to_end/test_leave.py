@@ -12,11 +12,11 @@ from signal import SIGINT
 import pytest
 
 from bot.cli.loopback import speak
-from bot.config.clock import wall_clock
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.running import Running
+from bot.system.clock import wall_clock
 from bot.text.section import names_in
 from bot.vocabulary import CommentId, Duration, IssueRef
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled

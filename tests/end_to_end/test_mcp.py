@@ -17,7 +17,6 @@ from mcp.types import CallToolResult, ListToolsResult, TextContent
 
 from bot.agents.mcp_route import McpEndpoint
 from bot.agents.tools import TOOLS
-from bot.config.clock import wall_clock
 from bot.config.messaging import McpSettings, read_mcp
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
@@ -27,6 +26,7 @@ from bot.messaging.group import Group
 from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
 from bot.running import Running
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, ReplicaId
 from bot.webhooks.operator import Operator
 from tests.cli.living import Life, lived_in, sandbox, settled

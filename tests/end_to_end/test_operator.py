@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.wire import Observer
@@ -17,6 +16,7 @@ from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Parked, Received
 from bot.replica import ONCE_KINDS
+from bot.system.clock import wall_clock
 from bot.vocabulary import ReplicaId
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos, serving

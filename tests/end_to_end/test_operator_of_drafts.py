@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.running import Running
+from bot.system.clock import wall_clock
 from bot.text.section import section_in
 from bot.vocabulary import IssueId
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled

@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.features.drafts.draft_runner import DraftRunner
 from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
@@ -17,6 +16,7 @@ from bot.messaging.jobs.spread import Taker
 from bot.orchestrator.leader import Leader
 from bot.record.draft import CrewFault, Engine
 from bot.running import Running
+from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
 from tests.cli.living import PATIENT, STORY, WAZAA, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import FRESH, Served, begin, ecos, until

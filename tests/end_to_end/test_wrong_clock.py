@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from bot.app import Ground
-from bot.config.clock import wall_clock
 from bot.running import Running, running
 from bot.state.claims import CLAIMS
 from bot.state.sessions import SESSIONS
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, HOUR, Instant
 from tests.cli.living import PATIENT, Life, sandbox, settled
 from tests.sessions.served import Served, serving, story

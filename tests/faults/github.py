@@ -15,7 +15,6 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import JSONResponse
 from starlette.types import Message, Receive, Scope, Send
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.limits import Limits
 from bot.lab.sandbox.records import Links
@@ -23,6 +22,7 @@ from bot.lab.sandbox.server import Server
 from bot.lab.sandbox.story import parse_story
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
+from bot.system.clock import wall_clock
 from tests.cli.living import STORY, WAZAA
 from tests.sandbox.client import world_from
 

@@ -16,7 +16,7 @@ from bot.errors import Misconfigured
 from bot.github.app_auth import AppAuth, Token, load_key
 from bot.github.client import GithubkitClient
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
-from bot.tasks import cancel
+from bot.system.tasks import cancel
 from tests.github.app import (
     HERE,
     IN_AN_HOUR,

@@ -10,7 +10,6 @@ import pytest
 
 from bot import __version__
 from bot.cluster.mesh.mesh import Mesh
-from bot.config.clock import wall_clock
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
@@ -24,6 +23,7 @@ from bot.messaging.jobs.spread import Taker
 from bot.messaging.jobs.worker import SLOTS, Worker
 from bot.messaging.rpc.wire import Nothing
 from bot.record.draft import Engine
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, ReplicaId
 from tests.cli.living import STORY, WAZAA, Life, sandbox
 from tests.cluster.group.bots import bots

@@ -11,7 +11,6 @@ from typing import Any
 
 import pytest
 
-from bot.cluster.collector import resting_collector
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
@@ -34,6 +33,7 @@ from bot.record.inbound import ItemDeleted, ItemSnapshot, Source
 from bot.record.link import Link, LinkDeclared, Provenance
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Decided, DeliveryMissed, PolicyAdopted, Received
+from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import (
     AttemptId,
     DeliveryId,

@@ -10,10 +10,10 @@ from pycrdt import create_update_message
 from websockets.exceptions import InvalidStatus
 
 from bot.agents import session_route
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.sessions import service
 from bot.sessions.binary import pack
+from bot.system.clock import wall_clock
 from bot.vocabulary import Visibility
 from bot.webhooks.server import MESSAGE_SIZE
 from tests.cli.living import WAZAA, lived_in, sandbox, settled

@@ -16,7 +16,6 @@ from bot.cli.session import accepted, call
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.group.roster import Roster
 from bot.cluster.group.status import UP, GroupStatus
-from bot.config.clock import wall_clock
 from bot.config.crews import KEY_FILE, read_crew_settings
 from bot.config.folder import bus_in, ledger_to_read, local_group_in
 from bot.config.group import AUTHORITY, GroupFile, host_and_port
@@ -38,6 +37,7 @@ from bot.messaging.tokens import KEY, Grants, tokens_of_file
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
+from bot.system.clock import wall_clock
 
 _Files = Mapping[Path, GroupFile | PbftFile]
 _UNUSED = dict.fromkeys(

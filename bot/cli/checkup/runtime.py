@@ -7,7 +7,6 @@ from typing import Any
 from bot.cli.checkup.finding import Finding, warn, wrong
 from bot.cli.opened import opened_ledger
 from bot.cli.service import told_by_the_bot
-from bot.config.clock import wall_clock
 from bot.config.folder import ledger_to_read
 from bot.config.programs import refuse_tracked
 from bot.config.variables import data_dir
@@ -16,6 +15,7 @@ from bot.log.file_guard import LedgerLost, refuse_lost
 from bot.log.history import Reading
 from bot.orchestrator.log_text import when
 from bot.state.clock import CLOCKS_DIFFER, is_ahead
+from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 
 

@@ -6,10 +6,10 @@ from errno import EEXIST
 from pathlib import Path
 
 from bot.cli.new_app.exchange import Made
-from bot.cluster.private import OWNER_ONLY
 from bot.config.folder import key_in, make_folder, settings_in
 from bot.config.saved import renewed_text, saved_text
 from bot.errors import Misconfigured
+from bot.system.private_files import OWNER_ONLY
 
 
 def present(folder: Path) -> list[Path]:

@@ -16,11 +16,11 @@ from bot.cli import local_bot
 from bot.cli.supervised import STOP_S
 from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared
 from bot.cluster.group.status import UP, GroupStatus
-from bot.cluster.private import make_private
 from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 from bot.record.plain import from_plain
+from bot.system.private_files import make_private
 
 LOOK_S = 0.25
 ANSWER_S = 3.0

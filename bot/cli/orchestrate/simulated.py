@@ -12,11 +12,11 @@ from tempfile import TemporaryDirectory
 from bot.cli import sandbox_folder as files
 from bot.cli.running_demo import Demo
 from bot.cli.stories import read_story
-from bot.config.clock import wall_clock
 from bot.config.saved import with_saved
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.seed import Identity, public_half, seed
 from bot.lab.sandbox.world import World
+from bot.system.clock import wall_clock
 
 _KEPT = ("ECOS_CREW_PYTHON",)
 """The user's other settings may name real services."""

@@ -15,10 +15,10 @@ from bot.cli.orchestrate.child import Child
 from bot.cli.orchestrate.folder import most
 from bot.cluster.group.local import LocalGroup, Shared, local_seats
 from bot.cluster.group.status import UP, GroupStatus
-from bot.cluster.private import write_private
 from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.system.private_files import write_private
 from bot.webhooks.server import url_of
 
 ROUND_S = 0.1

@@ -16,19 +16,19 @@ from bot.cli.scan.screen import NEXT, UNKNOWN, progress_bar, show_note, show_rol
 from bot.cli.scan.session import Session
 from bot.cli.scan.targets import Target, of_checkout, target_of
 from bot.cli.terminal import Terminal
-from bot.config.clock import wall_clock
 from bot.config.dashboard import PORT
 from bot.config.settings import Settings, read_settings
 from bot.config.values import whole_number
 from bot.config.variables import texts_of
 from bot.errors import UserMistake
-from bot.event_loop import new_event_loop
 from bot.github.app_auth import ANONYMOUS, Token
 from bot.github.client import GithubkitClient
 from bot.orchestrator.audience import Audience
 from bot.orchestrator.log_text import when
 from bot.state.repo_settings import masters
 from bot.state.views import ref_of
+from bot.system.clock import wall_clock
+from bot.system.event_loop import new_event_loop
 from bot.vocabulary import IssueId
 
 TIMEOUT = 30.0

@@ -9,7 +9,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from urllib.parse import urlsplit
 
-from bot.config.clock import wall_clock
 from bot.config.plain_text import unquoted
 from bot.config.programs import output_of
 from bot.errors import BrokenInvariant, Outage
@@ -17,6 +16,7 @@ from bot.github.app_auth import Token, given_token
 from bot.github.limits import MINUTE, is_limit, named_wait
 from bot.github.port import Answer, Call, GitHub
 from bot.orchestrator.log_text import when
+from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant
 
 AT_ONCE = 4

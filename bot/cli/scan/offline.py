@@ -8,7 +8,6 @@ from bot.agents.caller import caller_of
 from bot.agents.ready import ready
 from bot.cli.opened import Opened
 from bot.cli.scan.report import trusted
-from bot.config.clock import wall_clock
 from bot.github.port import Call, NoAnswer
 from bot.log.memory import Memory
 from bot.log.solo import Solo
@@ -16,6 +15,7 @@ from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.ports import Ports
 from bot.record.snapshots import Actor
+from bot.system.clock import wall_clock
 from bot.vocabulary import Permission, ReplicaId, RepoId
 
 

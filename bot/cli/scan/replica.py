@@ -6,10 +6,6 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
 from bot.cli.scan.github import Interrupted, ReadOnly
-from bot.clock import CheckedClock
-from bot.cluster.collector import resting_collector
-from bot.cluster.private import write_private
-from bot.config.clock import steady_clock, wall_clock
 from bot.config.folder import (
     key_in,
     ledger_in,
@@ -40,6 +36,10 @@ from bot.record.observed import SCANNER, AppSeen
 from bot.record.payload import Payload, Received, Unparked
 from bot.replica import ONCE_KINDS
 from bot.state.evolve import FOLD_VERSION
+from bot.system.checked_clock import CheckedClock
+from bot.system.clock import steady_clock, wall_clock
+from bot.system.garbage_collector import resting_collector
+from bot.system.private_files import write_private
 from bot.vocabulary import Duration, InstallationId
 
 LIMITS = Limits(outage=Duration(2_000))

@@ -9,13 +9,13 @@ from typing import Any, cast
 
 from bot.cli.formatting import show
 from bot.cli.opened import Opened
-from bot.config.clock import wall_clock
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
 from bot.dashboard.pages import agents, masters
 from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
+from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 from bot.webhooks.server import Server, listen, url_of
 

@@ -17,7 +17,7 @@ from bot.log.history import History
 from bot.log.outcome import NoLeader, Stopped
 from bot.log.port import Electorate, Fence, Guarantees, Receipt, Role, Status
 from bot.record.entry import Committed, Proposal
-from bot.tasks import cancel
+from bot.system.tasks import cancel
 from bot.vocabulary import Index, Instant, ReplicaId
 
 _Result = TypeVar("_Result")

@@ -16,7 +16,7 @@ from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.keys import Json, Keys, Stored
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader
-from bot.tasks import cancel
+from bot.system.tasks import cancel
 
 _logger = structlog.get_logger()
 

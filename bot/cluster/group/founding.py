@@ -15,8 +15,6 @@ from bot.cluster.group.ownership import assign, new_replica
 from bot.cluster.group.roster import KEY
 from bot.cluster.group.versions import own_version
 from bot.cluster.mesh.certificates import Authority, Credentials
-from bot.cluster.private import write_private
-from bot.config.clock import wall_clock
 from bot.config.group import AUTHORITY, read_group_file
 from bot.frozen import replace as changed
 from bot.log.history import Change, History, Slot
@@ -24,6 +22,8 @@ from bot.log.port import TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.group import GroupChanged, Seat
+from bot.system.clock import wall_clock
+from bot.system.private_files import write_private
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 

@@ -15,7 +15,7 @@ from bot.errors import Outage
 from bot.github.port import Call, GitHub
 from bot.github.reader import next_page
 from bot.github.reconcile import Attempt, attempts_call, delivery_call, read_attempts, read_delivery
-from bot.tasks import cancel, wait_for
+from bot.system.tasks import cancel, wait_for
 from bot.vocabulary import AttemptId, DeliveryId
 
 PAGES = 10

@@ -10,7 +10,6 @@ from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.ownership import assign, enrolled
 from bot.cluster.mesh.certificates import Authority, Credentials
 from bot.cluster.pbft.requests import replica_of
-from bot.cluster.private import write_private
 from bot.config.folder import ledger_in
 from bot.config.pbft import EXECUTOR_NAME, Party, PbftFile, group_name, read_member_file
 from bot.consensus.pbft.committee import EXECUTOR, LARGEST, SMALLEST
@@ -18,6 +17,7 @@ from bot.consensus.pbft.ed25519 import KEY_BYTES, public_key
 from bot.errors import Misconfigured
 from bot.log.history import Change, Head, History
 from bot.record.group import Seat
+from bot.system.private_files import write_private
 
 
 def check_replicas(names: Sequence[str]) -> None:

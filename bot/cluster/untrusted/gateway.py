@@ -18,7 +18,7 @@ from bot.messaging.peers import Identity, Peers
 from bot.orchestrator.incoming_text import source_of
 from bot.record.inbound import InstallationChanged
 from bot.replica import Replica
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.vocabulary import DeliveryId, InstallationId
 
 READ_ONLY = ("metadata", "issues", "pull_requests")

@@ -12,7 +12,7 @@ from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.insight import suggestions
 from bot.insight.suggestions import Match, Trial, may_link, record_of, still_open, words_of
 from bot.record.link import Link
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, Relation
 
 SHOWN = 20

@@ -13,7 +13,6 @@ from bot.cluster.group.founding import opening
 from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared, local_seats
 from bot.cluster.group.ownership import assign, new_replica
 from bot.cluster.group.status import GroupStatus
-from bot.cluster.private import write_private
 from bot.config.folder import address_in, ledger_in, local_group_in, make_folder, operator_token
 from bot.config.group import read_group_file
 from bot.config.settings import Settings
@@ -22,7 +21,8 @@ from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
 from bot.running import Running
 from bot.state.snapshot import state_hash
-from bot.tasks import wait_for
+from bot.system.private_files import write_private
+from bot.system.tasks import wait_for
 from bot.webhooks.server import listen, url_of
 
 NAMES = "abcde"

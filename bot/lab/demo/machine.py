@@ -10,9 +10,9 @@ from functools import partial
 from pathlib import Path
 
 from bot.app import open_ledger
-from bot.cluster.private import make_private
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.ledger import Ledger
+from bot.system.private_files import make_private
 
 
 @dataclass(slots=True)

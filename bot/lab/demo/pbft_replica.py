@@ -11,14 +11,14 @@ from pathlib import Path
 import structlog
 
 from bot.app import Ground
-from bot.cluster.collector import calm_collector
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import Settings
-from bot.event_loop import new_event_loop
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.liar import Liar
 from bot.lab.demo.tempo import APP_ID, SECRET, TEMPO
 from bot.running import running
+from bot.system.event_loop import new_event_loop
+from bot.system.garbage_collector import calm_collector
 
 
 async def main(path: str, folder: str, api: str, clock: str, character: str) -> None:

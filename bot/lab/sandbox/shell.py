@@ -34,7 +34,7 @@ from bot.lab.sandbox.records import Links
 from bot.lab.sandbox.server import Server, break_off
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
-from bot.tasks import cancel, wait_for
+from bot.system.tasks import cancel, wait_for
 from bot.vocabulary import Instant
 
 log = structlog.get_logger()

@@ -4,11 +4,11 @@ from collections.abc import Callable
 from importlib.util import find_spec
 from pathlib import Path
 
-from bot.config.clock import wall_clock
 from bot.config.folder import bus_in
 from bot.errors import Misconfigured, Outage
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.sqlite import SqliteBus
+from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 
 

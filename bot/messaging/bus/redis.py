@@ -12,10 +12,10 @@ from math import ceil
 from time import monotonic
 from typing import Any
 
-from bot.config.clock import wall_clock
 from bot.messaging.bus.port import BATCH, KEPT, MESSAGE_LIMIT, Delivery, Message
 from bot.messaging.bus.redis_nodes import Nodes
 from bot.state.clock import CLOCKS_DIFFER
+from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant
 
 CONSUMER = "ecos"

@@ -8,11 +8,11 @@ from time import monotonic
 
 import apsw
 
-from bot.config.clock import wall_clock
 from bot.errors import Misconfigured, Outage
-from bot.messaging.bell import Bell
 from bot.messaging.bus.port import BATCH, KEPT, Delivery, Message
 from bot.messaging.database import Database
+from bot.system.clock import wall_clock
+from bot.system.notifier import Bell
 from bot.vocabulary import Duration, Instant
 
 POLL = 0.004

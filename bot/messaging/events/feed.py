@@ -7,7 +7,6 @@ from time import monotonic
 
 from bot.errors import Outage
 from bot.log.history import START, Reading
-from bot.messaging.bell import Bell
 from bot.messaging.events.event import sources
 from bot.messaging.events.record import records
 from bot.messaging.events.store import Store
@@ -18,6 +17,7 @@ from bot.record.payload import Payload
 from bot.state import evolve
 from bot.state.events import Transition, is_uneventful, transition
 from bot.state.model import State
+from bot.system.notifier import Bell
 from bot.vocabulary import Instant
 
 RECENT = 2_000

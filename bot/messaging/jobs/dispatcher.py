@@ -13,11 +13,11 @@ from typing import Any, Protocol
 import structlog
 
 from bot.errors import Outage
-from bot.messaging.bell import Bell
 from bot.messaging.bus.queue import MOST_JOBS, Job, JobState, Queue
 from bot.messaging.group import NEW_LEADER, Group
 from bot.messaging.jobs.spread import Taker, is_for
 from bot.messaging.jobs.worker import Assignment, Report, Stage
+from bot.system.notifier import Bell
 from bot.vocabulary import Duration, ReplicaId
 
 LOOK = 0.5

@@ -20,7 +20,7 @@ from bot.messaging.jobs.worker import Perform, Progress
 from bot.messaging.rpc.wire import BODY_LIMIT
 from bot.record import codec
 from bot.record.plain import from_plain
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.vocabulary import HOUR, InstallationId, Instant, RepoName
 
 PATIENCE = 45.0

@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any, Protocol
 
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
-from bot.messaging.bell import Bell
+from bot.system.notifier import Bell
 from bot.vocabulary import Duration
 
 SLOTS = 2

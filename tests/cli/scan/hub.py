@@ -9,11 +9,11 @@ import httpx
 import pytest
 from immutables import Map
 
-from bot.config.clock import wall_clock
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.story import Story, parse_story
 from bot.lab.sandbox.wire import Answered, Request
 from bot.lab.sandbox.world import World
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, CommentId, Instant, IssueRef, RepoName
 from tests.sandbox.client import person
 

@@ -5,9 +5,9 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.config.clock import wall_clock
 from bot.errors import Outage
 from bot.log.reader import LedgerReader
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import Hub

@@ -10,12 +10,12 @@ from pathlib import Path
 import pytest
 from immutables import Map
 
-from bot.config.clock import wall_clock
 from bot.github.limits import Limits
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
 from bot.state.imports import scanned
 from bot.state.views import ref_of
+from bot.system.clock import wall_clock
 from bot.vocabulary import Visibility
 from tests.cli.conftest import unstyled
 from tests.cli.living import PATIENT, Life, lived_in, sandbox, settled

@@ -10,9 +10,9 @@ import pytest
 from bot.cli.group import add, ask
 from bot.cli.group_init import seat_of
 from bot.cli.main import main
-from bot.config.clock import wall_clock
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
+from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd

@@ -12,7 +12,6 @@ import pytest
 
 from bot.cluster.pbft.runner import TOPIC
 from bot.cluster.untrusted.review import ALTERED, EXECUTORS, NOT_SENT
-from bot.config.clock import wall_clock
 from bot.errors import UserMistake
 from bot.frozen import replace
 from bot.github import reader
@@ -26,6 +25,7 @@ from bot.record.entry import Proposal
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Parked, Received, cause_of
 from bot.record.text import salted
+from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from tests.cli.living import WAZAA
 from tests.cluster.untrusted.parties import TIMES, Parties, parties

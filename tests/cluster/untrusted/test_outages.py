@@ -10,10 +10,10 @@ from bot.app import Ground
 from bot.cluster.group.status import has_quorum
 from bot.cluster.pbft.engine import Pace
 from bot.cluster.untrusted import deliveries
-from bot.config.clock import wall_clock
 from bot.errors import Outage
 from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.lab.sandbox import acts
+from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, Instant
 from tests.cluster.pbft_group import NEVER
 from tests.cluster.untrusted.parties import NAMES, TIMES, parties

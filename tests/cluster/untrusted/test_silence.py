@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from bot.app import Ground
-from bot.config.clock import wall_clock
 from bot.github.port import Call, GitHub, Outcome
 from bot.github.task import Patience
 from bot.lab.sandbox import acts
+from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
 from tests.cli.living import WAZAA
 from tests.cluster.untrusted.parties import TIMES, parties

@@ -11,7 +11,7 @@ from typing import Any, Protocol
 import structlog
 
 from bot.errors import Outage
-from bot.tasks import cancel
+from bot.system.tasks import cancel
 
 PAUSE = 1.0
 """Seconds before a part that failed is restarted. After a bug, it doubles with each failure in a row."""

@@ -8,7 +8,7 @@ import pytest
 from bot.cluster.untrusted.deliveries import Deliveries
 from bot.github.port import Answer, Call
 from bot.github.reconcile import Attempt, attempts_call
-from bot.tasks import cancel
+from bot.system.tasks import cancel
 from bot.vocabulary import AttemptId, DeliveryId, Instant
 
 DAY = 86_400

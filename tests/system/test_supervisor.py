@@ -7,7 +7,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from bot.errors import Outage
-from bot.supervisor import Supervisor
+from bot.system.supervisor import Supervisor
 
 pytestmark = pytest.mark.anyio
 

@@ -8,9 +8,9 @@ from stat import S_IMODE
 import apsw
 import pytest
 
-from bot.cluster.private import make_private
 from bot.log.history import Change, Slot
 from bot.log.ledger import Ledger
+from bot.system.private_files import make_private
 from bot.vocabulary import Index, Instant, Term
 
 ENTRY = Slot(Index(1), Term(1), "received", "key", b"words", Instant(1))

@@ -4,8 +4,8 @@ import gc
 
 import pytest
 
-from bot.cluster.collector import resting_collector
 from bot.errors import BrokenInvariant
+from bot.system.garbage_collector import resting_collector
 
 
 def _fold_what_cannot_be_read() -> None:

@@ -13,7 +13,7 @@ from typing import Any
 
 import structlog
 
-from bot.tasks import wait_for
+from bot.system.tasks import wait_for
 from bot.vocabulary import Duration, Instant
 
 TOLERANCE = Duration(30_000)

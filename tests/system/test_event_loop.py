@@ -5,11 +5,11 @@ import socket
 import struct
 from select import select
 
-from bot.event_loop import new_event_loop
 from bot.github.app_auth import Token
 from bot.github.client import GithubkitClient
 from bot.github.port import Call, NoAnswer, Outcome
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
+from bot.system.event_loop import new_event_loop
 from bot.vocabulary import Instant
 
 TURNS = 40
