@@ -12,13 +12,13 @@ from benchmarks.process import Process, free_port, python
 from benchmarks.reply import beside
 from benchmarks.servers.fanout import PATIENCE, WARM_UP, idle
 from bot.agents.tools import TOOLS, Ready
+from bot.api.admin import ADD_TOKEN, TokenRow
+from bot.api.event_stream import MOST_BY_TOKEN
+from bot.api.rpc.caller import Address
+from bot.api.rpc.client import Client
 from bot.config.folder import token_in
 from bot.lab.sandbox import acts, shell
-from bot.messaging.events.stream import MOST_BY_TOKEN
-from bot.messaging.rpc.caller import Address
-from bot.messaging.rpc.client import Client
-from bot.messaging.rpc.wire import LONGEST
-from bot.messaging.terminal import ADD_TOKEN, TokenRow
+from bot.messaging.jsonrpc import LONGEST
 from bot.system.clock import wall_clock
 
 _REQUEST = "GET /events?type=linked HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer {}\r\n\r\n"

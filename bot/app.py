@@ -23,6 +23,11 @@ from bot.agents.registry import Registry
 from bot.agents.roster import Roster
 from bot.agents.session_route import SessionEndpoint
 from bot.agents.staffing import Staffing
+from bot.api.health import Check, Health
+from bot.api.messaging_routes import messaging_routes
+from bot.api.operator import Operator
+from bot.api.operator_acts import OperatorActs
+from bot.api.routes import Front, routes
 from bot.cluster.group import policy
 from bot.cluster.group.ownership import refuse_alone
 from bot.cluster.group.service import GroupService
@@ -56,10 +61,8 @@ from bot.messaging.bus.queue import Terms
 from bot.messaging.jobs.crews import QueuedCrews, performer
 from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import Perform
-from bot.messaging.routes import messaging_routes
 from bot.messaging.service import Basis, Messaging
 from bot.messaging.tokens import tokens_to_import
-from bot.operator_acts import OperatorActs
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.orchestrator.ports import Ports
 from bot.orchestrator.recovery import refuse_newer, snapshot_of
@@ -76,11 +79,8 @@ from bot.system.clock import steady_clock, wall_clock
 from bot.system.garbage_collector import resting_collector
 from bot.system.supervisor import Supervisor
 from bot.vocabulary import Instant
-from bot.webhooks.door import Hook
-from bot.webhooks.health import Check, Health
-from bot.webhooks.meters import Meters
-from bot.webhooks.operator import Operator
-from bot.webhooks.routes import Front, routes
+from bot.webhooks.endpoint import Hook
+from bot.webhooks.metrics import Meters
 
 
 @dataclass(frozen=True, slots=True)

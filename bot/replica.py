@@ -34,8 +34,8 @@ from bot.state.agents import bot_works_in
 from bot.state.backlog import What, backlog
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, IssueId, TextId
-from bot.webhooks.door import Door, Hook, Lag
-from bot.webhooks.meters import Waiting, WorkMeters
+from bot.webhooks.endpoint import Door, Hook, Lag
+from bot.webhooks.metrics import Waiting, WorkMeters
 from bot.webhooks.translate import Texts
 from bot.webhooks.translate.table import handles
 

@@ -6,6 +6,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
 
+from bot.api.server import Server, listen, url_of
 from bot.app import Bot, Ground, Opened, Tempo
 from bot.cluster.group import policy
 from bot.cluster.group.local import Shared
@@ -17,7 +18,6 @@ from bot.replica import Duty
 from bot.system.clock import wall_clock
 from bot.system.private_files import write_private
 from bot.system.supervisor import Task, attempt
-from bot.webhooks.server import Server, listen, url_of
 
 LEDGER_INTERVAL = 1.0
 """Seconds between two checks of the ledger. Each commit checks it, too."""

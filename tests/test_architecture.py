@@ -60,7 +60,7 @@ BREACHES = {
     ),
     "the reader knows githubkit": Breach("bot/github/reader.py", "import githubkit", "githubkit"),
     "the front door meets the real client": Breach(
-        "bot/webhooks/shortcut.py",
+        "bot/api/shortcut.py",
         "import bot.github.client",
         "shells",
         also="bot/github/client.py",

@@ -12,14 +12,14 @@ from starlette.applications import Starlette
 from starlette.types import ASGIApp
 
 from benchmarks.servers.run import serve
+from bot.api.routes import Front
 from bot.config.salts import salt
 from bot.log.ledger import Ledger
 from bot.log.solo import Solo
 from bot.replica import ONCE_KINDS
 from bot.vocabulary import Instant, ReplicaId
-from bot.webhooks.door import Door, Hook
-from bot.webhooks.meters import Meters
-from bot.webhooks.routes import Front
+from bot.webhooks.endpoint import Door, Hook
+from bot.webhooks.metrics import Meters
 from bot.webhooks.translate import Texts
 
 

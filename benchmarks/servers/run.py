@@ -8,8 +8,8 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager
 import uvloop
 from starlette.types import ASGIApp
 
+from bot.api.server import Server, listen
 from bot.system.garbage_collector import calm_collector
-from bot.webhooks.server import Server, listen
 
 
 def serve(making: Callable[[], AbstractAsyncContextManager[ASGIApp]], port: int) -> None:

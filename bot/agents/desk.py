@@ -16,6 +16,7 @@ from bot.agents.ready import ready, scope
 from bot.agents.session_desk import SessionDesk
 from bot.agents.session_tools import LOCAL
 from bot.agents.tools import Result
+from bot.api.rpc.server import Handler, Who
 from bot.errors import Outage, UserMistake
 from bot.features.claims.acts import act, forbidden, hindrances
 from bot.features.claims.facts import NOTES
@@ -27,7 +28,6 @@ from bot.messaging.access import Access
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.inbox import unread
 from bot.messaging.group import BRIEFLY, Group
-from bot.messaging.rpc.server import Handler, Who
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.sessions.service import Sessions

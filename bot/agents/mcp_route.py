@@ -14,15 +14,15 @@ from starlette.responses import JSONResponse
 from starlette.types import Receive, Scope, Send
 
 from bot.agents.tools import TOOLS, Result
+from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
+from bot.api.operator import Operator
+from bot.api.rpc.server import SMALL
 from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.messaging.http import ADVICE, Upload, catch_up, sender, while_connected
-from bot.messaging.rpc import wire
-from bot.messaging.rpc.server import SMALL
+from bot.messaging import jsonrpc
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
-from bot.webhooks.operator import Operator
 from bot.webhooks.request_body import Hung, Refused, read_body
 
 TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
@@ -52,7 +52,7 @@ class McpEndpoint:
             await upload.discard()
             status = refused.status
             message = TOO_LARGE if status == 413 else str(refused)
-            error = {"code": wire.code_of(status), "message": message}
+            error = {"code": jsonrpc.code_of(status), "message": message}
             answer = {"jsonrpc": "2.0", "id": None, "error": error}
             await JSONResponse(answer, status, _HEADERS.get(status))(scope, receive, send)
         except Hung:

@@ -18,7 +18,7 @@ from bot import __version__
 from bot.agents.tools import FINAL, READING, TOOLS, Arguments, Result, failure
 from bot.config.values import quoted
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.messaging.rpc.wire import Method
+from bot.messaging.jsonrpc import Method
 from bot.record.plain import from_plain
 
 Call = Callable[[Method[Any, Result], Any], Awaitable[Result]]

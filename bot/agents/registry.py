@@ -4,13 +4,13 @@ from dataclasses import dataclass
 from typing import Any
 
 from bot.agents.calls import Calls
+from bot.api.admin import Named
+from bot.api.rpc.server import Handler
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.messaging.access import Access
-from bot.messaging.rpc.server import Handler
-from bot.messaging.rpc.wire import Method, Nothing
-from bot.messaging.terminal import Named
+from bot.messaging.jsonrpc import Method, Nothing
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
 from bot.record.policy import AGENT_NAME, LOGIN, Agent

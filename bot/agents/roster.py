@@ -9,15 +9,15 @@ from typing import Any
 from bot.agents.caller import caller_of
 from bot.agents.calls import Calls
 from bot.agents.team_input import Candidate, loads
+from bot.api.admin import Named
+from bot.api.rpc.server import Handler
 from bot.config.profiles import capacity_of, skills_of, with_level
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.claims.offers import OFFERS, ProfileSet, StaffingChanged
 from bot.frozen import replace
 from bot.messaging.access import Access
-from bot.messaging.rpc.server import Handler
-from bot.messaging.rpc.wire import Method, Nothing
-from bot.messaging.terminal import Named
+from bot.messaging.jsonrpc import Method, Nothing
 from bot.record.clients import Grant
 from bot.record.policy import LOGIN, Profile
 from bot.record.snapshots import Actor

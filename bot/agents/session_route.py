@@ -12,10 +12,10 @@ from starlette.websockets import WebSocket, WebSocketDisconnect, WebSocketDiscon
 
 from bot.agents.caller import caller_of
 from bot.agents.calls import Calls
+from bot.api.http import ADVICE
 from bot.errors import Outage, UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.messaging.access import Access
-from bot.messaging.http import ADVICE
 from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
 from bot.record.session import SessionId, Strategy

@@ -11,6 +11,7 @@ from bot.agents.caller import Caller, caller_of
 from bot.agents.roster import Roster
 from bot.agents.team_input import TeamInput, overbooked
 from bot.agents.tools import Result
+from bot.api.rpc.server import Handler
 from bot.crews.planner import Planner
 from bot.errors import Outage, UserMistake
 from bot.features.claims.offers import (
@@ -26,8 +27,7 @@ from bot.features.claims.offers import (
 )
 from bot.github import reader
 from bot.messaging.events.formats import timestamp
-from bot.messaging.rpc.server import Handler
-from bot.messaging.rpc.wire import Method
+from bot.messaging.jsonrpc import Method
 from bot.record import codec
 from bot.record.clients import Grant
 from bot.state.agents import all_agents, profiles, user_of

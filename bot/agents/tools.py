@@ -11,7 +11,7 @@ from bot.agents import session_tools
 from bot.agents.tool_types import Arguments as Arguments  # noqa: PLC0414 used as tools.Arguments
 from bot.agents.tool_types import Item
 from bot.errors import UserMistake
-from bot.messaging.rpc.wire import Method
+from bot.messaging.jsonrpc import Method
 
 Plan = Annotated[str, Meta(max_length=300, description="only work for this issue")]
 Repository = Annotated[str, Meta(max_length=200, description="only work in this repository")]

@@ -6,12 +6,12 @@ from typing import Any
 import click
 
 from bot.agents.registry import ADD, LIST, REVOKE, AgentRow
+from bot.api.admin import Named
 from bot.cli.agent_setup import setup_command
 from bot.cli.formatting import show, show_json
 from bot.cli.remote import as_operator
 from bot.cli.terminal import pass_settings
-from bot.messaging.rpc.wire import Nothing
-from bot.messaging.terminal import Named
+from bot.messaging.jsonrpc import Nothing
 
 
 @click.group("agent", commands=[setup_command])

@@ -4,6 +4,7 @@ import re
 import time
 from collections.abc import Mapping, Sequence
 
+from bot.api.admin import LIST_JOBS
 from bot.cli.default_issue import chosen, first_master
 from bot.cli.formatting import show, unmarked
 from bot.cli.local_bot import address
@@ -15,8 +16,7 @@ from bot.commands.parser import parse_line
 from bot.config.messaging import CREWS
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobState
-from bot.messaging.rpc.wire import Nothing
-from bot.messaging.terminal import LIST_JOBS
+from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator import name_lookup, replies
 from bot.orchestrator.cause_history import life_of, took_hold
 from bot.record.action import Reply

@@ -7,6 +7,7 @@ from typing import Any
 
 import click
 
+from bot.api.event_client import Follower
 from bot.cli import remote
 from bot.cli.formatting import show
 from bot.cli.service import told_by_the_bot
@@ -17,7 +18,6 @@ from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.messaging.bus.choice import open_bus
 from bot.messaging.events.event import Event, all_types, types_named
-from bot.messaging.events.follower import Follower
 from bot.messaging.events.formats import FORMATS, timestamp
 from bot.messaging.tokens import check_name
 from bot.record import codec

@@ -4,13 +4,13 @@ from collections.abc import Mapping
 
 import click
 
+from bot.api.admin import DROP_JOB, LIST_JOBS, RETRY_JOB, Named
 from bot.cli.formatting import show, show_json
 from bot.cli.remote import as_operator
 from bot.cli.terminal import pass_settings
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jobs.board import JobRow
-from bot.messaging.rpc.wire import Nothing
-from bot.messaging.terminal import DROP_JOB, LIST_JOBS, RETRY_JOB, Named
+from bot.messaging.jsonrpc import Nothing
 
 
 @click.group("jobs", invoke_without_command=True)

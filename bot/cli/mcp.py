@@ -11,13 +11,13 @@ import click
 
 from bot.agents.mcp_route import TOO_LARGE
 from bot.agents.tools import Arguments, Result
+from bot.api.rpc.server import SMALL
 from bot.cli import remote
 from bot.cli.terminal import pass_environment
 from bot.config.messaging import TOOL_DEADLINE, read_remote
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured, UserMistake
-from bot.messaging.rpc import wire
-from bot.messaging.rpc.server import SMALL
+from bot.messaging import jsonrpc
 
 
 @click.command("mcp")
@@ -38,10 +38,10 @@ def mcp_command(environment: Mapping[str, str]) -> None:
 
 
 async def _forward(
-    environment: Mapping[str, str], method: wire.Method[Any, Result], arguments: Arguments
+    environment: Mapping[str, str], method: jsonrpc.Method[Any, Result], arguments: Arguments
 ) -> Result:
     """Finds the bot again for each call: after a restart it may have another port."""
-    if len(wire.packed(arguments, zipped=False)[0]) > SMALL:
+    if len(jsonrpc.packed(arguments, zipped=False)[0]) > SMALL:
         raise UserMistake(TOO_LARGE)
     async with aclosing(remote.client(environment)) as bot:
         bot.seconds = max(bot.seconds, TOOL_DEADLINE / 1000)

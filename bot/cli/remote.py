@@ -8,16 +8,16 @@ from collections.abc import Mapping
 from contextlib import aclosing
 from typing import TYPE_CHECKING
 
+from bot.api.rpc.caller import Address
+from bot.api.rpc.local import LocalCaller
 from bot.cli import local_bot
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import EcosError, Misconfigured, UserMistake
-from bot.messaging.rpc.caller import Address
-from bot.messaging.rpc.local import LocalCaller
-from bot.messaging.rpc.wire import Method, Params, Result
+from bot.messaging.jsonrpc import Method, Params, Result
 
 if TYPE_CHECKING:
-    from bot.messaging.rpc.client import Client
+    from bot.api.rpc.client import Client
 
 
 def address(environment: Mapping[str, str]) -> Address:
@@ -32,7 +32,7 @@ def address(environment: Mapping[str, str]) -> Address:
 
 
 def client(environment: Mapping[str, str]) -> "Client":
-    from bot.messaging.rpc.client import Client  # noqa: PLC0415
+    from bot.api.rpc.client import Client  # noqa: PLC0415
 
     given = read_remote(texts_of(environment))
     if not given.url:

@@ -18,6 +18,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import click
 
+from bot.api.server import Server, url_of
 from bot.cli.formatting import show
 from bot.cli.new_app import files
 from bot.cli.new_app.account import Account, account_kind
@@ -31,7 +32,6 @@ from bot.config.saved import read_saved
 from bot.config.settings import Settings, read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.webhooks.server import Server, url_of
 
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)

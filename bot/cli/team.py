@@ -5,12 +5,12 @@ from collections.abc import Mapping
 import click
 
 from bot.agents.roster import LIST, RESET, SET, ProfileChange
+from bot.api.admin import Named
 from bot.cli.formatting import show, show_json
 from bot.cli.output import show_table
 from bot.cli.remote import as_operator, patient
 from bot.cli.terminal import pass_settings
-from bot.messaging.rpc.wire import Nothing
-from bot.messaging.terminal import Named
+from bot.messaging.jsonrpc import Nothing
 from bot.record.policy import TOP_LEVEL
 
 NOBODY = (

@@ -5,14 +5,14 @@ from typing import Any
 
 import click
 
+from bot.api.admin import ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN, Named, TokenRow
 from bot.cli.formatting import show, show_json
 from bot.cli.output import show_table
 from bot.cli.remote import as_operator
 from bot.cli.terminal import pass_settings
 from bot.config.messaging import QUEUES
 from bot.messaging.events.event import TOPIC
-from bot.messaging.rpc.wire import Nothing
-from bot.messaging.terminal import ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN, Named, TokenRow
+from bot.messaging.jsonrpc import Nothing
 
 
 @click.group("token")

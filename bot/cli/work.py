@@ -20,7 +20,7 @@ from bot.cli.output import on_terminal, show_table
 from bot.cli.terminal import pass_settings
 from bot.config.variables import texts_of
 from bot.errors import Outage, UserMistake
-from bot.messaging.rpc.wire import Method
+from bot.messaging.jsonrpc import Method
 from bot.record.plain import from_plain
 
 READ = 30_000
@@ -133,8 +133,8 @@ def _add_titles(environment: Mapping[str, str], rows: list[Result]) -> None:
 
 
 def _follow(environment: Mapping[str, str], after: str | None, as_json: bool) -> None:
+    from bot.api.event_client import Follower  # noqa: PLC0415
     from bot.messaging.events.event import Event  # noqa: PLC0415
-    from bot.messaging.events.follower import Follower  # noqa: PLC0415
     from bot.messaging.events.inbox import brief  # noqa: PLC0415
 
     def handle(event: Event) -> None:

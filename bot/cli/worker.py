@@ -11,6 +11,8 @@ from functools import lru_cache
 
 import click
 
+from bot.api.jobs import QUEUES, RemoteSource
+from bot.api.rpc.client import Client
 from bot.cli import remote
 from bot.cli.formatting import show
 from bot.cli.terminal import pass_settings
@@ -22,10 +24,8 @@ from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import given_token
 from bot.github.client import GithubkitClient
 from bot.messaging.jobs import crews, pages
-from bot.messaging.jobs.remote import QUEUES, RemoteSource
 from bot.messaging.jobs.worker import SLOTS, Worker, pause
-from bot.messaging.rpc.client import Client
-from bot.messaging.rpc.wire import Nothing
+from bot.messaging.jsonrpc import Nothing
 
 
 @click.command("worker")

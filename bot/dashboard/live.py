@@ -9,11 +9,11 @@ import structlog
 from starlette.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
+from bot.api.connection import STREAMS
 from bot.dashboard.page import Parts
 from bot.errors import Outage, UserMistake
 from bot.system.tasks import wait_for
-from bot.webhooks.connection import STREAMS
-from bot.webhooks.share import Share, address_of
+from bot.webhooks.client_limits import Share, address_of
 
 TICK = 2.0
 """Seconds between two looks at the log."""

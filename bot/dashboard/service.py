@@ -8,6 +8,8 @@ from dataclasses import replace
 from socket import socket
 from urllib.parse import urlsplit
 
+from bot.api.connection import Limits, usual_limits
+from bot.api.server import Server, listen, url_of
 from bot.cluster.group.local import Shared
 from bot.cluster.group.service import GroupService
 from bot.config.dashboard import HOST, PORT
@@ -16,8 +18,6 @@ from bot.dashboard.page import Parts
 from bot.dashboard.sign_in import Provider
 from bot.dashboard.web import Dashboard
 from bot.system.supervisor import Supervisor
-from bot.webhooks.connection import Limits, usual_limits
-from bot.webhooks.server import Server, listen, url_of
 
 
 @asynccontextmanager

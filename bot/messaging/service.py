@@ -28,8 +28,8 @@ from bot.messaging.group import LOOK, Group
 from bot.messaging.jobs.board import LOCAL, Board, OwnSource
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.worker import SLOTS, Perform, Worker
+from bot.messaging.jsonrpc import Nothing
 from bot.messaging.peers import GroupView
-from bot.messaging.rpc.wire import Nothing
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant, TokenChanged
 from bot.record.payload import Payload

@@ -10,7 +10,7 @@ from sys import maxsize
 from starlette.types import Receive, Scope
 
 from bot.vocabulary import Duration
-from bot.webhooks.share import Share, address_of
+from bot.webhooks.client_limits import Share, address_of
 
 
 class Refused(Exception):

@@ -8,12 +8,12 @@ import pytest
 from bot.agents import tools
 from bot.agents.roster import ProfileChange
 from bot.agents.staffing import AssignTasks, FormTeam
+from bot.api.admin import Named
 from bot.cli.staffing import _team
 from bot.config.policy import policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.offers import OFFERS, ROUNDS
 from bot.lab.sandbox import acts
-from bot.messaging.terminal import Named
 from bot.orchestrator.replay import Outcome, replay
 from bot.record.policy import Policy
 from bot.record.snapshots import Marks

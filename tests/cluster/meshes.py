@@ -5,10 +5,10 @@ from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from pathlib import Path
 
+from bot.api.server import listen
 from bot.cluster.mesh.certificates import Authority, Credentials
 from bot.cluster.mesh.mesh import Mesh
 from bot.vocabulary import ReplicaId
-from bot.webhooks.server import listen
 
 
 class Meshes:

@@ -20,7 +20,7 @@ from bot.record.payload import Received
 from bot.vocabulary import DeliveryId, Index, Instant, Term, Visibility
 from bot.webhooks.translate import EVENTS, Malformed, Texts, Translated, translate
 from tests.webhooks.deliveries import headers
-from tests.webhooks.doors import House
+from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
 
 Recording = tuple[str, dict[str, Any]]

@@ -19,10 +19,10 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
+from bot.api.server import Server, listen, url_of
 from bot.log.reader import LedgerReader
 from bot.state import evolve
 from bot.state.model import State
-from bot.webhooks.server import Server, listen, url_of
 from tests.cli.living import Life
 
 GLANCE = 0.002

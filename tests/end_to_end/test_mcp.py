@@ -17,6 +17,7 @@ from mcp.types import CallToolResult, ListToolsResult, TextContent
 
 from bot.agents.mcp_route import McpEndpoint
 from bot.agents.tools import TOOLS
+from bot.api.operator import Operator
 from bot.config.messaging import McpSettings, read_mcp
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
@@ -28,7 +29,6 @@ from bot.record.clients import Grant
 from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, ReplicaId
-from bot.webhooks.operator import Operator
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ROOT, Served, begin, ecos, forked
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from bot.messaging.rpc.wire import DEADLINE_HEADER, UNAVAILABLE
+from bot.messaging.jsonrpc import DEADLINE_HEADER, UNAVAILABLE
 from tests.faults.github import CONTESTED
 from tests.faults.processes import Group
 

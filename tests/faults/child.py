@@ -42,7 +42,7 @@ from bot.record.entry import Committed, Proposal
 from bot.running import Running
 from bot.state.snapshot import state_hash
 from bot.vocabulary import Duration
-from bot.webhooks.door import Hook
+from bot.webhooks.endpoint import Hook
 from tests.end_to_end import fork_server
 from tests.end_to_end.quick_bot import QUICK
 from tests.faults.builds import PATCHES, Real, around

@@ -15,7 +15,7 @@ from typing import Any
 
 import httpx
 
-from bot.messaging.rpc.wire import UNAVAILABLE
+from bot.messaging.jsonrpc import UNAVAILABLE
 from tests.faults.editors import Editor, of_npm, of_pycrdt
 from tests.faults.faults import OF_LINKS, OF_PROCESSES
 from tests.faults.github import GitHub

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import httpx
 
+from bot.api.event_stream import Stream
 from bot.cli.events import line
 from bot.github.port import Call, Outcome
 from bot.messaging.access import Access
@@ -13,7 +14,6 @@ from bot.messaging.events.event import Event
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.messaging.events.store import Store
-from bot.messaging.events.stream import Stream
 from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant

@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
+from bot.api.rpc.caller import Address
+from bot.api.rpc.client import Client, http_client
 from bot.config.folder import token_in
 from bot.errors import Outage
 from bot.messaging.group import CUT_OFF, NEW_LEADER
-from bot.messaging.rpc.caller import Address
-from bot.messaging.rpc.client import Client, http_client
-from bot.messaging.rpc.wire import LONGEST, Method, Params, Result
+from bot.messaging.jsonrpc import LONGEST, Method, Params, Result
 from bot.orchestrator.context import Context
 from bot.vocabulary import Index
 from tests.cluster.group.bots import Bots

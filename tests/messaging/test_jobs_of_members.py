@@ -21,7 +21,7 @@ from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.pages import _Page
 from bot.messaging.jobs.spread import Taker
 from bot.messaging.jobs.worker import SLOTS, Worker
-from bot.messaging.rpc.wire import Nothing
+from bot.messaging.jsonrpc import Nothing
 from bot.record.draft import Engine
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, ReplicaId

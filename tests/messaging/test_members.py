@@ -13,13 +13,13 @@ import pytest
 
 from bot.agents import tools
 from bot.agents.registry import ADD, LIST, AgentRow
+from bot.api.admin import ADD_TOKEN, REVOKE_TOKEN, Named, TokenRow
+from bot.api.rpc.caller import Address
+from bot.api.rpc.client import http_client
 from bot.errors import Misconfigured, UserMistake
 from bot.messaging.events.event import TOPIC
 from bot.messaging.group import CUT_OFF
-from bot.messaging.rpc.caller import Address
-from bot.messaging.rpc.client import http_client
-from bot.messaging.rpc.wire import UNAVAILABLE, Nothing
-from bot.messaging.terminal import ADD_TOKEN, REVOKE_TOKEN, Named, TokenRow
+from bot.messaging.jsonrpc import UNAVAILABLE, Nothing
 from bot.record.clients import Grant
 from bot.state.claims import CLAIMS
 from tests.cli.living import STORY, lived_in, sandbox

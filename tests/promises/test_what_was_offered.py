@@ -37,7 +37,7 @@ from bot.lab.sandbox.story import load_story
 from bot.log import schema
 from bot.messaging.events import store
 from bot.messaging.events.event import PREFIX, all_types
-from bot.messaging.rpc.wire import NO_METHOD, Method
+from bot.messaging.jsonrpc import NO_METHOD, Method
 from bot.orchestrator.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
 from bot.running import Running

@@ -41,7 +41,7 @@ from bot.replica import ONCE_KINDS, App, Replica
 from bot.research.port import Library
 from bot.state.model import State
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
-from bot.webhooks.door import Hook
+from bot.webhooks.endpoint import Hook
 from tests.sandbox.client import app_jwt
 
 REPLICA = ReplicaId("replica")

@@ -11,7 +11,7 @@ import httpx
 import yaml
 
 from bot.config.folder import token_in
-from bot.messaging.rpc.wire import UNAVAILABLE
+from bot.messaging.jsonrpc import UNAVAILABLE
 from bot.running import Running
 from tests.cli import living
 from tests.clients.with_pycrdt import Client

@@ -10,12 +10,12 @@ from pycrdt import create_update_message
 from websockets.exceptions import InvalidStatus
 
 from bot.agents import session_route
+from bot.api.server import MESSAGE_SIZE
 from bot.lab.sandbox import acts
 from bot.sessions import service
 from bot.sessions.binary import pack
 from bot.system.clock import wall_clock
 from bot.vocabulary import Visibility
-from bot.webhooks.server import MESSAGE_SIZE
 from tests.cli.living import WAZAA, lived_in, sandbox, settled
 from tests.clients.with_pycrdt import Client, socket_to
 from tests.sessions.served import Served, serving, story

@@ -6,8 +6,8 @@ from contextlib import contextmanager
 
 from starlette.types import ASGIApp
 
-from bot.webhooks.connection import Limits
-from bot.webhooks.server import Server, listen, url_of
+from bot.api.connection import Limits
+from bot.api.server import Server, listen, url_of
 
 
 @contextmanager

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from bot.api.admin import LIST_JOBS
 from bot.cli.opened import opened_or_empty
 from bot.cli.remote import as_operator
 from bot.cli.running_demo import is_demo
@@ -31,8 +32,7 @@ from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.messaging.bus.queue import JobState
 from bot.messaging.bus.sqlite import unread_in
-from bot.messaging.rpc.wire import Nothing
-from bot.messaging.terminal import LIST_JOBS
+from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import KEY, Grants, tokens_of_file
 from bot.record.clients import Grant
 from bot.record.plain import from_plain

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from bot.api.server import listen, url_of
 from bot.cli import group
 from bot.cli.checkup.messaging import before_start
 from bot.cli.formatting import show
@@ -31,7 +32,6 @@ from bot.config.settings import read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
-from bot.webhooks.server import listen, url_of
 
 if TYPE_CHECKING:
     from bot.cli.orchestrate.simulated import Simulated

@@ -9,6 +9,7 @@ from contextlib import suppress
 
 import httpx
 
+from bot.api.server import url_of
 from bot.cli import group, local_bot
 from bot.cli.formatting import show
 from bot.cli.orchestrate.child import Child
@@ -19,7 +20,6 @@ from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.private_files import write_private
-from bot.webhooks.server import url_of
 
 ROUND_S = 0.1
 LEADERLESS_S = 5.0

@@ -7,6 +7,7 @@ import webbrowser
 from dataclasses import dataclass, replace
 from typing import Any, cast
 
+from bot.api.server import Server, listen, url_of
 from bot.cli.formatting import show
 from bot.cli.opened import Opened
 from bot.config.dashboard import PORT, DashboardSettings, Open
@@ -17,7 +18,6 @@ from bot.log.history import Reading
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
-from bot.webhooks.server import Server, listen, url_of
 
 LOOPBACK = "127.0.0.1"
 

@@ -8,12 +8,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from secrets import randbelow  # noqa: TID251 two groups should not try the same ports
 
+from bot.api.server import Server
 from bot.cluster.group.founding import GroupFolder
 from bot.config.folder import LEADER
 from bot.errors import Misconfigured
 from bot.record.group import Seat
-from bot.webhooks.door import Lag
-from bot.webhooks.server import Server
+from bot.webhooks.endpoint import Lag
 
 LOOPBACK = "127.0.0.1"
 _PORTS = range(20_000, 32_000)

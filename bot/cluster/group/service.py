@@ -7,6 +7,8 @@ import socket
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
+from bot.api.health import Check
+from bot.api.operator import Act
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.group.changes import Changes
 from bot.cluster.group.member import PATIENCE, Member, refuse_older
@@ -29,8 +31,6 @@ from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica
 from bot.vocabulary import Instant
-from bot.webhooks.health import Check
-from bot.webhooks.operator import Act
 
 Speak = Callable[[Act], Awaitable[Act]]
 _WORK = "work"

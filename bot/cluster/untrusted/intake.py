@@ -22,7 +22,7 @@ from bot.record.entry import Proposal
 from bot.record.payload import cause_of
 from bot.replica import Replica
 from bot.vocabulary import Instant
-from bot.webhooks.door import Door
+from bot.webhooks.endpoint import Door
 from bot.webhooks.translate.table import handles
 
 WAITING = 1_000

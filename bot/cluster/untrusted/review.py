@@ -25,7 +25,7 @@ from bot.record.entry import Entry, Proposal
 from bot.record.payload import Decided, Parked, Payload, Received
 from bot.replica import Replica
 from bot.vocabulary import DeliveryId, Index, Instant, Term
-from bot.webhooks.door import Door
+from bot.webhooks.endpoint import Door
 from bot.webhooks.translate import Malformed, Translated, translate
 
 AT_ONCE = 64

@@ -7,6 +7,8 @@ from dataclasses import dataclass, replace
 import structlog
 
 from bot import __version__
+from bot.api.health import Check
+from bot.api.operator import Act
 from bot.cluster.group.checkpoints import Checkpoints, in_thread
 from bot.cluster.group.member import ROUND
 from bot.cluster.group.reports import Report, Reports, Setup
@@ -42,9 +44,7 @@ from bot.record.plain import to_plain
 from bot.replica import Duty, Replica
 from bot.state.model import State
 from bot.vocabulary import Index, Instant
-from bot.webhooks.door import Door
-from bot.webhooks.health import Check
-from bot.webhooks.operator import Act
+from bot.webhooks.endpoint import Door
 
 log = structlog.get_logger()
 

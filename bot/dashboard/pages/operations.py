@@ -17,7 +17,7 @@ from bot.dashboard.paging import ROWS, paged
 from bot.dashboard.threads import in_thread
 from bot.errors import Outage
 from bot.messaging.jobs.board import JobRow
-from bot.messaging.rpc.wire import Nothing
+from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.why.waits import Wait, waits
 from bot.state.owed import Refusal
 from bot.state.views import WaitingRow, parked

@@ -9,12 +9,12 @@ from typing import Any, TypeVar
 
 from bot.agents.registry import ADD, REVOKE, AgentRow
 from bot.agents.tools import TOOLS, Result
+from bot.api.admin import Named
 from bot.config.folder import token_in
 from bot.errors import Outage, UserMistake
 from bot.lab.demo.theatre import GLANCE_S, Theatre
 from bot.lab.sandbox.stage import NamedIssue
 from bot.lab.sandbox.story import AGENT_VERBS, StoryAct
-from bot.messaging.terminal import Named
 from bot.record.session import TASK_KINDS
 from bot.state.agents import agent_named
 from bot.vocabulary import Instant

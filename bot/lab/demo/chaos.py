@@ -19,7 +19,7 @@ from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
 from bot.messaging.bus.queue import Terms
 from bot.orchestrator.limits import Limits as LoopLimits
 from bot.vocabulary import DAY, Duration
-from bot.webhooks.door import Hook
+from bot.webhooks.endpoint import Hook
 
 KILLS = 20
 MOMENTS = 40

@@ -8,6 +8,7 @@ from functools import partial
 
 import click
 
+from bot.api.server import listen, url_of
 from bot.app import Ground, Tempo, open_ledger
 from bot.cluster.group.founding import opening
 from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared, local_seats
@@ -23,7 +24,6 @@ from bot.running import Running
 from bot.state.snapshot import state_hash
 from bot.system.private_files import write_private
 from bot.system.tasks import wait_for
-from bot.webhooks.server import listen, url_of
 
 NAMES = "abcde"
 DOWN_S = 4.0

@@ -3,13 +3,13 @@
 from contextlib import AsyncExitStack
 from dataclasses import replace
 
+from bot.api.server import listen
 from bot.app import Ground
 from bot.config.dashboard import DashboardSettings, Open
 from bot.config.settings import Settings
 from bot.errors import Misconfigured
 from bot.lab.sandbox.oauth import admins
 from bot.lab.sandbox.store import Store
-from bot.webhooks.server import listen
 
 
 def port_beside(sandbox: int) -> int:

@@ -17,6 +17,8 @@ from pathlib import Path
 import click
 
 from bot import app
+from bot.api.rpc.caller import Address
+from bot.api.rpc.client import Client
 from bot.config.crews import crew_python
 from bot.config.folder import ledger_to_read
 from bot.config.policy import policy_in
@@ -43,9 +45,7 @@ from bot.lab.sandbox.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.story import Story, StoryAct
 from bot.lab.sandbox.world import World
-from bot.messaging.rpc.caller import Address
-from bot.messaging.rpc.client import Client
-from bot.messaging.rpc.wire import LONGEST
+from bot.messaging.jsonrpc import LONGEST
 from bot.record.policy import Policy
 from bot.running import Running
 from bot.vocabulary import DAY, Duration

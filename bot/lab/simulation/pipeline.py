@@ -45,7 +45,7 @@ from bot.record.text import SALT_BYTES
 from bot.replica import App, Replica
 from bot.state.model import State
 from bot.vocabulary import Index, Term
-from bot.webhooks.door import COMMITTED, NOT_LISTED, Door, Hook
+from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, Door, Hook
 
 _LATE = 5
 """The most seconds by which a slow disk keeps a change of the group from the state."""

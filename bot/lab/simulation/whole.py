@@ -35,7 +35,7 @@ from bot.record.payload import Reconciled, cause_of
 from bot.record.policy import Policy
 from bot.text.section import section_in
 from bot.vocabulary import DeliveryId, Duration, Index, Instant, TextId
-from bot.webhooks.door import COMMITTED
+from bot.webhooks.endpoint import COMMITTED
 from bot.webhooks.translate.table import handles
 
 _DONE = (202, 204)

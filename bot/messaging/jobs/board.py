@@ -13,7 +13,7 @@ from bot.messaging.group import LOOK, Group
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.spread import Taker
 from bot.messaging.jobs.worker import PAUSE, Assignment, Report, Stage
-from bot.messaging.rpc.wire import Nothing
+from bot.messaging.jsonrpc import Nothing
 
 LOCAL = "(ecos serve)"
 """The name of the worker in a bot that runs alone. No token can have it."""

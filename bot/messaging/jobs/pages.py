@@ -17,7 +17,7 @@ from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.messaging.bus.queue import Job
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.worker import Perform, Progress
-from bot.messaging.rpc.wire import BODY_LIMIT
+from bot.messaging.jsonrpc import BODY_LIMIT
 from bot.record import codec
 from bot.record.plain import from_plain
 from bot.system.tasks import wait_for

@@ -4,8 +4,8 @@ from urllib.parse import urlsplit
 
 import httpx
 
-from bot.messaging.rpc import wire
-from bot.messaging.rpc.caller import Address, Answer, Caller, Unreachable
+from bot.api.rpc.caller import Address, Answer, Caller, Unreachable
+from bot.messaging import jsonrpc
 from bot.vocabulary import Duration
 
 
@@ -26,7 +26,7 @@ def answer_in(response: httpx.Response) -> Answer:
 
 
 class Client(Caller):
-    def __init__(self, address: Address, deadline: Duration = wire.DEADLINE) -> None:
+    def __init__(self, address: Address, deadline: Duration = jsonrpc.DEADLINE) -> None:
         super().__init__(address, deadline)
         self._http = http_client(address)
 

@@ -15,16 +15,16 @@ from starlette.datastructures import Headers
 from starlette.requests import Request
 from starlette.routing import Route
 
+from bot.api.rpc.caller import Address
+from bot.api.rpc.client import Client
+from bot.api.rpc.server import SMALL, Endpoint, Handler
+from bot.api.server import listen, url_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.group import Group
-from bot.messaging.rpc.caller import Address
-from bot.messaging.rpc.client import Client
-from bot.messaging.rpc.server import SMALL, Endpoint, Handler
-from bot.messaging.rpc.wire import LONGEST, Method
+from bot.messaging.jsonrpc import LONGEST, Method
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.vocabulary import Duration
-from bot.webhooks.server import listen, url_of
 from tests.webhooks.serving import serving
 
 ECHO = Method("echo", list[str], str, repeatable=True)

@@ -8,16 +8,16 @@ from typing import Any
 from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 
+from bot.api.health import Check, Health
+from bot.api.operator import Operator
+from bot.api.routes import Front, routes
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
 from bot.vocabulary import DAY, Duration
-from bot.webhooks.door import BODY_LIMIT, MEMORY, Door, Hook
-from bot.webhooks.health import Check, Health
-from bot.webhooks.meters import Meters
-from bot.webhooks.operator import Operator
+from bot.webhooks.client_limits import Share
+from bot.webhooks.endpoint import BODY_LIMIT, MEMORY, Door, Hook
+from bot.webhooks.metrics import Meters
 from bot.webhooks.request_body import Memory
-from bot.webhooks.routes import Front, routes
-from bot.webhooks.share import Share
 from bot.webhooks.translate import Texts
 from tests.webhooks.deliveries import OLD_SECRET, SECRET
 

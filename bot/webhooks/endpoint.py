@@ -20,9 +20,9 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Received, cause_of
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
+from bot.webhooks.client_limits import RETRY_AFTER, Share
 from bot.webhooks.deadline import Deadlines
 from bot.webhooks.request_body import Hung, Memory, Refused, read_body
-from bot.webhooks.share import RETRY_AFTER, Share
 from bot.webhooks.signature import claimed, verified
 from bot.webhooks.translate import Ignored, Malformed, Texts, translate
 

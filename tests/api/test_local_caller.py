@@ -5,10 +5,10 @@ from contextlib import closing
 
 import pytest
 
+from bot.api.rpc.caller import Address
+from bot.api.rpc.local import LocalCaller
 from bot.errors import Misconfigured, Outage
-from bot.messaging.rpc.caller import Address
-from bot.messaging.rpc.local import LocalCaller
-from bot.messaging.rpc.wire import Method, Nothing
+from bot.messaging.jsonrpc import Method, Nothing
 
 pytestmark = pytest.mark.anyio
 

@@ -12,13 +12,13 @@ import uvicorn
 from prometheus_client import CollectorRegistry
 from structlog.testing import capture_logs
 
+from bot.api.connection import Limits, usual_limits
 from bot.vocabulary import DAY
-from bot.webhooks.connection import Limits, usual_limits
-from bot.webhooks.door import BODY_LIMIT
-from bot.webhooks.meters import LOG_PAUSE, Meters
-from bot.webhooks.share import Share, address_of
+from bot.webhooks.client_limits import Share, address_of
+from bot.webhooks.endpoint import BODY_LIMIT
+from bot.webhooks.metrics import LOG_PAUSE, Meters
 from tests.webhooks.deliveries import COMMENT, ISSUE, headers, payload, sign
-from tests.webhooks.doors import House
+from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
 
 PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"

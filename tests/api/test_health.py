@@ -4,10 +4,10 @@ import httpx
 import pytest
 from prometheus_client import CollectorRegistry
 
-from bot.webhooks.health import Check
-from bot.webhooks.meters import Meters
+from bot.api.health import Check
+from bot.webhooks.metrics import Meters
 from tests.webhooks.deliveries import comment_created, headers
-from tests.webhooks.doors import House
+from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
 
 

@@ -6,12 +6,12 @@ from typing import Any
 
 from starlette.routing import BaseRoute, Route
 
-from bot.messaging.events.stream import Stream
-from bot.messaging.jobs import remote
-from bot.messaging.rpc.server import Endpoint, Handler
+from bot.api import jobs
+from bot.api.admin import TerminalRequests
+from bot.api.event_stream import Stream
+from bot.api.operator import Operator
+from bot.api.rpc.server import Endpoint, Handler
 from bot.messaging.service import Messaging
-from bot.messaging.terminal import TerminalRequests
-from bot.webhooks.operator import Operator
 
 
 def messaging_routes(
@@ -20,7 +20,7 @@ def messaging_routes(
     """The routes, and a function that ends their waiting requests, so that the server can stop."""
     caller = partial(messaging.tokens.caller, from_terminal=operator.sent)
     stream = Stream(messaging.feed, messaging.access, caller, messaging.group)
-    handlers = (*TerminalRequests(messaging).handlers(), *remote.handlers(messaging.board))
+    handlers = (*TerminalRequests(messaging).handlers(), *jobs.handlers(messaging.board))
     endpoint = Endpoint((*handlers, *further), caller, messaging.group)
 
     def close() -> None:

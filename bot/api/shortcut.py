@@ -8,8 +8,8 @@ from functools import lru_cache
 
 from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
 
-from bot.webhooks.door import Answer, Door, headers_of
-from bot.webhooks.routes import WEBHOOKS, Front
+from bot.api.routes import WEBHOOKS, Front
+from bot.webhooks.endpoint import Answer, Door, headers_of
 
 _URL = WEBHOOKS.encode()
 _BROKEN = Answer(500, "broken", "Internal Server Error")

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from starlette.routing import BaseRoute, Route
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from bot.webhooks.door import Door
-from bot.webhooks.health import Health
-from bot.webhooks.operator import Operator
+from bot.api.health import Health
+from bot.api.operator import Operator
+from bot.webhooks.endpoint import Door
 
 WEBHOOKS = "/webhooks"
 

@@ -6,7 +6,7 @@ from urllib.parse import urlsplit
 
 import h11
 
-from bot.messaging.rpc.caller import Answer, Caller, Unreachable
+from bot.api.rpc.caller import Answer, Caller, Unreachable
 
 
 class LocalCaller(Caller):

@@ -9,14 +9,14 @@ from typing import Any
 
 import pytest
 
+from bot.api.routes import Front
+from bot.api.shortcut import Shortcut
 from bot.errors import Outage
 from bot.record.entry import Proposal
-from bot.webhooks.door import Door
-from bot.webhooks.routes import Front
-from bot.webhooks.shortcut import Shortcut
-from tests.webhooks.doors import House
+from bot.webhooks.endpoint import Door
+from tests.api.test_limits import THE_REST, UNFINISHED, answer, connect, delivery
+from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
-from tests.webhooks.test_limits import THE_REST, UNFINISHED, answer, connect, delivery
 
 HEADER, BODY = delivery(2_000)
 KEPT_OPEN = HEADER.replace(b"connection: close\r\n", b"")

@@ -7,9 +7,9 @@ import pytest
 from starlette.requests import Request
 from structlog.testing import capture_logs
 
+from bot.api.operator import ACT_LIMIT, Operator
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.webhooks.operator import ACT_LIMIT, Operator
-from tests.webhooks.doors import TOKEN, House
+from tests.webhooks.endpoints import TOKEN, House
 from tests.webhooks.serving import serving
 
 BEARER = {"authorization": f"Bearer {TOKEN}"}

@@ -8,7 +8,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.routing import Route
 
-from bot.webhooks.server import Server, listen, url_of
+from bot.api.server import Server, listen, url_of
 
 
 async def seen(request: Request) -> JSONResponse:

@@ -12,6 +12,8 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.types import Receive, Scope, Send
 
+from bot.api.connection import STREAMS
+from bot.api.http import ADVICE, catch_up, while_connected
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.messaging.access import Access
@@ -22,9 +24,7 @@ from bot.messaging.events.formats import Format, format_named
 from bot.messaging.events.inbox import holder_of
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
 from bot.messaging.group import Group
-from bot.messaging.http import ADVICE, catch_up, while_connected
 from bot.record.clients import Grant
-from bot.webhooks.connection import STREAMS
 from bot.webhooks.request_body import Hung, Refused
 
 HEARTBEAT = 15.0

@@ -9,8 +9,8 @@ from time import monotonic
 from typing import Any, NamedTuple
 
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
-from bot.messaging.rpc import wire
-from bot.messaging.rpc.wire import Method, Params, Result
+from bot.messaging import jsonrpc
+from bot.messaging.jsonrpc import Method, Params, Result
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 
@@ -46,7 +46,7 @@ class Unreachable(Outage):
 
 
 class Caller(ABC):
-    def __init__(self, address: Address, deadline: Duration = wire.DEADLINE) -> None:
+    def __init__(self, address: Address, deadline: Duration = jsonrpc.DEADLINE) -> None:
         self.address = address
         self.seconds = deadline / 1000
 
@@ -56,7 +56,9 @@ class Caller(ABC):
 
     async def call(self, method: Method[Params, Result], params: Params) -> Result:
         """Raises UserMistake, Misconfigured (address or token), or Outage: then it may have been done all the same."""
-        request = wire.packed({"jsonrpc": "2.0", "id": 1, "method": method.name, "params": params})
+        request = jsonrpc.packed(
+            {"jsonrpc": "2.0", "id": 1, "method": method.name, "params": params}
+        )
         try:
             async with asyncio.timeout(self.seconds):
                 return await self._tries(method, *request)
@@ -70,7 +72,7 @@ class Caller(ABC):
         end = monotonic() + self.seconds
         for nth in range(TRIES):
             await asyncio.sleep(random.uniform(0, PAUSE * nth))  # noqa: S311 jitter
-            headers[wire.DEADLINE_HEADER] = str(max(1, int((end - monotonic()) * 1000)))
+            headers[jsonrpc.DEADLINE_HEADER] = str(max(1, int((end - monotonic()) * 1000)))
             try:
                 return _result(method, await self.post(body, headers))
             except Outage as outage:
@@ -96,12 +98,12 @@ def refusal(answer: Answer) -> EcosError:
         code, text = (None, error) if isinstance(error, str) else (error["code"], error["message"])
     except (ValueError, LookupError, TypeError):
         code, text = None, None
-    if status >= 500 or status in (408, 429) or code == wire.UNAVAILABLE:
+    if status >= 500 or status in (408, 429) or code == jsonrpc.UNAVAILABLE:
         return Outage(text or f"{url} answered {status}")
     if text is None and status != 413:
         return Misconfigured(
             f"ECOS_URL: {url} answered {status}, and not as ecos does: check the address and the proxy"
         )
-    if status in (401, 403) or code == wire.FORBIDDEN:
+    if status in (401, 403) or code == jsonrpc.FORBIDDEN:
         return Misconfigured(f"ECOS_TOKEN: {text}")
     return UserMistake(text or f"the request is too large for the proxy at {url}")

@@ -3,12 +3,12 @@
 from dataclasses import dataclass
 from typing import Any
 
+from bot.api.rpc.server import Handler
 from bot.errors import Outage, UserMistake
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.relay import topic_of
 from bot.messaging.jobs.board import JobRow
-from bot.messaging.rpc.server import Handler
-from bot.messaging.rpc.wire import Method, Nothing
+from bot.messaging.jsonrpc import Method, Nothing
 from bot.messaging.service import Messaging
 from bot.messaging.tokens import OPERATOR, check_name
 from bot.record.clients import Grant

@@ -8,11 +8,11 @@ from typing import Any
 
 import pytest
 
-from bot.webhooks.connection import Limits
-from bot.webhooks.share import Share
-from tests.webhooks.doors import House
+from bot.api.connection import Limits
+from bot.webhooks.client_limits import Share
+from tests.api.test_limits import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, answer, connect
+from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
-from tests.webhooks.test_limits import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, answer, connect
 
 IMPATIENT = Limits(MANY, patience=0.05)
 
@@ -33,7 +33,7 @@ class Clock:
 @pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     clock = Clock()
-    monkeypatch.setattr("bot.webhooks.connection.monotonic", clock)
+    monkeypatch.setattr("bot.api.connection.monotonic", clock)
     return clock
 
 

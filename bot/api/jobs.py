@@ -4,13 +4,13 @@ from dataclasses import dataclass
 from typing import Any
 
 from bot import __version__
+from bot.api.rpc.client import Client
+from bot.api.rpc.server import Handler, Who
 from bot.errors import UserMistake
 from bot.messaging.jobs.board import Board, Claimed, Reported, Take
 from bot.messaging.jobs.spread import Taker
 from bot.messaging.jobs.worker import WAIT, Assignment, Report
-from bot.messaging.rpc.client import Client
-from bot.messaging.rpc.server import Handler, Who
-from bot.messaging.rpc.wire import Method, Nothing
+from bot.messaging.jsonrpc import Method, Nothing
 from bot.messaging.tokens import check_name
 from bot.record.clients import Grant
 

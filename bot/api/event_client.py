@@ -6,12 +6,12 @@ from dataclasses import dataclass, field
 
 import httpx
 
+from bot.api.rpc.caller import Address, Unreachable, refusal
+from bot.api.rpc.client import answer_in, http_client
 from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
 from bot.messaging.events.event import TOPIC, Event
 from bot.messaging.events.formats import CLOUD_EVENTS
-from bot.messaging.rpc.caller import Address, Unreachable, refusal
-from bot.messaging.rpc.client import answer_in, http_client
 
 SILENCE = 60.0
 """Seconds without an event or a heartbeat after which a connection counts as dead."""

@@ -10,12 +10,12 @@ from typing import Any, Generic
 from starlette.requests import Request
 from starlette.responses import Response
 
+from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
+from bot.messaging import jsonrpc
 from bot.messaging.group import Group
-from bot.messaging.http import ADVICE, Upload, catch_up, sender, while_connected
-from bot.messaging.rpc import wire
-from bot.messaging.rpc.wire import Method, Params, Result
+from bot.messaging.jsonrpc import Method, Params, Result
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
@@ -67,7 +67,9 @@ class Endpoint:
             async with asyncio.timeout(seconds):
                 patience = seconds / 2  # so that the caller hears why
                 grant = await sender(self._group, request, self._caller, patience)
-                sent = await _document(request, upload, wire.BODY_LIMIT if grant.queues else SMALL)
+                sent = await _document(
+                    request, upload, jsonrpc.BODY_LIMIT if grant.queues else SMALL
+                )
                 handler = self._handlers.get(sent["method"]) if _is_request(sent) else None
                 if handler and handler.method.local:
                     await self._group.try_catch_up()
@@ -77,39 +79,41 @@ class Endpoint:
                 outcome = await while_connected(request.receive, self._outcome(grant, sent))
             self._caller(request)  # the token may have been revoked meanwhile
         except _NotJson:
-            outcome = _error(wire.NOT_JSON, "the body is not JSON")
+            outcome = _error(jsonrpc.NOT_JSON, "the body is not JSON")
         except Refused as refused:
             await upload.discard()
-            status, outcome = refused.status, _error(wire.code_of(refused.status), str(refused))
+            status, outcome = refused.status, _error(jsonrpc.code_of(refused.status), str(refused))
         except TimeoutError:
-            outcome = _error(wire.UNAVAILABLE, LATE)
+            outcome = _error(jsonrpc.UNAVAILABLE, LATE)
         except Hung:
             return Response(status_code=400)
         if status == 200 and _is_request(sent) and "id" not in (sent or ()):
             return Response(status_code=204)
         number = sent.get("id") if isinstance(sent, dict) and _is_request(sent) else None
         zipped = "gzip" in request.headers.get("accept-encoding", "")
-        body, headers = wire.packed({"jsonrpc": "2.0", "id": number, **outcome}, zipped=zipped)
+        body, headers = jsonrpc.packed({"jsonrpc": "2.0", "id": number, **outcome}, zipped=zipped)
         return Response(body, status, headers | ADVICE.get(status, {}))
 
     async def _outcome(self, grant: Grant, sent: Any) -> dict[str, Any]:
         if not _is_request(sent):
-            return _error(wire.INVALID, 'send one object with "jsonrpc": "2.0", "id" and "method"')
+            return _error(
+                jsonrpc.INVALID, 'send one object with "jsonrpc": "2.0", "id" and "method"'
+            )
         handler = self._handlers.get(sent["method"])
         if handler is None:
-            return _error(wire.NO_METHOD, f"this ecos has no method {quoted(sent['method'])}")
+            return _error(jsonrpc.NO_METHOD, f"this ecos has no method {quoted(sent['method'])}")
         if not handler.who.allows(grant):
-            return _error(wire.FORBIDDEN, f"this needs {handler.who.words}")
+            return _error(jsonrpc.FORBIDDEN, f"this needs {handler.who.words}")
         try:
             params = from_plain(handler.method.params, sent.get("params", {}))
         except ValueError as error:
-            return _error(wire.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
+            return _error(jsonrpc.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
         try:
             return {"result": await handler.run(grant, params)}
         except UserMistake as mistake:
-            return _error(wire.MISTAKE, str(mistake))
+            return _error(jsonrpc.MISTAKE, str(mistake))
         except Outage as outage:
-            return _error(wire.UNAVAILABLE, str(outage))
+            return _error(jsonrpc.UNAVAILABLE, str(outage))
 
 
 class _NotJson(Exception):
@@ -129,9 +133,13 @@ def _error(code: int, message: str) -> dict[str, Any]:
 
 
 def _deadline(request: Request) -> Duration:
-    text = request.headers.get(wire.DEADLINE_HEADER, str(wire.DEADLINE))
-    if not (text.isascii() and text.isdigit() and len(text) < 9 and 0 < int(text) <= wire.LONGEST):
-        raise Refused(400, f"Ecos-Deadline is a number of milliseconds, from 1 to {wire.LONGEST}")
+    text = request.headers.get(jsonrpc.DEADLINE_HEADER, str(jsonrpc.DEADLINE))
+    if not (
+        text.isascii() and text.isdigit() and len(text) < 9 and 0 < int(text) <= jsonrpc.LONGEST
+    ):
+        raise Refused(
+            400, f"Ecos-Deadline is a number of milliseconds, from 1 to {jsonrpc.LONGEST}"
+        )
     return Duration(int(text))
 
 
@@ -140,7 +148,7 @@ async def _document(request: Request, upload: Upload, limit: int) -> Any:
     if encoding not in ("gzip", "identity"):
         raise Refused(415, "send the body as it is, or with gzip")
     try:
-        body = await read_body(request.scope, upload, limit, wire.LONGEST)
+        body = await read_body(request.scope, upload, limit, jsonrpc.LONGEST)
         if encoding == "gzip":
             body = zlib.decompressobj(wbits=31).decompress(body, limit + 1)
         if len(body) > limit:

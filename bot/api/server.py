@@ -7,9 +7,9 @@ from contextlib import contextmanager
 import uvicorn
 from starlette.types import ASGIApp
 
+from bot.api.connection import Connection, Connections, Limits, usual_limits
+from bot.api.websocket import WebSocketConnection
 from bot.errors import Misconfigured
-from bot.webhooks.connection import Connection, Connections, Limits, usual_limits
-from bot.webhooks.websocket import WebSocketConnection
 
 BACKLOG = 2_048
 """Connections that wait while the bot starts."""

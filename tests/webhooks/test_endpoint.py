@@ -26,7 +26,7 @@ from tests.webhooks.deliveries import (
     payload,
     sign,
 )
-from tests.webhooks.doors import House
+from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
 
 BODY = comment_created()

@@ -13,8 +13,8 @@ from time import monotonic
 
 from uvicorn.server import ServerState
 
-from bot.webhooks.share import RETRY_AFTER, Share, address_of
-from bot.webhooks.shortcut import Shortcut
+from bot.api.shortcut import Shortcut
+from bot.webhooks.client_limits import RETRY_AFTER, Share, address_of
 
 STREAMS = "ecos.streams"
 """In the scope of a request for events. These have their own limit, so that they take no room from webhooks."""
