@@ -19,7 +19,7 @@ from benchmarks.size import Size
 from bot.app import open_ledger
 from bot.config.folder import token_in
 from bot.config.settings import read_settings
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.runtime.recovery import recover
 from bot.system.garbage_collector import resting_collector
 from bot.work.order import open_items, sort_out
 from bot.work.status import for_readers

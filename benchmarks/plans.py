@@ -13,7 +13,7 @@ from benchmarks.town import SPEAKER, Town
 from bot.config.salts import salt
 from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
-from bot.orchestrator.ruleset import RULES_VERSION
+from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved
 from bot.record.inbound import SweepDue

@@ -63,13 +63,13 @@ from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import Perform
 from bot.messaging.service import Basis, Messaging
 from bot.messaging.tokens import tokens_to_import
-from bot.orchestrator.limits import Limits as LoopLimits
-from bot.orchestrator.ports import Ports
-from bot.orchestrator.recovery import refuse_newer, snapshot_of
+from bot.orchestrator.runtime.library import Library
+from bot.orchestrator.runtime.limits import Limits as LoopLimits
+from bot.orchestrator.runtime.ports import Ports
+from bot.orchestrator.runtime.recovery import refuse_newer, snapshot_of
 from bot.record import codec
 from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS, App, Duty, Replica
-from bot.research.port import Library
 from bot.research.shell import Services
 from bot.sessions.service import Sessions
 from bot.sessions.store import Store

@@ -12,18 +12,18 @@ from typing import Any
 from bot.config.policy import check_change, losses, policy_hash
 from bot.github.pacer import Pacer
 from bot.github.reconcile import Attempt
-from bot.orchestrator.admission import admitted
-from bot.orchestrator.context import GOING, Context
-from bot.orchestrator.earlier_entries import began_before
-from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.admission import admitted
 from bot.orchestrator.leader import Leader
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.ports import Ports
 from bot.orchestrator.primary import Primary
-from bot.orchestrator.recheck import Recheck, Send
-from bot.orchestrator.reconcile_worker import Inbox
-from bot.orchestrator.recovery import recorded_at, recover, waiting_inbounds
+from bot.orchestrator.runtime.context import GOING, Context
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.ports import Ports
+from bot.orchestrator.runtime.recovery import recorded_at, recover, waiting_inbounds
 from bot.orchestrator.shell import Shell
+from bot.orchestrator.sync.earlier_entries import began_before
+from bot.orchestrator.sync.reconcile_worker import Inbox
+from bot.orchestrator.verify_decision import Recheck, Send
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound

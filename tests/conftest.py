@@ -21,7 +21,7 @@ from httpx._config import DEFAULT_TIMEOUT_CONFIG
 from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
-from bot.orchestrator.own_entries import OwnEntries
+from bot.orchestrator.runtime.own_entries import OwnEntries
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Payload

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.orchestrator.ruleset import RULES_VERSION
+from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.inbound import OperatorSpoke
 from tests.orchestrator.decider import Decider
 
@@ -29,7 +29,7 @@ EDITS = (
     ),
     ("bot/features/__init__.py", "\n)\n", "\n    WAVE,\n)\n"),
     (
-        "bot/orchestrator/ruleset.py",
+        "bot/orchestrator/rules/ruleset.py",
         f"RULES_VERSION = {RULES_VERSION}\n",
         f"RULES_VERSION = {RULES_VERSION + 1}\n",
     ),
@@ -103,7 +103,7 @@ links
 REPLAY = """
 import pickle, sys
 from pathlib import Path
-from bot.orchestrator.replay import replay
+from bot.orchestrator.decide.replay import replay
 
 entries = pickle.loads(Path(sys.argv[1]).read_bytes())
 print(*(one.outcome.name for one in replay(entries, {}.get)))

@@ -6,13 +6,13 @@ import pytest
 
 from bot.commands.catalogue import catalogue
 from bot.commands.command import Command
-from bot.orchestrator.command_table import MEANINGS
-from bot.orchestrator.decision import NOTHING, Decision
+from bot.orchestrator.act.write_table import WRITES
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.replies import WORDINGS
-from bot.orchestrator.situation import Situation
-from bot.orchestrator.why.found import SENTENCES
-from bot.orchestrator.write_table import WRITES
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.rules.command_table import MEANINGS
+from bot.orchestrator.say.replies import WORDINGS
+from bot.orchestrator.why.descriptions import SENTENCES
 from bot.record.action import Action, Refresh
 from bot.record.detail import Ended
 from bot.record.fact import Fact, OperatorAnswered

@@ -18,14 +18,14 @@ from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
 from bot.log.memory import Memory
 from bot.log.port import Fence, Receipt
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.context import Context
-from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.leader import Leader
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.ports import Ports
-from bot.orchestrator.reconcile_worker import Inbox
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.ports import Ports
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.shell import Shell
+from bot.orchestrator.sync.reconcile_worker import Inbox
 from bot.record.entry import Committed, Entry, Proposal
 from bot.record.fact import (
     EvidenceStated,

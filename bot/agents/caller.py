@@ -12,8 +12,8 @@ from bot.features.claims.texts import why
 from bot.messaging.access import Access
 from bot.messaging.events.formats import timestamp
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator import name_lookup
-from bot.orchestrator.ports import Ports
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
 from bot.state.agents import bot_works_in

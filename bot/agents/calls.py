@@ -15,8 +15,8 @@ from bot.features.sessions.inbounds import SessionCalled
 from bot.features.sessions.messages import SessionRefused
 from bot.features.sessions.texts import refusal
 from bot.messaging.group import BRIEFLY, commit
-from bot.orchestrator.ports import Ports
-from bot.orchestrator.recovery import received
+from bot.orchestrator.runtime.ports import Ports
+from bot.orchestrator.runtime.recovery import received
 from bot.record import codec
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound

@@ -14,7 +14,7 @@ from bot.github import listing, reader
 from bot.github.listing import CommentRead
 from bot.github.port import Call
 from bot.messaging.events.formats import timestamp
-from bot.orchestrator.audience import other_end
+from bot.orchestrator.say.audience import other_end
 from bot.record.session import TASK_KINDS, Note, NoteKind
 from bot.sessions.service import Sessions
 from bot.state.sessions import SESSIONS, board, sessions_at

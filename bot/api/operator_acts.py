@@ -8,10 +8,10 @@ from typing import Any
 
 from bot.errors import BrokenInvariant, Outage, UserMistake
 from bot.github.registration import ask, may_ask
-from bot.orchestrator import replies
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.ports import Ports
-from bot.orchestrator.quoted_input import with_typed
+from bot.orchestrator.inputs.quoted_input import with_typed
+from bot.orchestrator.runtime.ports import Ports
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
 from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.leaving import ThreadLeft

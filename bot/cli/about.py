@@ -49,7 +49,7 @@ def completion_command(context: click.Context, shell: str) -> None:
 @click.command("version")
 def version_command() -> None:
     """Print the versions of ecos, its fold and its rules."""
-    from bot.orchestrator.ruleset import RULES_VERSION  # noqa: PLC0415 `ecos help` is quicker without them
+    from bot.orchestrator.rules.ruleset import RULES_VERSION  # noqa: PLC0415 `ecos help` is quicker without them
     from bot.state.evolve import FOLD_VERSION  # noqa: PLC0415
 
     python = platform.python_version()

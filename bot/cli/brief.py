@@ -10,8 +10,8 @@ from bot.cli.output import show_table
 from bot.cli.terminal import pass_environment
 from bot.insight.awareness import brief, sentence, signals, silenced, silencing
 from bot.insight.signal import FIGURES, Line
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.wording import day, minute
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import day, minute
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant

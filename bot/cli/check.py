@@ -21,9 +21,9 @@ from bot.github.client import GithubkitClient
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, Outcome
 from bot.github.task import Task
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.write_kind import Urgency
-from bot.orchestrator.write_table import writes
+from bot.orchestrator.act.write_kind import Urgency
+from bot.orchestrator.act.write_table import writes
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import ActionId, Refresh
 from bot.record.inbound import RepositorySnapshot
 from bot.record.observed import AppSeen

@@ -24,11 +24,12 @@ from bot.commands.command import Mistake
 from bot.commands.parser import parse_line
 from bot.commands.row import Place, Row
 from bot.errors import UserMistake
-from bot.orchestrator import name_lookup, replies
-from bot.orchestrator.command_answer import Speaker
-from bot.orchestrator.command_table import answer
-from bot.orchestrator.quoted_input import TYPED, noted, with_typed
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.command_answer import Speaker
+from bot.orchestrator.inputs.quoted_input import TYPED, noted, with_typed
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.rules.command_table import answer
+from bot.orchestrator.say import replies
 from bot.record.link import Provenance
 from bot.record.message import Message
 from bot.record.observed import Observed

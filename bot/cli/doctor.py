@@ -30,8 +30,8 @@ from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import without
 from bot.log.history import Reading
-from bot.orchestrator import name_lookup
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
 from bot.state.backlog import What
 from bot.state.model import State

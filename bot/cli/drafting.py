@@ -17,8 +17,9 @@ from bot.config.messaging import CREWS
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jsonrpc import Nothing
-from bot.orchestrator import name_lookup, replies
-from bot.orchestrator.cause_history import life_of, took_hold
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.say import replies
+from bot.orchestrator.why.cause_history import life_of, took_hold
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received

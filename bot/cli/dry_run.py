@@ -13,14 +13,14 @@ from typing import TypeVar
 from bot.errors import BrokenInvariant
 from bot.github.client import GithubkitClient
 from bot.github.port import Answer, Call, Outcome
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.gather import GatherDependencies, gather
-from bot.orchestrator.incoming_text import source_of
-from bot.orchestrator.reading import read
-from bot.orchestrator.ruleset import RULES_VERSION, decide
-from bot.orchestrator.situation import Look, Looked, freeze
-from bot.orchestrator.survey import news, survey
-from bot.orchestrator.write_table import row_of
+from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.decide.gather import GatherDependencies, gather
+from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.situation import Look, Looked, freeze
+from bot.orchestrator.inputs.text_parsing import read
+from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.survey import news, survey
 from bot.record.action import (
     ActionId,
     action_id,

@@ -15,8 +15,8 @@ from bot.cli.terminal import confirm_erasure, pass_environment
 from bot.errors import UserMistake
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
-from bot.orchestrator.cause_history import find_cause, life_of
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.why.cause_history import find_cause, life_of
 from bot.orchestrator.why.sentences import Sentences
 from bot.record.comment import ANCHORS, CommentKind, comment_id, spelled
 from bot.record.payload import Received

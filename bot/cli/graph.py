@@ -10,7 +10,7 @@ from bot.cli.opened import Opened, opened
 from bot.cli.terminal import pass_environment
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.mermaid import draw
-from bot.orchestrator import mermaid, replies, wording
+from bot.orchestrator.say import mermaid, replies, wording
 from bot.record.message import GraphShown
 from bot.system.private_files import make_private
 from bot.vocabulary import IssueId

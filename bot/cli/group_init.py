@@ -32,7 +32,7 @@ from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.log.schema import damage
 from bot.messaging.tokens import tokens_to_import
-from bot.orchestrator.recovery import refuse_newer
+from bot.orchestrator.runtime.recovery import refuse_newer
 from bot.record.group import Seat
 
 SEAT = "NAME=HOST:PORT"

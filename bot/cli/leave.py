@@ -20,7 +20,7 @@ from bot.cli.loopback import ready, speak
 from bot.cli.opened import opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.errors import UserMistake
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.leaving import DeleteReplies, ThreadLeft
 from bot.state.adoption import has_left

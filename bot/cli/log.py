@@ -22,8 +22,8 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.exchange import verify_export
 from bot.log.history import LogCheck
 from bot.log.reader import LedgerReader
-from bot.orchestrator.recovery import recover
-from bot.orchestrator.replay import Outcome, Replayed, replay
+from bot.orchestrator.decide.replay import Outcome, Replayed, replay
+from bot.orchestrator.runtime.recovery import recover
 from bot.state.evolve import FOLD_VERSION, evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash

@@ -20,12 +20,12 @@ from bot.log.history import Reading
 from bot.log.memory import Memory
 from bot.log.reader import LedgerReader
 from bot.log.schema import damage
-from bot.orchestrator import name_lookup
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.earlier_entries import with_entries
-from bot.orchestrator.log_text import when
-from bot.orchestrator.recovery import recover, refuse_newer
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.runtime.recovery import recover, refuse_newer
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import when
 from bot.orchestrator.scan_view import scan_view
+from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.record import codec
 from bot.record.observed import AppSeen
 from bot.record.payload import Decided

@@ -20,7 +20,7 @@ from bot.cli.formatting import UNITS, read_since, show, show_json
 from bot.cli.opened import Opened, opened_ledger
 from bot.cli.output import on_terminal
 from bot.errors import UserMistake
-from bot.orchestrator.log_text import when
+from bot.orchestrator.say.log_text import when
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import Instant, IssueId
 

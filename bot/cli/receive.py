@@ -25,8 +25,8 @@ from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import AppAuth, load_key
 from bot.github.client import GithubkitClient
-from bot.orchestrator.admission import admitted
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.inputs.admission import admitted
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.sentences import Sentences
 from bot.record import codec
 from bot.record.action import action_id

@@ -5,7 +5,7 @@ from typing import Any
 
 from bot.cli.loopback import speak
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.orchestrator import name_lookup
+from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.why.waits import STOPPED, SURVEY
 from bot.state.model import State
 

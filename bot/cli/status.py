@@ -13,10 +13,10 @@ from bot.cli.scan.report import Report
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.service import served, told_by_the_bot, unserved
 from bot.cli.terminal import pass_environment
-from bot.orchestrator import replies
-from bot.orchestrator.incoming_text import lane_of
-from bot.orchestrator.log_text import when
-from bot.orchestrator.recovery import received
+from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.runtime.recovery import received
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.log_text import when
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.waits import STOPPED, waits
 from bot.record.message import StatusShown, WhyShown

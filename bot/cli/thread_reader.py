@@ -16,8 +16,8 @@ from bot.github.listing import CommentRead
 from bot.github.port import Call, Outcome
 from bot.github.reader import ItemRead, NotOffered
 from bot.github.standing import read_related, standing_call
-from bot.orchestrator import name_lookup
-from bot.orchestrator.import_piece import Texts
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.sync.import_piece import Texts
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,

@@ -12,7 +12,7 @@ from bot.errors import UserMistake
 from bot.log.history import Reading
 from bot.messaging.events.feed import Feed
 from bot.messaging.service import Messaging
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.sessions.service import Sessions
 from bot.state.model import State

@@ -14,10 +14,10 @@ from bot.features.rollup.picture import picture
 from bot.features.rollup.runs import RUNS
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
-from bot.orchestrator.audience import Audience, other_end
-from bot.orchestrator.earlier_entries import with_entries
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.say.audience import Audience, other_end
 from bot.orchestrator.scan_view import counting_unknown
+from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.state import snapshot
 from bot.state.imports import scanned
 from bot.state.model import State

@@ -16,7 +16,7 @@ import apsw
 
 from bot.dashboard.threads import Jobs, in_thread
 from bot.insight.suggestions import Trial, Verdict, try_out, words_of
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import IssueId
 
 ITEMS = 10_000

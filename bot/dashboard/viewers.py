@@ -10,7 +10,7 @@ from bot.errors import Outage
 from bot.github.port import Call, Outcome
 from bot.insight.view import seen_by
 from bot.messaging.access import PAUSE, Access
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
 

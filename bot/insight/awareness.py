@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from bot.insight import concerns
 from bot.insight.open_work import OpenWork
 from bot.insight.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Instant, IssueId, ItemState
 

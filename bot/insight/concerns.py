@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from bot.insight.open_work import OpenWork
 from bot.insight.signal import Concern, Signal
-from bot.orchestrator.audience import other_end
+from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
 from bot.state.circles import circle_through, components

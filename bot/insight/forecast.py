@@ -23,8 +23,8 @@ from bot.insight.bootstrap import (
     days_until,
     pace_at,
 )
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.wording import day
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import day
 from bot.vocabulary import DAY, Instant, IssueId
 from bot.work.graph import reached
 from bot.work.plan import progress

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.activity import moved_at
 from bot.state.circles import components

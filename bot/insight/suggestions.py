@@ -10,7 +10,7 @@ from hashlib import sha256
 from itertools import groupby, islice
 from math import sqrt
 
-from bot.orchestrator.audience import Audience, other_end
+from bot.orchestrator.say.audience import Audience, other_end
 from bot.record.inbound import ItemSnapshot
 from bot.state.model import State
 from bot.state.visibility import may_know

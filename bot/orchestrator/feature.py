@@ -8,18 +8,18 @@ from typing import Any
 
 from bot.commands.row import Row
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.changes import LastRule
-from bot.orchestrator.command_answer import Meaning
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.follow_up import FollowUp
-from bot.orchestrator.log_text import Sentence
-from bot.orchestrator.needs import Needs
-from bot.orchestrator.proposal import Preview
-from bot.orchestrator.reversal import Reversal
-from bot.orchestrator.ruleset import Rule
-from bot.orchestrator.trace import Trace
-from bot.orchestrator.write_kind import WriteKind
+from bot.orchestrator.act.write_kind import WriteKind
+from bot.orchestrator.inputs.changes import LastRule
+from bot.orchestrator.inputs.command_answer import Meaning
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.rules.ruleset import Rule
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.log_text import Sentence
+from bot.orchestrator.say.proposal import Preview
+from bot.orchestrator.say.reversal import Reversal
+from bot.orchestrator.say.trace import Trace
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.follow_up import FollowUp
 from bot.state.events import EventSource
 from bot.state.facts import Fold
 from bot.state.kept import Kept

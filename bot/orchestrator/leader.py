@@ -6,19 +6,19 @@ They store nothing that must outlive them: pending work is in the log.
 from collections.abc import Callable
 from typing import Any, assert_never
 
-from bot.orchestrator.action_worker import ActionWorker
-from bot.orchestrator.context import Context
-from bot.orchestrator.decision_worker import DecisionWorker
-from bot.orchestrator.earlier_entries import lacks_entries
-from bot.orchestrator.erase_worker import EraseWorker
-from bot.orchestrator.failures import park, restarted
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.import_worker import ImportWorker
-from bot.orchestrator.incoming_text import source_of
-from bot.orchestrator.reconcile_worker import Inbox, ReconcileWorker
-from bot.orchestrator.survey_worker import SurveyWorker
-from bot.orchestrator.sweeping import sweeps
+from bot.orchestrator.act.action_worker import ActionWorker
+from bot.orchestrator.decide.decision_worker import DecisionWorker
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import park, restarted
+from bot.orchestrator.sync.earlier_entries import lacks_entries
+from bot.orchestrator.sync.erase_worker import EraseWorker
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.import_worker import ImportWorker
+from bot.orchestrator.sync.reconcile_worker import Inbox, ReconcileWorker
+from bot.orchestrator.sync.survey_worker import SurveyWorker
+from bot.orchestrator.sync.sweeping import sweeps
 from bot.record.clients import InboxRead, TokenChanged
 from bot.record.fact import WritingAllowed
 from bot.record.features import with_features

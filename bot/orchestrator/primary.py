@@ -6,11 +6,11 @@ executor's.
 
 from collections.abc import Callable
 
-from bot.orchestrator.context import Context
-from bot.orchestrator.decision_worker import DecisionWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.recovery import recorded_at
-from bot.orchestrator.survey_worker import is_undecided_survey
+from bot.orchestrator.decide.decision_worker import DecisionWorker
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.sync.survey_worker import is_undecided_survey
 from bot.record.payload import Payload, Received, Unparked
 from bot.vocabulary import InstallationId, Instant
 

@@ -9,7 +9,7 @@ from typing import Protocol
 import structlog
 
 from bot.log.port import Fence
-from bot.orchestrator.context import Context
+from bot.orchestrator.runtime.context import Context
 from bot.record.entry import Committed
 from bot.record.fact import OperatorAnswered
 from bot.record.message import Message

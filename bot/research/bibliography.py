@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 
 from bot.frozen import dataclass
+from bot.orchestrator.runtime.library import Library, Service
 from bot.research.matcher import Checked, Verdict
 from bot.research.papers import Paper
-from bot.research.port import Library, Service
 from bot.research.references import Reference, references, unread
 from bot.research.survey import REFERENCE_LIMIT, Survey
 from bot.text.escape import quoted

@@ -16,8 +16,8 @@ import requests
 from habanero import Crossref
 
 from bot.config.research import ResearchSettings
+from bot.orchestrator.runtime.library import PAGE, Away, Query, Service
 from bot.research.papers import Paper, keywords, words
-from bot.research.port import PAGE, Away, Query, Service
 from bot.text.address import visible
 from bot.text.plain import shortened
 

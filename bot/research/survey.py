@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.orchestrator.runtime.library import PAGE, Ask, Away, Query, Service
 from bot.research.matcher import Checked, Verdict, compared, is_title, nearest, spelling
 from bot.research.papers import DOI, Paper, keywords
-from bot.research.port import PAGE, Ask, Away, Query, Service
 from bot.research.references import Reference
 
 REFERENCE_LIMIT, SUGGESTED, PAGES = 30, 5, 2

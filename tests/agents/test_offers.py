@@ -14,7 +14,7 @@ from bot.config.policy import policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.offers import OFFERS, ROUNDS
 from bot.lab.sandbox import acts
-from bot.orchestrator.replay import Outcome, replay
+from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record.policy import Policy
 from bot.record.snapshots import Marks
 from bot.teams.fit import ordered
@@ -164,7 +164,7 @@ def test_an_upgrade_reads_the_labels(monkeypatch: pytest.MonkeyPatch) -> None:
     before.does(acts.AddLabel, "anna", CHORE, "docs")
     with monkeypatch.context() as older:
         older.setattr("bot.github.reader.marks_of", lambda issue: Marks())
-        older.setattr("bot.orchestrator.decision_worker.RULES_VERSION", 5)
+        older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 5)
         office = Office(TEAM, store=before.world.store)
     assert office.staff(FormTeam())["covered"] == []
     office.run(office.replica.upgrade())

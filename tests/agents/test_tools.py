@@ -51,7 +51,7 @@ def test_assignments_from_before_ecos_count() -> None:
 def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as older:
         older.setattr("bot.webhooks.translate.items.marks", lambda issue: None)
-        older.setattr("bot.orchestrator.decision_worker.RULES_VERSION", 3)
+        older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 3)
         office = Office()
         office.does(acts.Assign, "tom", CHORE, "tom")
     assert office.status(CHORE) == "free"

@@ -18,7 +18,7 @@ from bot.cli.checkup import deliveries, gates, machine
 from bot.config.folder import address_in, ledger_in, settings_in
 from bot.github.check_run import DEPENDENCIES
 from bot.log.reader import LedgerReader
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait
 from bot.state.backlog import What
 from bot.state.model import State

@@ -20,7 +20,7 @@ from bot.commands.parser import parse_line
 from bot.commands.row import Place
 from bot.errors import BrokenInvariant
 from bot.features.mute import commands as mute_commands
-from bot.orchestrator import name_lookup
+from bot.orchestrator.inputs import name_lookup
 from bot.state.model import State
 from tests.cli.conftest import Ecos
 from tests.sandbox.client import private_key

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.drafts.facts import THEORY
 from bot.features.rollup.comment import ROLL_UP
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.sentences import Sentences
 from bot.record.action import BLOCKED_LABEL, Aspect, Refresh
 from bot.state.model import State

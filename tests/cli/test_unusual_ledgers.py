@@ -11,7 +11,7 @@ import apsw
 import pytest
 
 from bot.log.ledger import Ledger
-from bot.orchestrator.ruleset import RULES_VERSION
+from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.state.evolve import FOLD_VERSION
 from tests.cli.conftest import Ecos
 from tests.cli.living import environment

@@ -10,7 +10,7 @@ from bot.dashboard import paging
 from bot.dashboard.pages import activity, deliveries
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
-from bot.orchestrator.cause_history import leader_of
+from bot.orchestrator.why.cause_history import leader_of
 from bot.record.action import Withdraw
 from bot.record.inbound import SweepDue
 from bot.record.payload import Parked, Received, Refused

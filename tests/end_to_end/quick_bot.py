@@ -9,7 +9,7 @@ from bot.config.settings import read_settings
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.task import Patience
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
-from bot.orchestrator.limits import Limits
+from bot.orchestrator.runtime.limits import Limits
 from bot.running import running
 from bot.vocabulary import Duration
 

@@ -5,11 +5,11 @@ from bot.commands.canonical import item
 from bot.commands.command import Command
 from bot.commands.row import Group, Row
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Wording
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker, item_meant
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.log_text import LogText, Sentence, who
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Wording
+from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance

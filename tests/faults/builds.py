@@ -14,8 +14,8 @@ from bot.features.claims import acts
 from bot.frozen import dataclass
 from bot.github import reply
 from bot.github.own_comments import Found
-from bot.orchestrator.decision import NOTHING, Decision
 from bot.orchestrator.feature import Feature
+from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
 from bot.replica import Replica

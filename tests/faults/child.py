@@ -37,7 +37,7 @@ from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.log.outcome import NotCommitted
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.context import Context
+from bot.orchestrator.runtime.context import Context
 from bot.record.entry import Committed, Proposal
 from bot.running import Running
 from bot.state.snapshot import state_hash

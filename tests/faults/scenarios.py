@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from random import Random
 from signal import SIGTERM
 
-from bot.orchestrator.ruleset import RULES_VERSION
+from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.entry import Entry
 from tests.faults.builds import NEW_KIND
 from tests.faults.checks import log_of

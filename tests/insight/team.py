@@ -5,7 +5,7 @@ from typing import Any
 from bot.insight.awareness import sentence, signals
 from bot.lab.sandbox.stage import play
 from bot.lab.sandbox.story import StoryAct
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant
 from tests.replica.village import Village
 

@@ -12,7 +12,7 @@ from bot.insight.bootstrap import Days, days_until, pace_at
 from bot.insight.forecast import Forecast, History, forecast, past_forecasts, trend
 from bot.insight.view import seen_by
 from bot.lab.sandbox import acts
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
 from tests.insight.team import Team

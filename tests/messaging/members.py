@@ -13,7 +13,7 @@ from bot.config.folder import token_in
 from bot.errors import Outage
 from bot.messaging.group import CUT_OFF, NEW_LEADER
 from bot.messaging.jsonrpc import LONGEST, Method, Params, Result
-from bot.orchestrator.context import Context
+from bot.orchestrator.runtime.context import Context
 from bot.vocabulary import Index
 from tests.cluster.group.bots import Bots
 from tests.cluster.meshes import until

@@ -2,10 +2,10 @@
 
 from dataclasses import dataclass, field, replace
 
-from bot.orchestrator.incoming_text import lane_of
-from bot.orchestrator.reading import read
-from bot.orchestrator.ruleset import RULES_VERSION, decide
-from bot.orchestrator.situation import freeze, look_at
+from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.inputs.situation import freeze, look_at
+from bot.orchestrator.inputs.text_parsing import read
+from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.record.inbound import (
     Actor,
     CommentDeleted,

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.rollup.comment import ROLL_UP
-from bot.orchestrator.action_queue import ActionQueue
-from bot.orchestrator.write_table import row_of
+from bot.orchestrator.act.action_queue import ActionQueue
+from bot.orchestrator.act.write_table import row_of
 from bot.record.action import (
     Action,
     ActionId,

@@ -4,8 +4,8 @@ import pytest
 
 from bot.config.document import Entry
 from bot.config.policy import policy_hash, policy_in
-from bot.orchestrator import replies
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
 from bot.record.inbound import (
     Actor,

@@ -4,8 +4,8 @@ import asyncio
 
 import pytest
 
-from bot.orchestrator.locks import Locks
-from bot.orchestrator.scheduler import Scheduler
+from bot.orchestrator.runtime.locks import Locks
+from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.vocabulary import Instant
 
 pytestmark = pytest.mark.anyio

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.orchestrator import mermaid
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say import mermaid
+from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Relation
 from tests.orchestrator.test_rollup import PLAN, REPO, scene
 

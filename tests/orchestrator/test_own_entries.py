@@ -1,6 +1,6 @@
 """A replica does not decode what it has just encoded, and decodes all else."""
 
-from bot.orchestrator.own_entries import MOST, OwnEntries
+from bot.orchestrator.runtime.own_entries import MOST, OwnEntries
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Parked

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.features.checks.plan import PlanShown
-from bot.orchestrator import replies
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkDeclared, Provenance

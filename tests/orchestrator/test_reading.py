@@ -5,8 +5,8 @@ import random
 import pytest
 
 from bot.commands.parser import parse
-from bot.orchestrator import reading
-from bot.orchestrator.situation import Look, Reading
+from bot.orchestrator.inputs import text_parsing
+from bot.orchestrator.inputs.situation import Look, Reading
 from bot.text.links import read_links
 from bot.text.reader import read
 from bot.text.relations import grammar
@@ -23,9 +23,9 @@ WORDS = [
 def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed: int) -> None:
     dice = random.Random(seed)
     some = dice.sample(WORDS, dice.randint(1, 6))
-    text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: reading.PLAIN]
+    text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: text_parsing.PLAIN]
     document, words = read(text), grammar(aliases=frozenset({"wazaa"}))
-    said, found = read_links(document, words), reading.reading_of(text, words, plan=False)
+    said, found = read_links(document, words), text_parsing.reading_of(text, words, plan=False)
 
     assert found.whole
     assert (found.claims, found.placed) == (said.claims, parse(document, words)) == ((), ())
@@ -35,6 +35,6 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
 @pytest.mark.parametrize("text", ["see #12", "GH-12", "gh-12", "/ecos help", "@ecos help", "a/b#1"])
 def test_a_sign_of_one_has_the_text_parsed(text: str) -> None:
     name = TextId("a")
-    looked = reading.read(Look((name,), ((name, None),), grammar()), {name: text}.get)
+    looked = text_parsing.read(Look((name,), ((name, None),), grammar()), {name: text}.get)
 
     assert looked.readings[name] != Reading()

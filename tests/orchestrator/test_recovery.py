@@ -8,7 +8,7 @@ import pytest
 from bot.errors import BrokenInvariant
 from bot.log.history import Change, Slot, Snapshot
 from bot.log.memory import Memory
-from bot.orchestrator.recovery import from_snapshot, received, recover, snapshot_of
+from bot.orchestrator.runtime.recovery import from_snapshot, received, recover, snapshot_of
 from bot.record import codec
 from bot.record.payload import Received
 from bot.state.model import State

@@ -12,9 +12,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.orchestrator import ruleset, situation
-from bot.orchestrator.incoming_text import incoming_texts
-from bot.orchestrator.replay import Outcome, Replayed, replay
+from bot.orchestrator.decide.replay import Outcome, Replayed, replay
+from bot.orchestrator.inputs import situation
+from bot.orchestrator.inputs.incoming_text import incoming_texts
+from bot.orchestrator.rules import ruleset
 from bot.orchestrator.rules.command import command
 from bot.orchestrator.rules.track import track
 from bot.record import codec
@@ -88,7 +89,7 @@ def digest(decider: Decider, again: list[Replayed]) -> str:
 
 
 SAY_DIGEST = """
-from bot.orchestrator.replay import replay
+from bot.orchestrator.decide.replay import replay
 from tests.orchestrator.decider import a_decider
 
 decider = a_decider()
@@ -157,7 +158,7 @@ def test_a_text_that_did_not_matter_may_be_gone() -> None:
 
 def test_decisions_of_other_rules_are_not_compared(monkeypatch: pytest.MonkeyPatch) -> None:
     decider = a_decider()
-    monkeypatch.setattr("bot.orchestrator.replay.RULES_VERSION", ruleset.RULES_VERSION + 1)
+    monkeypatch.setattr("bot.orchestrator.decide.replay.RULES_VERSION", ruleset.RULES_VERSION + 1)
 
     assert set(outcomes(decider)) == {Outcome.OTHER_RULES}
 

@@ -4,8 +4,8 @@ import pytest
 
 from bot.features.drafts.messages import DraftSettled
 from bot.features.links.texts import LinkConfirmed, UnlinkConfirmed
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.replies import reply
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import reply
 from bot.record import codec
 from bot.record.message import Message, MistakeNoted
 from bot.record.mistake import MistakeKind

@@ -5,7 +5,7 @@ import pytest
 from bot.config.document import parse_document
 from bot.config.policy import policy_hash, policy_in
 from bot.config.repository_file import read_file
-from bot.orchestrator.name_lookup import names_in
+from bot.orchestrator.inputs.name_lookup import names_in
 from bot.record.fact import InstallationObserved, RepositoryObserved, RepositoryRemoved
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import FilesRead, PolicyAdopted

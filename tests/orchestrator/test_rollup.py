@@ -14,9 +14,9 @@ from bot.github.marker import marker_of, roll_up_marker, signed, text_of
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
-from bot.orchestrator import mermaid, replies
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.limits import Limits
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.say import mermaid, replies
+from bot.orchestrator.say.audience import Audience
 from bot.record.fact import EvidenceStated, Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot
 from bot.record.link import Evidence, Link, LinkDeclared, Origin, Provenance

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 import uvloop
 
-from bot.orchestrator.scheduler import TIMER_SLACK, Scheduler, Signal
+from bot.orchestrator.runtime.scheduler import TIMER_SLACK, Scheduler, Signal
 from bot.vocabulary import Instant
 
 pytestmark = pytest.mark.anyio

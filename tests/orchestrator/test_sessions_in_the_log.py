@@ -12,7 +12,7 @@ from bot.features.sessions.messages import Reason, SessionRefused
 from bot.features.sessions.texts import refusal
 from bot.frozen import replace
 from bot.lab.sandbox import acts
-from bot.orchestrator.limits import Limits
+from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Received
 from bot.record.session import Erasure, Note, NoteKind, SessionId, Strategy
 from bot.record.text import Span, salted

@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.quoted_input import with_typed
-from bot.orchestrator.replies import reply
+from bot.orchestrator.inputs.quoted_input import with_typed
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import reply
 from bot.orchestrator.shell import answered as told
 from bot.record import codec
 from bot.record.payload import Decided

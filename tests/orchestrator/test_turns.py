@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.orchestrator.cause_queue import CauseQueue
-from bot.orchestrator.scheduler import Scheduler
+from bot.orchestrator.decide.cause_queue import CauseQueue
+from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.record.inbound import (
     Inbound,
     InstallationChange,

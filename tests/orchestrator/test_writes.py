@@ -4,9 +4,9 @@ from bot.features.drafts.facts import THEORY
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.task import Task, Tries
-from bot.orchestrator.performer import earliest
-from bot.orchestrator.write_kind import Harm
-from bot.orchestrator.write_table import row_of
+from bot.orchestrator.act.performer import earliest
+from bot.orchestrator.act.write_kind import Harm
+from bot.orchestrator.act.write_table import row_of
 from bot.record.action import (
     BLOCKED_LABEL,
     Action,

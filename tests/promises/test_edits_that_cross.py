@@ -9,8 +9,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, WebhookRates
-from bot.orchestrator import edit_conflict
-from bot.orchestrator.wording import TEXTS
+from bot.orchestrator.inputs import edit_conflict
+from bot.orchestrator.say.wording import TEXTS
 from bot.text.section import Standing
 from bot.vocabulary import Duration, Language
 from tests.conftest import LONG

@@ -47,7 +47,7 @@ from bot.lab.sandbox.faults import (
 )
 from bot.lab.sandbox.records import Issue
 from bot.lab.sandbox.wire import Observer
-from bot.orchestrator.write_table import writes
+from bot.orchestrator.act.write_table import writes
 from bot.record.action import (
     BLOCKED_LABEL,
     Action,

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.lab.sandbox.wire import Webhook
-from bot.orchestrator.wording import TEXTS
+from bot.orchestrator.say.wording import TEXTS
 from bot.text.blocks import with_plain_ends
 from bot.vocabulary import Language
 from tests.replica.sectioned import PLAN, WORDS, Sectioned

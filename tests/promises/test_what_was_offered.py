@@ -38,7 +38,7 @@ from bot.log import schema
 from bot.messaging.events import store
 from bot.messaging.events.event import PREFIX, all_types
 from bot.messaging.jsonrpc import NO_METHOD, Method
-from bot.orchestrator.ruleset import RULES_VERSION
+from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
 from bot.running import Running
 from bot.state.evolve import FOLD_VERSION

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.log.reader import LedgerReader
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.runtime.recovery import recover
 from bot.record.link import Provenance
 from bot.state.model import State
 from bot.state.views import LinkRow, item_status, ref_of

@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from bot.frozen import replace
 from bot.messaging.events.event import Event
 from bot.messaging.events.record import Record
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.record.clients import Grant
 from bot.record.link import Link
 from bot.state.model import State

@@ -19,8 +19,9 @@ from bot.features.labels import wanted as labels
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.refusal import Refusal
-from bot.orchestrator import audience, readers
-from bot.orchestrator.write_table import row_of
+from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.inputs import visibility
+from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.vocabulary import Instant, IssueId, IssueRef, RepoName, Visibility
 from tests.properties.test_who_may_know import HIDDEN, Open, Secret, leak, policy_of, store_of
@@ -300,7 +301,7 @@ def test_what_follows_its_facts_is_drafted_anew() -> None:
     assert "is closed" in anew
 
 
-@pytest.mark.parametrize("where", [labels, readers, audience])
+@pytest.mark.parametrize("where", [labels, visibility, audience])
 def test_it_shows_when_what_is_hidden_moves_something(
     where: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -23,7 +23,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
 from bot.messaging import access
 from bot.messaging.events.formats import timestamp
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.record.payload import Received
 from bot.record.policy import Agent
 from bot.state import claims

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from bot.features.links.texts import LinkConfirmed
 from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.store import Store
-from bot.orchestrator import situation
+from bot.orchestrator.inputs import situation
 from bot.record.action import Reply
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided

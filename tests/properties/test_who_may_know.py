@@ -15,8 +15,9 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.store import Store
-from bot.orchestrator import audience, command_answer, name_lookup, readers
-from bot.orchestrator.write_table import row_of
+from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.inputs import command_answer, name_lookup, visibility
+from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.record.policy import Policy
 from bot.vocabulary import RepoName, Visibility
@@ -284,7 +285,7 @@ def leak(room: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
         ("/ecos status gerivdb/Vault#7", (command_answer,)),
         ("/ecos link gerivdb/Vault#7", (command_answer,)),
         ("/ecos link Vaullt#7", (name_lookup, audience)),
-        ("Depends on gerivdb/Vault#7", (audience, readers)),
+        ("Depends on gerivdb/Vault#7", (audience, visibility)),
     ],
 )
 def test_it_shows_when_a_name_is_let_slip(
@@ -303,7 +304,7 @@ def test_it_shows_when_a_proposal_counts_what_is_hidden(monkeypatch: pytest.Monk
     secret = Secret(doings=("See WAZAA#29",))
     assert seen(opened, secret) == seen(opened, Secret(exists=False))
 
-    for room in (audience, readers):
+    for room in (audience, visibility):
         leak(room, monkeypatch)
     assert seen(opened, secret) != seen(opened, Secret(exists=False))
 
@@ -314,7 +315,7 @@ def test_it_shows_when_what_is_hidden_makes_ecos_look(monkeypatch: pytest.Monkey
     one, other = (asked(played(opened, secret)) for secret in worlds)
     assert one == other
 
-    leak(readers, monkeypatch)
+    leak(visibility, monkeypatch)
     one, other = (asked(played(opened, secret)) for secret in worlds)
     assert one != other
 

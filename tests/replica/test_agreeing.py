@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.orchestrator.locks import Locks
-from bot.orchestrator.replay import Outcome, replay
+from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.runtime.locks import Locks
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided

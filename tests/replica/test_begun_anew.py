@@ -7,7 +7,8 @@ import pytest
 
 from bot.log.outcome import OutcomeUnknown
 from bot.log.port import Receipt
-from bot.orchestrator import decision_worker, situation
+from bot.orchestrator.decide import decision_worker
+from bot.orchestrator.inputs import situation
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided, Parked, Received

@@ -9,7 +9,7 @@ from bot.features.checks import again
 from bot.features.config_files.watcher import FileWatcher
 from bot.features.drafts import masters
 from bot.features.rollup import wanted
-from bot.orchestrator import reading
+from bot.orchestrator.inputs import text_parsing
 from bot.record.payload import ParkedChoice, Unparked
 from bot.state.views import parked
 from tests.replica.village import Village, policy
@@ -46,7 +46,7 @@ def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() 
     village = Village()
     village.flow()
     with pytest.MonkeyPatch.context() as patch:
-        plant(patch, reading, "read_text", lambda text: "boom" in text)
+        plant(patch, text_parsing, "read_text", lambda text: "boom" in text)
         village.say("tom", "WAZAA#31", "boom. Depends on #30")
         village.say("tom", "WAZAA#31", "/ecos help")
         village.flow()

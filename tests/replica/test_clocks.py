@@ -6,7 +6,7 @@ from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DAY as DAY_BUDGET
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status, TimeoutAfter
-from bot.orchestrator.reply_limit import REPLY_BUDGET
+from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
 from bot.record.draft import Engine, Spent
 from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR

@@ -8,7 +8,7 @@ second reply appears.
 import pytest
 
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status, TimeoutAfter
-from bot.orchestrator import tasks
+from bot.orchestrator.act import task_builder
 from bot.state import outbox
 from bot.vocabulary import Duration
 from tests.conftest import LONG
@@ -92,7 +92,7 @@ def test_a_crash_while_github_is_in_trouble_too(trouble: TimeoutAfter | LateWrit
 def _forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
     """What was attempted is not written down, and nobody expects a restore, so nobody looks before writing."""
     monkeypatch.setattr(outbox, "begin", lambda *_: None)
-    monkeypatch.setattr(tasks, "happened_before", lambda *_: None)
+    monkeypatch.setattr(task_builder, "happened_before", lambda *_: None)
 
 
 def test_without_the_note_of_the_attempt_a_second_reply_appears(

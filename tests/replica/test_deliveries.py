@@ -7,10 +7,10 @@ import pytest
 from bot.config.policy import policy_hash
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
-from bot.orchestrator import ruleset
-from bot.orchestrator.decision import Decision
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.replay import Outcome, replay
+from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.inputs.decision import Decision
+from bot.orchestrator.rules import ruleset
+from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Decided, Parked, ParkedChoice, PolicyAdopted, Received, Unparked
 from bot.vocabulary import Duration
 from tests.replica.village import Village, place, policy

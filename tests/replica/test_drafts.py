@@ -13,9 +13,9 @@ from bot.features.drafts.table import OPEN, THEORIES
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rates
 from bot.lab.sandbox.records import Reaction, User
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.replies import reply as told_as
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import reply as told_as
 from bot.record.draft import CrewFault, Engine, Spent
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Received

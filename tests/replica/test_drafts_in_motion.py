@@ -8,7 +8,7 @@ from bot.features.drafts import draft_runner, theory
 from bot.features.drafts.facts import Ending
 from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
-from bot.orchestrator.limits import Limits
+from bot.orchestrator.runtime.limits import Limits
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.replica.test_drafts import DOCS, drafted, ended, planned, proposals, section
 from tests.replica.village import Village, place

@@ -8,7 +8,7 @@ from bot.cli.erase import texts_at
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.lab.sandbox import acts
-from bot.orchestrator.replay import Outcome, replay
+from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record.draft import Engine
 from bot.record.inbound import CommentDeleted
 from bot.record.payload import Erased
@@ -197,7 +197,7 @@ def test_what_comes_after_a_repository_went_and_came_back_is_spared() -> None:
 
 
 def test_many_texts_go_piece_by_piece(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.orchestrator.erase_worker.PIECE", 2)
+    monkeypatch.setattr("bot.orchestrator.sync.erase_worker.PIECE", 2)
     village = Village()
     where = village.open("anna", "WAZAA", "A rumour")
     for nth in range(4):

@@ -11,8 +11,8 @@ from bot.features.drafts.texts import TEXTS
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.replay import Outcome, replay
+from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Received
 from bot.record.session import Erasure, Note, NoteKind, SessionId
 from bot.state import snapshot

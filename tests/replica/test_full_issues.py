@@ -10,7 +10,7 @@ from bot.lab.sandbox.changes.sub_issues import MOST_CHILDREN
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.world import World
-from bot.orchestrator.limits import Limits
+from bot.orchestrator.runtime.limits import Limits
 from bot.record.link import MirrorEnd
 from bot.state.places import MOST
 from bot.vocabulary import HOUR, IssueRef, Relation, RepoName

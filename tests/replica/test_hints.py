@@ -12,7 +12,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
-from bot.orchestrator.questions import Questions
+from bot.orchestrator.decide.github_lookups import Questions
 from bot.record.fact import InstallationObserved
 from bot.record.inbound import CommentWritten, InstallationChanged
 from bot.record.payload import Decided, Received

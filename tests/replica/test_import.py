@@ -15,9 +15,11 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.world import World
-from bot.orchestrator import decision_worker, incoming_text, reading, ruleset
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.import_worker import FEW
+from bot.orchestrator.decide import decision_worker
+from bot.orchestrator.inputs import incoming_text, text_parsing
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.rules import ruleset
+from bot.orchestrator.sync.import_worker import FEW
 from bot.record.entry import Proposal
 from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextDue
 from bot.record.listed import PageListed, Relatives
@@ -102,7 +104,7 @@ def test_nobody_is_answered_and_what_shows_is_written_once(arrived: Village) -> 
 def test_without_the_pause_it_would_be_written_over_and_over(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("bot.orchestrator.import_worker.ImportWorker.busy", lambda *_: False)
+    monkeypatch.setattr("bot.orchestrator.sync.import_worker.ImportWorker.busy", lambda *_: False)
     village = came(40)
 
     edits = [deed for deed in village.deeds() if deed.kind == "comment-edited"]
@@ -197,7 +199,7 @@ def test_what_is_deleted_while_it_is_listed_does_not_come_back() -> None:
 
 @pytest.mark.parametrize("few", [FEW, 10_000], ids=["as shipped", "without the pause"])
 def test_who_speaks_meanwhile_goes_first(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.orchestrator.import_worker.FEW", few)
+    monkeypatch.setattr("bot.orchestrator.sync.import_worker.FEW", few)
     slow = Rule(Status(502), method="GET", path="tom/permission$", times=80)
     village = Village(plan=FaultPlan(rules=(slow,)), store=lived_in(60))
     while len(imported(village)) < 5:
@@ -224,7 +226,7 @@ def test_a_text_that_cannot_name_an_item_costs_no_parser_no_question_and_no_entr
     for nth in range(50):
         world.act(acts.OpenIssue("tom", WAZAA, "Work", f"See a/b, @anna & *{nth}*."), START)
         world.act(acts.Comment("rita", WAZAA, 31, f"/ecos help {nth}"), START)
-    plant(monkeypatch, reading, "read_text", lambda _: True)
+    plant(monkeypatch, text_parsing, "read_text", lambda _: True)
     village = Village(store=quietly(world))
     village.flow()
 
@@ -360,7 +362,7 @@ def test_long_texts_do_not_share_an_entry_beyond_what_a_group_takes() -> None:
 def test_a_page_that_was_parked_just_before_a_crash_is_taken_apart(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    plant(monkeypatch, reading, "read_text", lambda text: text.endswith("\n\n4"))
+    plant(monkeypatch, text_parsing, "read_text", lambda text: text.endswith("\n\n4"))
     village = Village(store=lived_in(8))
     while not reasons(village):
         village.step()
@@ -373,7 +375,7 @@ def test_a_page_that_was_parked_just_before_a_crash_is_taken_apart(
 def test_a_text_that_breaks_the_parser_is_parked_and_the_rest_of_its_page_is_read(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    plant(monkeypatch, reading, "read_text", lambda text: text.endswith("\n\n4"))
+    plant(monkeypatch, text_parsing, "read_text", lambda text: text.endswith("\n\n4"))
     village = came(8)
 
     assert reasons(village) == ["ZeroDivisionError while gathering"]

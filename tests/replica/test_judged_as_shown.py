@@ -10,8 +10,8 @@ from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import WebhookRates
 from bot.lab.sandbox.records import Comment, Reaction
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.replay import Outcome, replay
+from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.runtime.limits import Limits
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Received
 from bot.text.section import with_section

@@ -8,12 +8,14 @@ from bot.errors import BrokenInvariant
 from bot.github.task import Result, Task
 from bot.lab.sandbox import acts
 from bot.log.outcome import Stopped
-from bot.orchestrator import action_worker, decision_worker, replies
-from bot.orchestrator.action_queue import ActionQueue
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.performer import perform
-from bot.orchestrator.replies import reply
+from bot.orchestrator.act import action_worker
+from bot.orchestrator.act.action_queue import ActionQueue
+from bot.orchestrator.act.performer import perform
+from bot.orchestrator.decide import decision_worker
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import reply
 from bot.record.action import ActionId, Refresh, Reply
 from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked

@@ -1,6 +1,6 @@
 """How ecos behaves among people: it answers each thing once, not itself, not bots, and not without end."""
 
-from bot.orchestrator.reply_limit import REPLY_BUDGET
+from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
 from bot.record.fact import ReplyWithheld
 from bot.record.payload import Decided
 from tests.replica.test_drafts import DOCS, planned

@@ -10,8 +10,9 @@ from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator import relation_recheck, replies
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.decide import relation_recheck
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, MirrorEnd
 from bot.record.message import WhyShown
 from bot.record.payload import Decided, Done, Failed

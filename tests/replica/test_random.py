@@ -11,7 +11,7 @@ from bot.lab.sandbox.dice import chance, within
 from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates
 from bot.lab.sandbox.records import Comment
 from bot.lab.sandbox.refusal import Refusal
-from bot.orchestrator.replay import Outcome, replay
+from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record import codec
 from bot.record.action import Reply, Withdraw, action_id
 from bot.record.payload import Decided, Done, Received

@@ -7,7 +7,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rule, Status, WebhookRates
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator import rereading
+from bot.orchestrator.inputs import texts_to_reread
 from bot.state import away
 from bot.vocabulary import IssueId, Permission, RepoName
 from tests.replica.village import Village, policy
@@ -236,7 +236,7 @@ def test_words_count_by_the_right_that_their_author_has_when_they_are_read_again
 
 
 def test_a_crash_while_links_are_restored_loses_none(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(rereading, "CHUNK", 1)
+    monkeypatch.setattr(texts_to_reread, "CHUNK", 1)
 
     def back(course: Course | None = None) -> Village:
         village = Village(course)

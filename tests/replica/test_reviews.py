@@ -6,7 +6,7 @@ import pytest
 from immutables import Map
 
 from bot.lab.sandbox import acts
-from bot.orchestrator.questions import Questions
+from bot.orchestrator.decide.github_lookups import Questions
 from bot.record.comment import comment_of
 from bot.vocabulary import CommentId, Instant
 from tests.replica.test_erasing import kept

@@ -27,8 +27,9 @@ from bot.log.history import Change, Slot, Vote
 from bot.log.memory import Memory
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.log.tail import Tail
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.ports import Ports, SessionReader
+from bot.orchestrator.runtime.library import Library
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.ports import Ports, SessionReader
 from bot.record import codec
 from bot.record.draft import Engine
 from bot.record.entry import Committed, Proposal
@@ -38,7 +39,6 @@ from bot.record.payload import Payload, Received
 from bot.record.policy import Policy
 from bot.record.text import Text
 from bot.replica import ONCE_KINDS, App, Replica
-from bot.research.port import Library
 from bot.state.model import State
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.webhooks.endpoint import Hook

@@ -9,7 +9,7 @@ from bot.lab.sandbox import shell
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.world import World
-from bot.research.port import Library
+from bot.orchestrator.runtime.library import Library
 from bot.research.shell import DAY, Services
 from bot.vocabulary import Instant
 from tests.replica.village import village_store

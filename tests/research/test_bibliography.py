@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from bot.config.research import ResearchSettings
+from bot.orchestrator.runtime.library import Away, Library, Query
 from bot.research.bibliography import bibliography
 from bot.research.papers import Paper
-from bot.research.port import Away, Library, Query
 from bot.text.section import section_in
 from bot.vocabulary import Language
 from tests.cli.living import STORY, lived_in, sandbox, settled

@@ -14,10 +14,10 @@ from bot.features.drafts.proposal_check import flaw_of
 from bot.lab.sandbox.papers import arxiv
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.wire import Response
+from bot.orchestrator.runtime.library import Away, Query, Service
 from bot.research import shell
 from bot.research.bibliography import bibliography
 from bot.research.matcher import Verdict
-from bot.research.port import Away, Query, Service
 from bot.research.references import Reference
 from bot.research.survey import Survey
 from bot.vocabulary import Language

@@ -20,11 +20,11 @@ from bot.github.own_comments import Found
 from bot.github.port import Call
 from bot.github.task import Task
 from bot.log.port import Receipt
-from bot.orchestrator import edit_conflict
-from bot.orchestrator.action_run import ActionRun
-from bot.orchestrator.context import Context
-from bot.orchestrator.reconcile_worker import ReconcileWorker
+from bot.orchestrator.act.action_run import ActionRun
+from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.rules import command
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.sync.reconcile_worker import ReconcileWorker
 from bot.record.payload import Attempting, Payload
 from bot.state import evolve, graph
 from bot.state.keys import item_key

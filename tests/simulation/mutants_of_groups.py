@@ -18,7 +18,7 @@ from bot.errors import Outage
 from bot.frozen import replace as changed
 from bot.lab.simulation.options import Options
 from bot.log.history import Change, History
-from bot.orchestrator.survey_worker import SurveyWorker
+from bot.orchestrator.sync.survey_worker import SurveyWorker
 from bot.record.group import GroupChanged, Version
 from bot.replica import Replica
 from bot.vocabulary import ReplicaId

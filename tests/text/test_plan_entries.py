@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.orchestrator.reading import reading_of
+from bot.orchestrator.inputs.text_parsing import reading_of
 from bot.text.outline import Counts
 from bot.text.relations import grammar
 

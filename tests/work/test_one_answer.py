@@ -14,7 +14,7 @@ from bot.features.claims import texts
 from bot.features.rollup import picture
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
-from bot.orchestrator import follow_up
+from bot.orchestrator.sync import follow_up
 from bot.record.policy import Agent
 from bot.vocabulary import RepoName
 from bot.work import board

@@ -7,7 +7,7 @@ import pytest
 from bot.agents import tools
 from bot.insight.awareness import sentence, signals
 from bot.lab.sandbox import acts
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility
 from bot.work.texts import as_data
 from tests.agents.office import AGENTS, Office

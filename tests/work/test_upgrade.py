@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.orchestrator import decision_worker
-from bot.orchestrator.earlier_entries import SINCE
+from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
+from bot.orchestrator.sync.earlier_entries import SINCE
 from bot.vocabulary import HOUR
 from tests.replica.village import Village
 

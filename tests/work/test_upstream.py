@@ -3,7 +3,7 @@
 from bot.agents import tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator import upstream
+from bot.orchestrator.inputs import upstream
 from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.work.gate import Gate
 

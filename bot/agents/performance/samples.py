@@ -9,7 +9,7 @@ from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.drafts import facts as drafts
 from bot.features.drafts.inbounds import BRIEF
-from bot.orchestrator.command_answer import OPERATOR
+from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import codec
 from bot.record.action import Reply
 from bot.record.draft import Engine

@@ -11,9 +11,9 @@ from bot.github.port import Answer
 from bot.github.reconcile import IGNORED, Attempt, read_attempts
 from bot.github.registration import DELIVERIES
 from bot.log.history import Reading
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.log_text import when
-from bot.orchestrator.recovery import recorded_at
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.say.log_text import when
 from bot.record import codec
 from bot.record.payload import DeliveryMissed, cause_of
 from bot.state.deliveries import kept

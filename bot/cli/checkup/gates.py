@@ -8,7 +8,7 @@ from bot.cli.checkup.registration import Ask, answered, message_in
 from bot.errors import Outage
 from bot.github.check_run import DEPENDENCIES
 from bot.github.fields import Fields, objects
-from bot.orchestrator.adoption import adopted
+from bot.orchestrator.inputs.adoption import adopted
 from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel, InstallationId, RepoName

@@ -13,7 +13,7 @@ from bot.config.variables import KEY, KEY_PATH, VARIABLES, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.log.reader import LedgerReader
-from bot.orchestrator.log_text import when
+from bot.orchestrator.say.log_text import when
 from bot.state.model import State
 from bot.state.views import parked
 

@@ -23,8 +23,8 @@ from bot.config.variables import texts_of
 from bot.errors import UserMistake
 from bot.github.app_auth import ANONYMOUS, Token
 from bot.github.client import GithubkitClient
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.log_text import when
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import when
 from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock

@@ -15,7 +15,7 @@ from bot.errors import BrokenInvariant, Outage
 from bot.github.app_auth import Token, given_token
 from bot.github.limits import MINUTE, is_limit, named_wait
 from bot.github.port import Answer, Call, GitHub
-from bot.orchestrator.log_text import when
+from bot.orchestrator.say.log_text import when
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant
 

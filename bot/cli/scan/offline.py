@@ -13,7 +13,7 @@ from bot.log.memory import Memory
 from bot.log.solo import Solo
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.ports import Ports
+from bot.orchestrator.runtime.ports import Ports
 from bot.record.snapshots import Actor
 from bot.system.clock import wall_clock
 from bot.vocabulary import Permission, ReplicaId, RepoId

@@ -20,14 +20,14 @@ from bot.github.listing import CommentRead
 from bot.github.port import Call, Outcome
 from bot.github.reader import ItemRead, NotOffered
 from bot.github.standing import read_related, standing_call
-from bot.orchestrator import name_lookup
-from bot.orchestrator.audience import other_end
-from bot.orchestrator.import_differences import deleted_comments, is_at, look_for
-from bot.orchestrator.import_entries import Entries
-from bot.orchestrator.import_piece import Import
-from bot.orchestrator.import_relations import Relations
-from bot.orchestrator.reading import reading_of
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.text_parsing import reading_of
+from bot.orchestrator.say.audience import other_end
 from bot.orchestrator.scan_view import counting_unknown
+from bot.orchestrator.sync.import_differences import deleted_comments, is_at, look_for
+from bot.orchestrator.sync.import_entries import Entries
+from bot.orchestrator.sync.import_piece import Import
+from bot.orchestrator.sync.import_relations import Relations
 from bot.record.inbound import RepositorySnapshot
 from bot.state.model import State
 from bot.state.plans import TRACKED

@@ -23,14 +23,14 @@ from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
 from bot.log.ledger import Ledger
 from bot.log.solo import Solo
-from bot.orchestrator.context import Context
-from bot.orchestrator.decision_worker import DecisionWorker
-from bot.orchestrator.erase_worker import EraseWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.ports import Ports
-from bot.orchestrator.recovery import recover, refuse_newer, snapshot_of, waiting_inbounds
+from bot.orchestrator.decide.decision_worker import DecisionWorker
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.ports import Ports
+from bot.orchestrator.runtime.recovery import recover, refuse_newer, snapshot_of, waiting_inbounds
 from bot.orchestrator.shell import Shell
+from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.record import codec
 from bot.record.observed import SCANNER, AppSeen
 from bot.record.payload import Payload, Received, Unparked

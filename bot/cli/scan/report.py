@@ -6,8 +6,8 @@ from typing import Any
 from bot.features.claims.texts import why
 from bot.features.rollup.picture import picture
 from bot.insight.awareness import brief, sentence, signals
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.wording import day
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import day
 from bot.record.link import Link
 from bot.record.snapshots import Actor
 from bot.state.claims import taken

@@ -15,14 +15,14 @@ from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.github.contents import contents_call, read_contents
 from bot.github.port import Call, Outcome
 from bot.github.reader import GHOST, InstallationRead, NotOffered
-from bot.orchestrator import survey
-from bot.orchestrator.context import Context
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.import_differences import look_for
-from bot.orchestrator.import_entries import Entries
-from bot.orchestrator.import_pages import Importer, Lists
-from bot.orchestrator.import_piece import Import, Job, source_at
-from bot.orchestrator.recovery import recorded_at
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.sync import survey
+from bot.orchestrator.sync.import_differences import look_for
+from bot.orchestrator.sync.import_entries import Entries
+from bot.orchestrator.sync.import_pages import Importer, Lists
+from bot.orchestrator.sync.import_piece import Import, Job, source_at
 from bot.record.inbound import (
     Actor,
     Inbound,

@@ -13,7 +13,7 @@ from bot.cli.scan.targets import Target
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings
 from bot.errors import UserMistake
-from bot.orchestrator import upstream
+from bot.orchestrator.inputs import upstream
 from bot.record.inbound import LookDue
 from bot.record.payload import PolicyAdopted
 from bot.state.model import State

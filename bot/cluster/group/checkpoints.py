@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Awaitable, Callable
 
-from bot.orchestrator.recovery import snapshot_of
+from bot.orchestrator.runtime.recovery import snapshot_of
 from bot.record.group import GroupChanged
 from bot.record.payload import Payload, TermStarted
 from bot.state.model import State

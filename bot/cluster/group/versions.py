@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from bot.cluster.group.roster import Roster
 from bot.log.outcome import NotCommitted
 from bot.log.port import Fence, Log, Receipt
-from bot.orchestrator.ruleset import RULES_VERSION
+from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import upcasters
 from bot.record.entry import Committed, Proposal
 from bot.record.features import features

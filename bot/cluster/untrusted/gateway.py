@@ -15,7 +15,7 @@ from bot.errors import Outage, UserMistake
 from bot.github.grant import grant_call
 from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.messaging.peers import Identity, Peers
-from bot.orchestrator.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import source_of
 from bot.record.inbound import InstallationChanged
 from bot.replica import Replica
 from bot.system.tasks import wait_for

@@ -19,7 +19,7 @@ from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
-from bot.orchestrator.recheck import OUTDATED, UNCHECKED, salts_of
+from bot.orchestrator.verify_decision import OUTDATED, UNCHECKED, salts_of
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Decided, Parked, Payload, Received

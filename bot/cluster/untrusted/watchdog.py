@@ -7,7 +7,7 @@ from itertools import count
 import structlog
 
 from bot.cluster.pbft.engine import Pbft
-from bot.orchestrator.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import source_of
 from bot.replica import Replica
 
 LOOKS = 10

@@ -12,8 +12,8 @@ from urllib.parse import quote
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import ROWS, number, paged
 from bot.dashboard.threads import in_thread
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.cause_history import life_of
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.why.cause_history import life_of
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.story import Story
 from bot.record import codec

@@ -8,10 +8,10 @@ from bot.commands.row import Group, Row
 from bot.features.adoption.facts import ADOPTED_IN, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
-from bot.orchestrator.adoption import adopted_by, listed
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker
-from bot.orchestrator.reversal import Act, Reversal
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.adoption import adopted_by, listed
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.inbound import RepositorySnapshot
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, Permission

@@ -1,7 +1,7 @@
 """The facts that an adoption began or ended, and their tables in the state."""
 
 from bot.frozen import dataclass
-from bot.orchestrator.command_answer import OPERATOR
+from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.fact import WritingAllowed
 from bot.record.kind import kind
 from bot.record.link import Provenance

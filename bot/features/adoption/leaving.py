@@ -4,9 +4,9 @@ from bot.github.classify import failure
 from bot.github.marker import digest, marker_of, reply_marker, text_of
 from bot.github.own_comments import Found, Removed, SeenComment, find, remove
 from bot.github.task import Performed, Result, Settled, Settlement, Task
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.situation import Situation
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Unreact
 from bot.record.detail import Details
 from bot.record.inbound import Inbound

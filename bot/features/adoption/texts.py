@@ -4,8 +4,8 @@ from typing import ClassVar
 
 from bot.features.adoption.facts import Adopted, AdoptionStopped
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Wording
-from bot.orchestrator.log_text import LogText, Sentence, who
+from bot.orchestrator.say.audience import Wording
+from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.record.kind import kind
 from bot.record.leaving import RepliesKept, ThreadLeft
 from bot.record.message import Message

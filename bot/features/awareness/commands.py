@@ -12,7 +12,7 @@ from bot.features.awareness.facts import DigestPlanned, RuleSilenced
 from bot.features.awareness.texts import DigestConfirmed, SilenceConfirmed, SilencesShown
 from bot.frozen import dataclass
 from bot.insight.signal import QUIET, Concern
-from bot.orchestrator.command_answer import (
+from bot.orchestrator.inputs.command_answer import (
     Answer,
     Meaning,
     Speaker,
@@ -20,7 +20,7 @@ from bot.orchestrator.command_answer import (
     other_repository,
     right_in,
 )
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
 from bot.record.message import MistakeNoted
 from bot.record.mistake import MistakeKind

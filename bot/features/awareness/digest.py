@@ -8,12 +8,12 @@ from bot.frozen import replace
 from bot.insight.awareness import NAMED, brief, signals
 from bot.insight.concerns import WEEK
 from bot.insight.signal import Line
-from bot.orchestrator.adoption import adopted
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.failures import park
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Received

@@ -4,10 +4,10 @@ from bot.features.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
 from bot.frozen import dataclass
 from bot.insight.awareness import sentence, silenced, silencing
 from bot.insight.signal import Concern, Line
-from bot.orchestrator.adoption import adopted
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.log_text import LogText, Sentence, when, who
-from bot.orchestrator.wording import day, end_of, listed, minute
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.log_text import LogText, Sentence, when, who
+from bot.orchestrator.say.wording import day, end_of, listed, minute
 from bot.record.fact import IdleObserved
 from bot.record.kind import kind
 from bot.record.message import Message

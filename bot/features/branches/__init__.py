@@ -5,7 +5,7 @@
 
 from bot.features.branches import closing, tracking
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.follow_up import FollowUp
+from bot.orchestrator.sync.follow_up import FollowUp
 from bot.state.branches import BRANCHES
 
 MERGES = Feature(

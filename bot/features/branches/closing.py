@@ -12,13 +12,13 @@ from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.task import Task
-from bot.orchestrator import adoption, name_lookup, needs, reply_limit
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.incoming_text import is_imported
-from bot.orchestrator.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.situation import SILENT, Look, Situation
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.inputs import adoption, name_lookup, needs, reply_limit
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.incoming_text import is_imported
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.situation import SILENT, Look, Situation
+from bot.orchestrator.say.audience import Audience, Wording
 from bot.record.action import Action, Reply
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten

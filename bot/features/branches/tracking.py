@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from bot.frozen import dataclass, replace
 from bot.github.port import Call, Outcome
 from bot.github.pulls import branches_of
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.log_text import LogText, Sentence
-from bot.orchestrator.needs import Answers, Asked, Asking, Needs, ask
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogText, Sentence
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
 from bot.record.kind import kind

@@ -14,9 +14,9 @@ from bot.features.checks.messages import SENTENCES, WORDINGS
 from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
 from bot.features.checks.wanted import check, due, outdated, preview, rested, shown, worded
 from bot.github.check_run import idle, settle_check_run
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.follow_up import FollowUp
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
 from bot.state.kept import Kept
 from bot.state.waivers import WAIVED

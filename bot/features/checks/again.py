@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.features.checks.facts import CHECK, CheckWanted, CircleShown
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.rereading import text_at
-from bot.orchestrator.unresolved import Cause, texts_of, unresolved
-from bot.orchestrator.upstream import is_upstream
+from bot.orchestrator.inputs.texts_to_reread import text_at
+from bot.orchestrator.inputs.upstream import is_upstream
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.unresolved import Cause, texts_of, unresolved
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Refresh
 from bot.record.inbound import Inbound, LookDue, SweepDue, TextDue
 from bot.record.link import Origin

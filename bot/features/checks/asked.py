@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from bot.features.checks.commands import RIGHT, reads, waived, withdrawn
 from bot.features.checks.facts import QUEUED, CheckWanted, QueueChanged
 from bot.features.checks.report import UNWAIVE, WAIVE
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.incoming_text import lane_of
-from bot.orchestrator.needs import Needs
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact
 from bot.record.inbound import Actor, CheckAsked, Inbound, ItemWritten, MergeGroupChanged

@@ -10,9 +10,9 @@ from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.findings import needs
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience
 from bot.record.link import Provenance
 from bot.record.message import MistakeNoted
 from bot.record.mistake import MistakeKind

@@ -3,9 +3,9 @@
 from collections.abc import Collection, Iterator
 
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.guesses import guesses
-from bot.orchestrator.unresolved import Unresolved, unresolved
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.guesses import guesses
+from bot.orchestrator.say.unresolved import Unresolved, unresolved
 from bot.record.link import Link
 from bot.state.branches import based_on
 from bot.state.circles import Path, circle_through

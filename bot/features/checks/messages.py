@@ -10,8 +10,8 @@ from bot.features.checks.facts import (
 )
 from bot.features.checks.report import TEXTS
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Wording
-from bot.orchestrator.log_text import LogText, Sentence, who
+from bot.orchestrator.say.audience import Wording
+from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.record.kind import kind
 from bot.record.message import Message
 

@@ -8,10 +8,10 @@ from bot.features.checks.facts import CHECK
 from bot.features.checks.plan_order import Step, is_pull, merge_order
 from bot.features.checks.report import NAMES, TEXTS, state_words
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker, item_meant
-from bot.orchestrator.situation import Situation
-from bot.orchestrator.wording import listed
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.wording import listed
 from bot.record.detail import CheckKept
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted

@@ -13,15 +13,15 @@ from bot.github.fields import Fields
 from bot.github.own_comments import repository_path
 from bot.github.port import Call
 from bot.github.task import Result, Task
-from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.context import Context
-from bot.orchestrator.import_pages import BODIES
-from bot.orchestrator.incoming_text import is_imported
-from bot.orchestrator.proposal import Reach
-from bot.orchestrator.readers import ends
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.incoming_text import is_imported
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.visibility import ends
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.proposal import Reach
+from bot.orchestrator.sync.import_pages import BODIES
 from bot.record.action import Action, Refresh
 from bot.record.detail import CheckKept, Details
 from bot.record.inbound import (

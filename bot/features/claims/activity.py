@@ -14,9 +14,9 @@ from bot.features.claims.inbounds import ClaimDue, WorkCalled
 from bot.features.claims.offers import StaffingChanged
 from bot.frozen import dataclass, replace
 from bot.github import reader
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.needs import Asked, Asking, Needs, ask
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.detail import Detail
 from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten, Pushed
 from bot.record.kind import Fact, kind

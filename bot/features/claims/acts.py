@@ -17,8 +17,8 @@ from bot.features.claims.facts import (
 )
 from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Provenance

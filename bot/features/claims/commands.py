@@ -13,7 +13,7 @@ from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
 from bot.frozen import dataclass
-from bot.orchestrator.command_answer import (
+from bot.orchestrator.inputs.command_answer import (
     Answer,
     Meaning,
     Speaker,
@@ -23,7 +23,7 @@ from bot.orchestrator.command_answer import (
     other_repository,
     right_in,
 )
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeNoted
 from bot.record.mistake import MistakeKind
 from bot.record.snapshots import Actor, RepositorySnapshot

@@ -3,10 +3,10 @@
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
 from bot.features.claims.inbounds import ClaimDue
 from bot.features.claims.messages import ClaimEnding, ClaimLost
-from bot.orchestrator.adoption import adopted
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound

@@ -17,9 +17,9 @@ from bot.github.port import Call
 from bot.github.reader import author_of
 from bot.github.repetition import patient_failure, settle_at, too_soon
 from bot.github.task import GivenUp, Performed, Result, Settled, Settlement, Task
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.log_text import Sentence
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import Sentence
 from bot.record.action import Action
 from bot.record.detail import Details, Ended
 from bot.record.kind import Fact, kind

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.log_text import LogText, Sentence
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogText, Sentence
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind

@@ -16,9 +16,9 @@ from bot.features.claims.messages import (
     WorkRefused,
 )
 from bot.features.claims.offers import offered_to
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.log_text import LogText, Sentence
-from bot.orchestrator.wording import day, minute
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.orchestrator.say.wording import day, minute
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 from bot.work.order import COUNTED, Ranked, Selection, Sorted, open_items, sort_out

@@ -2,9 +2,9 @@
 
 from bot.features.claims.facts import NOTES, NotesCopied
 from bot.frozen import dataclass
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.situation import Look, Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.situation import Look, Situation
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemTransferred
 from bot.record.kind import kind

@@ -13,12 +13,12 @@ from bot.github.own_comments import thread_path
 from bot.github.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.port import Call
 from bot.github.task import Task
-from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.context import Context
-from bot.orchestrator.situation import Situation
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Aspect, Desired, Refresh
 from bot.record.inbound import Inbound
 from bot.record.kind import kind

@@ -7,8 +7,8 @@ the repository that it is in. A pull request that changes one gets a check.
 
 from bot.features.config_files.check import CHECK, check, due, idle, settle, worded
 from bot.features.config_files.watcher import FileWatcher
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Refresh
 from bot.state.kept import Kept
 

@@ -23,11 +23,11 @@ from bot.github.fields import objects
 from bot.github.own_comments import repository_path
 from bot.github.port import Call
 from bot.github.task import Performed, Result, Settled, Settlement, Task
-from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.incoming_text import is_imported
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.incoming_text import is_imported
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Aspect, Refresh
 from bot.record.detail import CheckKept
 from bot.record.inbound import CheckAsked, Inbound

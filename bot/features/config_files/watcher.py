@@ -7,10 +7,10 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.contents import contents_call, read_contents
 from bot.github.reader import NotOffered
-from bot.orchestrator.context import Context
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.scheduler import Signal
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record import codec
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound, InstallationChanged, Pushed, RepositorySnapshot, Source

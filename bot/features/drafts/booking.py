@@ -5,9 +5,9 @@ A step replaces what was booked for its calls by what they really cost. If the c
 
 from bot.features.drafts.table import OPEN
 from bot.frozen import dataclass, replace
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.log_text import LogText, Sentence
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogText, Sentence
 from bot.record.draft import Spent
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound, Inbound

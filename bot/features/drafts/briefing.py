@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 
 from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
 from bot.features.drafts.stamps import WORK_LIMIT, work_of
-from bot.orchestrator import name_lookup
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.say.audience import Audience
 from bot.record.draft import Purpose
 from bot.record.link import Link
 from bot.record.observed import AppSeen

@@ -13,8 +13,8 @@ from bot.github.marker import digest, marks_roll_up, text_of
 from bot.github.own_comments import Found, comment_path, find, read_comment
 from bot.github.port import Call
 from bot.github.task import Performed, Result, Settled, Settlement, Task
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
 from bot.record.detail import Details, Ended
 from bot.record.draft import Purpose

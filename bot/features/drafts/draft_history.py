@@ -15,7 +15,7 @@ from bot.features.drafts.facts import (
 )
 from bot.frozen import dataclass
 from bot.log.history import Reading
-from bot.orchestrator.cause_history import Event, life_of, took_hold
+from bot.orchestrator.why.cause_history import Event, life_of, took_hold
 from bot.record import codec
 from bot.record.action import ActionId, Refresh, action_id
 from bot.record.entry import Entry

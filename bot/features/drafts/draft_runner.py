@@ -19,8 +19,8 @@ from bot.features.drafts.inbounds import BRIEF, CrewReported, CrewStepped, Maste
 from bot.features.drafts.reports import REPORTS
 from bot.features.drafts.stamps import rests_on, stamped
 from bot.features.drafts.table import Draft, seen_at
-from bot.orchestrator.context import Context
-from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
 from bot.record.draft import CrewFault, Engine, Purpose, Spent
 from bot.record.payload import Received
 from bot.record.text import CREW, Place, Text, salted

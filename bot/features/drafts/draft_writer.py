@@ -5,10 +5,10 @@ from typing import ClassVar
 
 from bot.features.drafts.inbounds import CrewReported, NotesRead
 from bot.features.drafts.table import OPEN, Draft
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.context import Context
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import CrewFault, Engine, Purpose
 from bot.record.payload import Received
 from bot.record.research import PapersChecked

@@ -7,8 +7,8 @@ from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, SectionEnd, SectionEnded
 from bot.features.drafts.meanings import is_stale
 from bot.features.drafts.table import OPEN, SECTIONS, seen_at
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Refresh, Withdraw
 from bot.record.draft import Engine, Purpose
 from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, RepositoryChanged

@@ -12,7 +12,7 @@ from bot.features.drafts.quoting import place_of
 from bot.features.drafts.standing import standing_text
 from bot.features.drafts.table import SECTIONS, Draft
 from bot.features.drafts.texts import TEXTS
-from bot.orchestrator.scheduler import Signal
+from bot.orchestrator.runtime.scheduler import Signal
 from bot.record.draft import Purpose
 from bot.record.session import SessionId
 from bot.record.text import Text, salted

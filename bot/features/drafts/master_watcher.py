@@ -11,12 +11,12 @@ from bot.features.drafts.inbounds import DraftOutdated, MastersSeen
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.statements import misquotes
 from bot.features.drafts.table import OPEN, SEEN, Draft, open_at, seen_at
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.context import Context
-from bot.orchestrator.failures import park
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.scheduler import Signal
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state import repo_settings
 from bot.state.silence import silent_until

@@ -5,8 +5,8 @@ from collections.abc import Iterable, Iterator
 from bot.features.drafts.facts import Mark, Status
 from bot.features.drafts.table import seen_at
 from bot.frozen import dataclass
-from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience, other_end
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.say.audience import Audience, other_end
 from bot.record.link import Link
 from bot.state import repo_settings
 from bot.state.imports import first_imports

@@ -29,8 +29,8 @@ from bot.features.drafts.messages import (
 from bot.features.drafts.papers_command import Research
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.table import OPEN, SECTIONS, open_at
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker, item_meant, right_in
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant, right_in
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance

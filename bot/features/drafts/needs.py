@@ -21,10 +21,10 @@ from bot.features.drafts.section import placed
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, Section, open_at, proposal_in
 from bot.github.comment import comment_call
 from bot.github.shown import Shown, read_shown
-from bot.orchestrator import name_lookup
-from bot.orchestrator.incoming_text import repositories_of
-from bot.orchestrator.needs import Asked, Asking, Needs, ask
-from bot.orchestrator.situation import Look
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.incoming_text import repositories_of
+from bot.orchestrator.inputs.needs import Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.situation import Look
 from bot.record.action import Reply
 from bot.record.detail import Detail
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot

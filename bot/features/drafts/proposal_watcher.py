@@ -12,11 +12,11 @@ from bot.features.drafts.table import OPEN, Draft
 from bot.github.port import Call
 from bot.github.reader import next_page
 from bot.github.thumbs import read_thumbs, thumbs_call
-from bot.orchestrator.context import Context
-from bot.orchestrator.failures import restarted
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.scheduler import Signal
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import restarted
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.clock import is_ahead
 from bot.vocabulary import HOUR, DraftId, Duration, Instant

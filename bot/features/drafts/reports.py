@@ -12,8 +12,8 @@ from bot.features.drafts.facts import Status
 from bot.features.drafts.masters import Progress, linked_masters, progress
 from bot.features.drafts.table import SECTIONS, Draft, seen_at
 from bot.features.drafts.texts import TEXTS
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.wording import cut, day, sentence
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import cut, day, sentence
 from bot.record.draft import Engine, Purpose
 from bot.text.escape import inert
 from bot.text.quotation import borrowed

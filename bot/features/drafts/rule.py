@@ -41,10 +41,10 @@ from bot.features.drafts.messages import (
 )
 from bot.features.drafts.quoting import waiting_at
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, is_theirs, open_at, proposal_in
-from bot.orchestrator import reply_limit
-from bot.orchestrator.command_answer import OPERATOR
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import reply_limit
+from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import React, Reaction, Reply
 from bot.record.draft import CrewFault, Engine, Purpose
 from bot.record.fact import Fact, ReplyWithheld

@@ -10,9 +10,9 @@ from hashlib import sha256
 from bot.features.drafts.inbounds import SectionDue
 from bot.features.drafts.stamps import stands
 from bot.features.drafts.table import THEORIES, Section, is_theirs, open_at
-from bot.orchestrator.context import Context
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import Purpose
 from bot.record.fact import Fact, ItemObserved, ItemRemoved, RepositoryObserved, RepositoryRemoved
 from bot.record.payload import Decided, Received

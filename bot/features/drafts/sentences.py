@@ -28,7 +28,7 @@ from bot.features.drafts.inbounds import (
     SectionDue,
 )
 from bot.features.drafts.purposes import PURPOSES
-from bot.orchestrator.log_text import LogText, Sentence, who
+from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.record.draft import Purpose
 from bot.record.research import PapersChecked
 

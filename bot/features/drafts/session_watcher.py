@@ -6,7 +6,7 @@ Both follow from the log, so the next leader finds what this one left undone.
 from bot.features.drafts.inbounds import DraftOutdated, FindingsDue
 from bot.features.drafts.quoting import is_outdated, waits
 from bot.features.drafts.table import OPEN
-from bot.orchestrator.feature_worker import FeatureWorker
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.adoption import has_left
 from bot.state.keys import item_key

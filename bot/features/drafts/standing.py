@@ -5,7 +5,7 @@ from bot.features.drafts.proposal_check import flaw_of
 from bot.features.drafts.table import Section
 from bot.github.fields import Fields
 from bot.github.reader import ABSENT, good, item_call, spoken
-from bot.orchestrator.context import Context
+from bot.orchestrator.runtime.context import Context
 from bot.record.draft import Purpose
 from bot.text.section import digest, section_in
 from bot.vocabulary import IssueId, IssueRef

@@ -6,7 +6,7 @@ from bot.crews import spelling
 from bot.crews.brief import WORDS_LIMIT
 from bot.features.drafts.stamps import cites_changed
 from bot.features.drafts.table import Draft
-from bot.orchestrator.name_lookup import grammar_of
+from bot.orchestrator.inputs.name_lookup import grammar_of
 from bot.record.draft import Purpose
 from bot.state.model import State
 from bot.text.escape import inert

@@ -12,8 +12,8 @@ from bot.features.drafts.sentences import SECTION_ENDS
 from bot.features.drafts.sentences import fact as spoken
 from bot.frozen import dataclass
 from bot.log.history import Reading
-from bot.orchestrator.log_text import LogText, when, who
-from bot.orchestrator.trace import Trace, Traced
+from bot.orchestrator.say.log_text import LogText, when, who
+from bot.orchestrator.say.trace import Trace, Traced
 from bot.record.draft import Spent
 from bot.record.payload import Done
 from bot.vocabulary import DraftId, IssueId, TextId

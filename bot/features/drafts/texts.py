@@ -16,7 +16,7 @@ from bot.features.drafts.messages import (
 )
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, is_theirs
-from bot.orchestrator.audience import Audience, Wording
+from bot.orchestrator.say.audience import Audience, Wording
 from bot.record.draft import Purpose
 from bot.research import bibliography
 from bot.text.section import with_section

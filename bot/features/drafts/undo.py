@@ -8,9 +8,9 @@ from bot.features.drafts.meanings import JUDGING
 from bot.features.drafts.messages import SectionRemoved
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.table import SECTIONS
-from bot.orchestrator.command_answer import Answer, Speaker
-from bot.orchestrator.reversal import Act, Reversal
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Speaker
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.draft import Purpose
 from bot.state.model import State
 from bot.vocabulary import IssueId

@@ -11,10 +11,10 @@ from bot.features.drafts.section import Plan, section, settle_section
 from bot.features.drafts.table import SECTIONS, Section
 from bot.features.drafts.texts import TEXTS
 from bot.github.task import Task
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.context import Context
-from bot.orchestrator.log_text import LogText
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogText
 from bot.record.action import Refresh
 from bot.record.draft import Purpose
 from bot.record.payload import Done

@@ -2,12 +2,12 @@
 
 from bot.features.folding.write import Minimize
 from bot.frozen import dataclass
-from bot.orchestrator.context import Context
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.log_text import Sentence
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.log_text import Sentence
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind

@@ -14,7 +14,7 @@ from bot.github.own_comments import comment_path, read_comment
 from bot.github.planned import send_again
 from bot.github.port import Call
 from bot.github.task import Performed, Result, Task
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Action
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId, UserId

@@ -6,9 +6,9 @@ The ``item`` of a scan's inbounds has the number 0: it stands for the repository
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.log_text import LogText, Sentence, when
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogText, Sentence, when
 from bot.record.fact import RepositoryObserved
 from bot.record.failure import WorkFailed
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot

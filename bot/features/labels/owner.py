@@ -1,9 +1,9 @@
 """The label belongs to whoever added it last: ecos does not remove one that somebody else added again."""
 
 from bot.frozen import dataclass
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.log_text import Sentence
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import Sentence
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound, ItemWritten

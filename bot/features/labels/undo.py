@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.command_answer import Answer, Speaker
-from bot.orchestrator.log_text import Sentence, who
-from bot.orchestrator.reversal import Act, Reversal
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Speaker
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.log_text import Sentence, who
+from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.kind import kind

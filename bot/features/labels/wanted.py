@@ -5,12 +5,12 @@ from dataclasses import replace
 
 from bot.github.label import Label, stands
 from bot.github.task import Task
-from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience, other_end
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.proposal import Reach
-from bot.orchestrator.readers import ends
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.visibility import ends
+from bot.orchestrator.say.audience import Audience, other_end
+from bot.orchestrator.say.proposal import Reach
 from bot.record.action import BLOCKED_LABEL, Action, Refresh
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Done

@@ -3,11 +3,11 @@
 from collections import defaultdict
 from collections.abc import Iterator
 
-from bot.orchestrator.context import Context
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.gather import GatherDependencies
-from bot.orchestrator.rereading import text_at
-from bot.orchestrator.scheduler import Signal
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.texts_to_reread import text_at
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.fact import EvidenceStated, ItemObserved
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.record.link import Origin

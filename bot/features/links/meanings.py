@@ -7,10 +7,10 @@ from bot.commands.catalogue import row_of
 from bot.features.links import commands as said
 from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, UnlinkConfirmed
 from bot.features.links.undo import LinksRemoved, declined
-from bot.orchestrator import name_lookup
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker, item_meant, item_named
-from bot.orchestrator.guesses import guesses
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant, item_named
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.guesses import guesses
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link, LinkDeclared, LinkVouched
 from bot.record.message import MistakeNoted

@@ -3,8 +3,8 @@
 from typing import ClassVar
 
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.wording import linking, native_name, sentence, unlinking
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.wording import linking, native_name, sentence, unlinking
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message

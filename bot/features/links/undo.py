@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 from bot.features.links.texts import LinkAgain, LinkStatedElsewhere, UnlinkConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.audience import other_end
-from bot.orchestrator.command_answer import Answer, Speaker
-from bot.orchestrator.log_text import Sentence, who
-from bot.orchestrator.reversal import Act, Reversal, stated_at
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Speaker
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.log_text import Sentence, who
+from bot.orchestrator.say.reversal import Act, Reversal, stated_at
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclined, Provenance
 from bot.state.facts import Fold

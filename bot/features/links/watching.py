@@ -8,9 +8,9 @@ from functools import partial
 from bot.errors import Outage
 from bot.github import reader
 from bot.github.pulls import branches_of
-from bot.orchestrator import upstream
-from bot.orchestrator.context import Context
-from bot.orchestrator.feature_worker import FeatureWorker
+from bot.orchestrator.inputs import upstream
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import LookDue
 from bot.record.payload import Decided, Received
 from bot.state.branches import BRANCHES, BranchesObserved, is_on_side_branch

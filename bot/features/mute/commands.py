@@ -7,8 +7,8 @@ from bot.commands.row import IN_THREADS, Group, Row
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.features.mute.texts import MuteConfirmed, UnmuteConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeNoted
 from bot.record.mistake import MistakeKind
 from bot.state.silence import silent_until

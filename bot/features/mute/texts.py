@@ -2,9 +2,9 @@
 
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Wording
-from bot.orchestrator.log_text import LogText, Sentence, when, who
-from bot.orchestrator.wording import end_of
+from bot.orchestrator.say.audience import Wording
+from bot.orchestrator.say.log_text import LogText, Sentence, when, who
+from bot.orchestrator.say.wording import end_of
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.text.templates import Texts

@@ -8,10 +8,10 @@ from itertools import islice
 
 from bot.features.native import wanted
 from bot.features.native.facts import Mirror
-from bot.orchestrator import adoption
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.readers import Readers, ends
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.visibility import Readers, ends
 from bot.record.action import Action
 from bot.record.failure import WorkFailed
 from bot.record.inbound import (

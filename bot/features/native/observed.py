@@ -7,10 +7,10 @@ removal counts whoever made it, so that ecos never adds a relation again that so
 from collections.abc import Iterator
 
 from bot.features.native.facts import NativeObserved, NativeRemoved
-from bot.orchestrator import name_lookup
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.relation_recheck import contradicts, told_at
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.decide.relation_recheck import contradicts, told_at
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import Inbound, RelationChanged
 from bot.record.link import Provenance

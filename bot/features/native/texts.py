@@ -4,10 +4,10 @@ from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserve
 from bot.features.native.wanted import would
 from bot.frozen import dataclass
 from bot.github.classify import REASON_LENGTH
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.log_text import LogText, Sentence, who
-from bot.orchestrator.proposal import Reach
-from bot.orchestrator.wording import native_name, sentence
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.proposal import Reach
+from bot.orchestrator.say.wording import native_name, sentence
 from bot.record.kind import kind
 from bot.record.link import Link, MirrorEnd
 from bot.record.message import Message

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from bot.features.native.facts import MirrorDeclined
 from bot.features.native.texts import MirrorRemoved
-from bot.orchestrator.command_answer import Answer, Speaker
-from bot.orchestrator.reversal import Act, Reversal, stated_at
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Speaker
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.reversal import Act, Reversal, stated_at
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
 

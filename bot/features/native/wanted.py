@@ -11,8 +11,8 @@ from dataclasses import replace
 from bot.features.native.facts import Mirror, MirrorEnded
 from bot.features.native.relation import link_of
 from bot.github.task import Performed, Task
-from bot.orchestrator.adoption import adopted
-from bot.orchestrator.audience import Audience
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Details
 from bot.record.link import Link, MirrorEnd
 from bot.state import places

@@ -3,7 +3,7 @@
 from bot.features.native import wanted
 from bot.features.native.facts import Mirror
 from bot.features.native.mirror import mirror, settle_mirror
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 
 
 def _target(action: Mirror) -> str:

@@ -4,9 +4,9 @@ It also runs the two workers that keep the other features in step with ``bot/wor
 """
 
 from bot.features.plans import freed, tracking
-from bot.orchestrator.earlier_entries import EarlierEntries
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.follow_up import FollowUp, FollowUps
+from bot.orchestrator.sync.earlier_entries import EarlierEntries
+from bot.orchestrator.sync.follow_up import FollowUp, FollowUps
 from bot.state.plans import ENTRIES, TRACKED
 
 PLANS = Feature(

@@ -4,11 +4,11 @@ The log notes which items wait. So only those get a comment that waited while it
 """
 
 from bot.frozen import dataclass
-from bot.orchestrator import adoption, reply_limit
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.log_text import Sentence
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import adoption, reply_limit
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.log_text import Sentence
 from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind

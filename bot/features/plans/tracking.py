@@ -9,9 +9,8 @@ from bot.commands.canonical import item as item_words
 from bot.commands.command import Command
 from bot.commands.row import Group, Row
 from bot.frozen import dataclass
-from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.command_answer import (
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.command_answer import (
     Answer,
     Meaning,
     Speaker,
@@ -19,8 +18,9 @@ from bot.orchestrator.command_answer import (
     other_repository,
     right_in,
 )
-from bot.orchestrator.log_text import LogText, Sentence, who
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted

@@ -1,6 +1,6 @@
 """The roll-up: one comment at each master issue that shows the state of its work, pinned and kept up to date.
 
-Where ecos only observes, only one master issue has it, with what else ecos would do (``orchestrator/proposal.py``).
+Where ecos only observes, only one master issue has it, with what else ecos would do (``orchestrator/say/proposal.py``).
 """
 
 from bot.features.rollup import layout
@@ -10,9 +10,9 @@ from bot.features.rollup.events import EVENTS
 from bot.features.rollup.runs import FOLDS, NEEDS, RUNS, observe
 from bot.features.rollup.texts import SENTENCES
 from bot.features.rollup.wanted import outdated, preview, rested, worded
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.follow_up import FollowUp
-from bot.orchestrator.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
 from bot.state.kept import Kept
 

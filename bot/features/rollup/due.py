@@ -5,9 +5,9 @@ from operator import itemgetter
 
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.runs import RUNS, failing, shown_at
-from bot.orchestrator import adoption
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Refresh
 from bot.record.inbound import (
     CommentWritten,

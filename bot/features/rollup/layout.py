@@ -10,10 +10,10 @@ from itertools import chain, islice
 
 from bot.features.rollup.picture import Picture, Wait, picture
 from bot.features.rollup.texts import TEXTS
-from bot.orchestrator import mermaid
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.wording import TEXTS as CORE
-from bot.orchestrator.wording import cut, day, phrase
+from bot.orchestrator.say import mermaid
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import TEXTS as CORE
+from bot.orchestrator.say.wording import cut, day, phrase
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.circles import Onward, Path, circles

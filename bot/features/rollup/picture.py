@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Mapping
 
 from bot.features.rollup.runs import failing, home
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience, other_end
+from bot.orchestrator.say.audience import Audience, other_end
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.places import MOST

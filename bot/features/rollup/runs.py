@@ -6,11 +6,11 @@ Runs may arrive in any order, so those that passed are kept, too: an older one t
 from collections.abc import Iterator
 
 from bot.frozen import dataclass
-from bot.orchestrator.audience import other_end
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.incoming_text import lane_of
-from bot.orchestrator.needs import Needs
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import other_end
 from bot.record.fact import Fact, HeadObserved
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, RunSnapshot, WorkflowRan
 from bot.record.kind import kind

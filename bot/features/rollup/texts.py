@@ -2,7 +2,7 @@
 
 from bot.features.rollup.pin import PinEnd, PinEnded
 from bot.features.rollup.runs import RunObserved, RunsOutdated
-from bot.orchestrator.log_text import LogText, Sentence
+from bot.orchestrator.say.log_text import LogText, Sentence
 from bot.text.templates import Texts
 
 TEXTS = Texts(__file__)

@@ -10,11 +10,11 @@ from bot.features.rollup.pin import Pin, PinEnded
 from bot.features.rollup.texts import TEXTS
 from bot.github.marker import digest
 from bot.github.task import Task
-from bot.orchestrator import adoption
-from bot.orchestrator.audience import Audience
-from bot.orchestrator.context import Context
-from bot.orchestrator.proposal import Reach, proposal
-from bot.orchestrator.recovery import recorded_at
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.proposal import Reach, proposal
 from bot.record.action import Refresh
 from bot.record.inbound import SweepDue
 from bot.state import imports, repo_settings

@@ -10,8 +10,8 @@ from bot.features.sessions.facts import (
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.messages import Reason, SessionRefused
 from bot.frozen import replace
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.state.model import State

@@ -3,10 +3,10 @@
 from bot.features.sessions.facts import SessionClosed, SessionDeleted, SessionWarned
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
 from bot.features.sessions.messages import SessionEnding
-from bot.orchestrator.adoption import adopted
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.feature_worker import FeatureWorker
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Erased, Received

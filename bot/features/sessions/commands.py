@@ -16,7 +16,7 @@ from bot.features.sessions.messages import (
 )
 from bot.features.sessions.syntax import ASKING, CREATE, NOTING, Session
 from bot.frozen import replace
-from bot.orchestrator.command_answer import (
+from bot.orchestrator.inputs.command_answer import (
     Answer,
     Meaning,
     Speaker,
@@ -25,7 +25,7 @@ from bot.orchestrator.command_answer import (
     other_repository,
     right_in,
 )
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import Message, MistakeNoted
 from bot.record.mistake import MistakeKind
 from bot.record.session import NoteKind, SessionId, Strategy

@@ -13,8 +13,8 @@ from bot.features.sessions.messages import (
     SessionTold,
 )
 from bot.features.sessions.texts import TEXTS, refusal
-from bot.orchestrator.audience import Audience, Wording
-from bot.orchestrator.wording import cut, day, minute
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.wording import cut, day, minute
 from bot.record.session import Note, NoteKind, SessionId, Strategy
 from bot.state.sessions import (
     MOST_SESSIONS,

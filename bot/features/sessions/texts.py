@@ -3,7 +3,7 @@
 from bot.features.sessions import facts
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
 from bot.features.sessions.messages import Reason, SessionRefused
-from bot.orchestrator.log_text import LogText, Sentence
+from bot.orchestrator.say.log_text import LogText, Sentence
 from bot.state import sessions
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language

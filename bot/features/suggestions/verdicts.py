@@ -2,11 +2,11 @@
 
 from bot.frozen import dataclass, replace
 from bot.insight.suggestions import Verdict, may_link
-from bot.orchestrator.audience import other_end
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.log_text import LogText, Sentence, who
-from bot.orchestrator.needs import Needs
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind

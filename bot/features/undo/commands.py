@@ -9,9 +9,9 @@ from bot.commands.command import Command
 from bot.commands.row import Group, Row
 from bot.features.undo.texts import NothingUndone
 from bot.frozen import dataclass
-from bot.orchestrator.command_answer import Answer, Meaning, Speaker, item_meant, item_named
-from bot.orchestrator.reversal import Act, Reversal
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant, item_named
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.features import with_features
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from typing import ClassVar
 
 from bot.frozen import dataclass
-from bot.orchestrator.audience import Audience, Wording, other_end
-from bot.orchestrator.reversal import Act
-from bot.orchestrator.wording import listed, sentence, unlinking
+from bot.orchestrator.say.audience import Audience, Wording, other_end
+from bot.orchestrator.say.reversal import Act
+from bot.orchestrator.say.wording import listed, sentence, unlinking
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.text.templates import Markdown, Texts

@@ -7,7 +7,7 @@ from math import ceil
 
 from bot.consensus.pbft.committee import faulty, quorum
 from bot.insight.architecture.model import START_THE_BOT, Finding, Group, Level, Setup, unchecked
-from bot.orchestrator import name_lookup
+from bot.orchestrator.inputs import name_lookup
 from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel

@@ -17,7 +17,7 @@ from bot.lab.demo.crashable_bot import Death
 from bot.lab.sandbox.dice import within
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
 from bot.messaging.bus.queue import Terms
-from bot.orchestrator.limits import Limits as LoopLimits
+from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.vocabulary import DAY, Duration
 from bot.webhooks.endpoint import Hook
 

@@ -22,7 +22,7 @@ from bot.errors import Outage
 from bot.frozen import replace
 from bot.lab.demo.between import Between
 from bot.log.port import Agreement, Receipt
-from bot.orchestrator.incoming_text import lane_of
+from bot.orchestrator.inputs.incoming_text import lane_of
 from bot.record import codec
 from bot.record.action import Reply
 from bot.record.clients import Grant, TokenChanged

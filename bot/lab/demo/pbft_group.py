@@ -22,7 +22,7 @@ from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
 from bot.log.history import Head
 from bot.log.reader import LedgerReader
-from bot.orchestrator.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import source_of
 from bot.record.payload import cause_of
 from bot.running import Running
 from bot.vocabulary import DeliveryId, Instant

@@ -6,7 +6,7 @@ from bot.cluster.untrusted.times import Times
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.task import Patience
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
-from bot.orchestrator.limits import Limits as LoopLimits
+from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.vocabulary import Duration
 
 APP_ID = 29

@@ -15,7 +15,7 @@ from bot.lab.sandbox.rights import role_of
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.watch import StartedCrew
-from bot.orchestrator.replay import Words
+from bot.orchestrator.decide.replay import Words
 from bot.record.action import Reply
 from bot.record.payload import Decided
 from bot.text.section import digest, section_in, without_sections

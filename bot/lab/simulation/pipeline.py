@@ -35,8 +35,8 @@ from bot.lab.simulation.watch import Watch
 from bot.lab.simulation.world import World
 from bot.log.port import Fence, Receipt
 from bot.messaging.peers import Identity
-from bot.orchestrator.limits import Limits
-from bot.orchestrator.ports import Ports
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.ports import Ports
 from bot.record.codec import kind_of
 from bot.record.entry import Committed, Proposal
 from bot.record.payload import Attempting, Decided, Payload, cause_of

@@ -15,7 +15,7 @@ from bot.lab.simulation import drafts
 from bot.lab.simulation.github import APP_ID
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.watch import Watch
-from bot.orchestrator.replay import Outcome, Words, replay
+from bot.orchestrator.decide.replay import Outcome, Words, replay
 from bot.record import codec
 from bot.record.action import Reply, Restore, Withdraw, action_id
 from bot.record.entry import Committed

@@ -29,7 +29,7 @@ from bot.lab.simulation.run import Simulation
 from bot.lab.simulation.timeline import SECOND, Micros
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.watch import Watch
-from bot.orchestrator.limits import Limits
+from bot.orchestrator.runtime.limits import Limits
 from bot.record import codec
 from bot.record.payload import Reconciled, cause_of
 from bot.record.policy import Policy

@@ -10,7 +10,7 @@ from bot.log.history import START, Reading
 from bot.messaging.events.event import sources
 from bot.messaging.events.record import records
 from bot.messaging.events.store import Store
-from bot.orchestrator.recovery import recover
+from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.clients import InboxRead
 from bot.record.payload import Payload

@@ -1,7 +1,7 @@
 """Notes which updates of an item are only a bot's comment or label. It runs before the item is updated."""
 
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import IdleObserved
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemChange, ItemWritten
 from bot.state.activity import IDLE, moved_at

@@ -5,14 +5,14 @@ from collections.abc import Iterator, Sequence
 from bot.commands import command as said
 from bot.commands.catalogue import row_of
 from bot.commands.parser import Placed, parse_line
-from bot.orchestrator import correction, name_lookup, reply_limit
-from bot.orchestrator.command_answer import OPERATOR, Answer, Speaker
-from bot.orchestrator.command_table import answer, in_order
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.incoming_text import source_of
-from bot.orchestrator.quoted_input import TYPED, noted
-from bot.orchestrator.situation import ReadText, Situation
-from bot.orchestrator.text_limits import shortfall
+from bot.orchestrator.inputs import correction, name_lookup, reply_limit
+from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.quoted_input import TYPED, noted
+from bot.orchestrator.inputs.situation import ReadText, Situation
+from bot.orchestrator.inputs.text_limits import shortfall
+from bot.orchestrator.rules.command_table import answer, in_order
 from bot.record.action import Action, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
 from bot.record.inbound import CommentDeleted, Inbound, OperatorSpoke, RepositorySnapshot

@@ -6,12 +6,12 @@ It also notes the entries of the lists in an issue's description.
 from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter
 
-from bot.orchestrator import name_lookup
-from bot.orchestrator.audience import other_end
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.incoming_text import IncomingText, item_of, source_of, spoken_in
-from bot.orchestrator.situation import ReadText, Situation
-from bot.orchestrator.text_limits import shortfall
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_of, spoken_in
+from bot.orchestrator.inputs.situation import ReadText, Situation
+from bot.orchestrator.inputs.text_limits import shortfall
+from bot.orchestrator.say.audience import other_end
 from bot.record.fact import GONE, EntriesRead, EvidenceStated, Fact, PlanEntry
 from bot.record.inbound import (
     CommentDeleted,

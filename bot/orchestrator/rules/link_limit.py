@@ -4,12 +4,12 @@ Without a command this is written once in a thread. That a text is too long to b
 command and in `/ecos why`: long logs are pasted every day, and most contain nothing relevant at their end.
 """
 
-from bot.orchestrator import reply_limit
-from bot.orchestrator.adoption import adopted
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.incoming_text import is_imported, source_of
-from bot.orchestrator.situation import Situation
-from bot.orchestrator.text_limits import leaves_out
+from bot.orchestrator.inputs import reply_limit
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.incoming_text import is_imported, source_of
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.text_limits import leaves_out
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.message import MistakeNoted

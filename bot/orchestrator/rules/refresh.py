@@ -5,9 +5,9 @@ It deletes whole comments: after an edit, readers could still find the words in 
 
 from collections.abc import Iterator
 
-from bot.orchestrator.changes import Changes
-from bot.orchestrator.correction import corrected_in
-from bot.orchestrator.situation import Situation
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.correction import corrected_in
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, CleanUp, Withdraw
 from bot.record.inbound import (
     CommentDeleted,

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from bot.frozen import replace
-from bot.orchestrator.decision import NOTHING, Decision
-from bot.orchestrator.incoming_text import is_imported, is_late, item_of, source_of
-from bot.orchestrator.situation import Situation
-from bot.orchestrator.upstream import is_upstream
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.incoming_text import is_imported, is_late, item_of, source_of
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.fact import (
     Fact,
     HeadObserved,

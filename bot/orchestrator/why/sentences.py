@@ -3,10 +3,10 @@
 from typing import assert_never
 
 from bot.frozen import dataclass
-from bot.orchestrator.incoming_text import item_of, source_of
-from bot.orchestrator.log_text import LogText, right_name
-from bot.orchestrator.why.found import sentence
-from bot.orchestrator.write_table import row_of
+from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.inputs.incoming_text import item_of, source_of
+from bot.orchestrator.say.log_text import LogText, right_name
+from bot.orchestrator.why.descriptions import sentence
 from bot.record.action import (
     Action,
 )

@@ -4,12 +4,8 @@ from collections.abc import Iterator, Mapping
 
 from bot.frozen import dataclass
 from bot.log.history import Reading
-from bot.orchestrator.cause_history import (
-    Event,
-    leader_of,
-    took_hold,
-)
-from bot.orchestrator.log_text import when
+from bot.orchestrator.say.log_text import when
+from bot.orchestrator.why.cause_history import Event, leader_of, took_hold
 from bot.orchestrator.why.sentences import Sentences
 from bot.record.action import action_id
 from bot.record.clients import InboxRead, TokenChanged

@@ -6,8 +6,8 @@ from functools import partial
 from typing import Any
 
 from bot.log.history import Reading
-from bot.orchestrator.log_text import when
-from bot.orchestrator.recovery import recorded_at
+from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.say.log_text import when
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.payload import Failed

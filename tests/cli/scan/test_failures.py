@@ -16,7 +16,7 @@ import pytest
 from benchmarks.generated import Shape
 from benchmarks.servers.github import TOKEN, Found, Query, serving
 from bot.lab.sandbox import acts
-from bot.orchestrator import reading
+from bot.orchestrator.inputs import text_parsing
 from bot.text.links import read_links
 from tests.cli.scan.conftest import Shell, complaint
 from tests.cli.scan.hub import (
@@ -261,7 +261,7 @@ def test_a_bug_in_the_parser_parks_one_text_until_the_next_scan(
 
     whole = run.fresh(target)
     with monkeypatch.context() as patch:
-        patch.setattr(reading, "read_links", broken)
+        patch.setattr(text_parsing, "read_links", broken)
         told = run("scan", target, "--json")
 
     assert "could not be handled: `ecos parked`" in told.err

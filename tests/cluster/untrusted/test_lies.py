@@ -18,7 +18,7 @@ from bot.github import reader
 from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.lab.sandbox import acts
 from bot.log.outcome import Refused
-from bot.orchestrator.recheck import DIFFERENT, OUTDATED, Recheck
+from bot.orchestrator.verify_decision import DIFFERENT, OUTDATED, Recheck
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal

@@ -1,0 +1,1 @@
+"""Carries out the actions of the outbox on GitHub, and logs their receipts."""

@@ -1,0 +1,227 @@
+"""Selects the action of the outbox to run next.
+
+Only the first action of each target may run. It waits until it is due, then for its turn among the actions of its kind
+in its installation. Only a few of these run at once, the pacer holds them back together, and none runs while the
+installation is suspended. An event costs the same however long the outbox is, except for a mute and its end, which
+search all of it. This module must not render any text.
+"""
+
+from collections import deque
+from collections.abc import Callable, Iterator
+from heapq import heappop, heappush
+from operator import itemgetter
+
+from bot.frozen import dataclass, field
+from bot.orchestrator.act.write_kind import Urgency
+from bot.orchestrator.act.write_table import row_of, writes
+from bot.record.action import (
+    ActionId,
+    Desired,
+    Kind,
+    kind_of,
+)
+from bot.state.model import State
+from bot.state.owed import Pending
+from bot.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
+
+Held = Callable[[RepoId], bool]
+Place = tuple[InstallationId | None, Kind]
+
+
+Turn = tuple[Urgency, tuple[Index, int], ActionId]
+"""Sorted by urgency, then by the order of the log."""
+
+
+@dataclass(slots=True)
+class _Like:
+    """The actions of one kind in one installation. ``ready``: a heap for each repository that has any.
+
+    ``shut``: the pacer allows none before this time; 0 if it has held none of them back.
+    """
+
+    ready: dict[RepoId, list[Turn]] = field(default_factory=dict)
+    in_hand: int = 0
+    shut: Instant = Instant(0)
+
+
+class ActionQueue:
+    """The outbox by target, time and turn. At most ``most`` actions of one kind and installation run at once.
+
+    ``held``: says whether much is changing in a repository, so that updates of what is kept there wait for the end of
+    it. An action that has left the outbox is skipped when its turn comes.
+    """
+
+    def __init__(self, state: Callable[[], State], most: int, held: Held = lambda _: False) -> None:
+        self._held = held
+        self._state = state
+        self._most = most
+        self._targets: dict[str, deque[ActionId]] = {}
+        self._target_of: dict[ActionId, str] = {}
+        self._later: list[tuple[Instant, ActionId]] = []
+        self._likes: dict[Place, _Like] = {}
+        self._in_hand: dict[ActionId, _Like] = {}
+        self._now = Instant(0)
+
+    def fill(self) -> None:
+        """Start again with all that the outbox holds; nothing runs yet."""
+        for table in (self._targets, self._target_of, self._likes, self._in_hand):
+            table.clear()
+        self._later.clear()
+        self._now = Instant(0)
+        outbox = self._state().outbox
+        for action in sorted(outbox, key=lambda action: outbox[action].place):
+            self.add(action)
+
+    def add(self, action: ActionId) -> None:
+        """Add ``action``, which a decision put into the outbox, behind all others of its target."""
+        outbox = self._state().outbox
+        if action in self._target_of or action not in outbox:
+            return
+        target = _target(outbox[action])
+        queue = self._targets.setdefault(target, deque())
+        while queue and queue[-1] not in outbox:
+            del self._target_of[queue.pop()]  # the refresh that this one replaces
+        queue.append(action)
+        self._target_of[action] = target
+        if queue[0] == action or queue[0] not in outbox:  # it may replace one that others wait for
+            self._advance(target)
+
+    def settled(self, action: ActionId) -> None:
+        """The end of a run is in the log: the first action of its target can run when it is due."""
+        self.drop(action)
+        target = self._target_of.get(action)
+        if target is not None:
+            self._advance(target)
+
+    def _advance(self, target: str) -> None:
+        """Offer the first action of ``target`` that is still to be done."""
+        queue, outbox = self._targets[target], self._state().outbox
+        while queue and queue[0] not in outbox:
+            del self._target_of[queue.popleft()]
+        if queue:
+            self._offer(queue[0])
+        else:
+            del self._targets[target]
+
+    def take(self, now: Instant) -> ActionId | None:
+        """The most urgent action that is due and allowed. It counts as running until it is settled or dropped."""
+        self._now = now
+        self._bring(now)
+        turns = [
+            (turn, like, repo)
+            for like, repo in self._open()
+            if like.shut <= now and (turn := self._first(like, repo)) is not None
+        ]
+        if not turns:
+            return None
+        (_, _, action), like, repo = min(turns, key=itemgetter(0))
+        _pop(like, repo)
+        like.in_hand += 1
+        self._in_hand[action] = like
+        return action
+
+    def drop(self, action: ActionId) -> None:
+        """``action`` does not run any more, and is not queued again."""
+        like = self._in_hand.pop(action, None)
+        if like is not None:
+            like.in_hand -= 1
+
+    def postpone(self, action: ActionId, until: Instant) -> None:
+        """Queue ``action`` again, since it was taken before it was due."""
+        self.drop(action)
+        heappush(self._later, (until, action))
+
+    def reconsider(self, item: IssueId) -> None:
+        """Queue the actions in the thread of ``item`` again, since the time when ecos may write there changed.
+
+        A mute may be permanent, and an action that it held back may have nothing left to do, so nothing else would run
+        it.
+        """
+        for action, pending in self._state().outbox.items():
+            if item in pending.action.threads and self._is_first(action):
+                self._offer(action)
+
+    def shut(self, action: ActionId, until: Instant) -> None:
+        """The pacer holds back ``action`` and all others of its kind and installation until then; it keeps its turn."""
+        like = self._in_hand[action]
+        self.drop(action)
+        like.shut = until
+        _push(like, action, self._state().outbox[action])
+
+    def wakes(self) -> Iterator[Instant]:
+        """When to look again, unless something happens before."""
+        if self._later:
+            yield self._later[0][0]
+        for like, _ in self._open():
+            yield like.shut
+
+    def _open(self) -> Iterator[tuple[_Like, RepoId]]:
+        """Where one more action may start. What is kept up to date waits while its repository is held, and, unless
+        merging depends on it, until all checks of its installation are written.
+
+        Behind the pacer they run one at a time: each reads before it writes, and only one could write.
+        """
+        suspended = self._state().suspended
+        gates = {place[0] for place, like in self._likes.items() if self._gates(place, like)}
+        for place, like in self._likes.items():
+            installation, kind = place
+            most = 1 if like.shut or writes()[kind].serial else self._most
+            behind = installation in gates and writes()[kind].urgency is Urgency.KEPT
+            if like.in_hand < most and not behind and not suspended(installation):
+                for repo in [*like.ready]:
+                    if not (issubclass(kind[0], Desired) and self._held(repo)):
+                        yield like, repo
+
+    def _gates(self, place: Place, like: _Like) -> bool:
+        """Whether checks wait there that may be written."""
+        gate = writes()[place[1]].urgency is Urgency.GATE
+        return gate and not all(map(self._held, like.ready))
+
+    def _offer(self, action: ActionId) -> None:
+        """Queue ``action``, the first of its target, until it is due."""
+        pending = self._state().outbox[action]
+        heappush(self._later, (pending.due(self._now), action))
+
+    def _bring(self, now: Instant) -> None:
+        """Move all actions that are due to the queues of their kind."""
+        while self._later and self._later[0][0] <= now:
+            _, action = heappop(self._later)
+            if self._is_first(action):
+                pending = self._state().outbox[action]
+                _push(self._like(pending), action, pending)
+
+    def _like(self, pending: Pending) -> _Like:
+        repository = self._state().repositories.get(pending.action.item.repo)
+        installation = repository.installation if repository is not None else None
+        return self._likes.setdefault((installation, kind_of(pending.action)), _Like())
+
+    def _first(self, like: _Like, repo: RepoId) -> Turn | None:
+        while repo in like.ready:
+            turn = like.ready[repo][0]
+            if self._is_first(turn[-1]):
+                return turn
+            _pop(like, repo)
+        return None
+
+    def _is_first(self, action: ActionId) -> bool:
+        """Whether ``action`` is still to be done, not running, and the first of its target."""
+        target = self._target_of.get(action)
+        waits = action in self._state().outbox and action not in self._in_hand
+        return waits and target is not None and self._targets[target][0] == action
+
+
+def _push(like: _Like, action: ActionId, pending: Pending) -> None:
+    turn = row_of(pending.action).urgency, pending.place, action
+    heappush(like.ready.setdefault(pending.action.item.repo, []), turn)
+
+
+def _pop(like: _Like, repo: RepoId) -> None:
+    heappop(like.ready[repo])
+    if not like.ready[repo]:
+        del like.ready[repo]
+    if not like.ready:
+        like.shut = Instant(0)
+
+
+def _target(pending: Pending) -> str:
+    return row_of(pending.action).target(pending.action)

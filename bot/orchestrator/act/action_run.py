@@ -1,0 +1,79 @@
+"""The calls of one action: the log says that it begins before its first call that writes."""
+
+from collections.abc import Callable
+
+from bot.frozen import dataclass
+from bot.github.pacer import creates_content
+from bot.github.port import Answer, Call
+from bot.github.task import Heard, Task
+from bot.orchestrator.runtime.context import Context
+from bot.record.payload import Attempting
+from bot.state.visibility import may_know
+from bot.vocabulary import Instant
+
+MOVED = (301, 302, 307, 308)
+"""The redirects that GitHub answers to a write under a repository's former name. For reads they are followed."""
+
+SHORT_WAIT = 2_000
+"""If the pacer holds a write back for longer (ms), its action starts again then, with what it reads and a new text."""
+
+
+class Superseded(Exception):
+    """A newer refresh replaced the action, which had written nothing."""
+
+
+class NotYet(Exception):
+    """The pacer holds the first write back until then."""
+
+    def __init__(self, until: Instant) -> None:
+        self.until = until
+
+
+@dataclass(slots=True)
+class ActionRun:
+    """The calls of one action. ``settling``: it is done, and checked once more."""
+
+    context: Context
+    task: Task
+    cause: str
+    settling: bool
+    patient: bool
+    lost: Callable[[], None]
+    began: bool = False
+
+    async def send(self, call: Call) -> Heard:
+        """Send ``call`` once. Before the first one that writes, log that the action begins."""
+        if call.writes and not (self.began or self.settling):
+            await self._begin(call)
+            outcome = await self.context.send_now(call)
+        else:
+            outcome = await self.context.send(call, patient=self.patient)
+        if isinstance(outcome, Answer) and outcome.status in MOVED:
+            self.lost()
+        self._still_wanted()
+        return Heard(outcome, self.context.now)
+
+    async def _begin(self, call: Call) -> None:
+        """Waits for the pacer first, so that little time passes between the log entry and ``call``."""
+        context, task = self.context, self.task
+        while (ready := context.outgoing.reserve(call, self.patient)) is not None:
+            if ready > context.now + SHORT_WAIT:
+                raise NotYet(ready)
+            await context.scheduler.sleep_until(ready)
+            self._still_wanted()
+            if not all(may_know(context.state, one, task.action.item.repo) for one in task.names):
+                raise NotYet(context.now)  # the text names something that was hidden meanwhile
+        await self.log_start(content=creates_content(call))
+
+    async def log_start(self, *, content: bool) -> None:
+        """Log that the action may be on GitHub from now on, and what its text names."""
+        context, task, self.began = self.context, self.task, True
+        begun = Attempting(
+            self.cause, task.id, context.term, task.names, context.now, task.titles, content
+        )
+        await context.propose(begun, self.cause)
+        self._still_wanted()
+
+    def _still_wanted(self) -> None:
+        if self.task.id not in self.context.state.outbox:
+            raise Superseded

@@ -1,0 +1,264 @@
+"""Runs the actions of the outbox, one at a time for each target, and writes their receipts to the log.
+
+The start of an action is committed before its first call that writes. If the replica stops after that, the next one to
+run the action looks at GitHub before it writes. An exception before a write ends the action as failed, and is
+parked: the next leader would raise it too, and the other actions would never run.
+"""
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from typing import TypeGuard, assert_never
+
+from bot.errors import Outage
+from bot.github.task import GivenUp, Performed, Postponed, Settled, Task
+from bot.log.outcome import Stopped
+from bot.orchestrator.act.action_queue import ActionQueue
+from bot.orchestrator.act.action_run import ActionRun, NotYet, Superseded
+from bot.orchestrator.act.performer import earliest, perform, settle
+from bot.orchestrator.act.refusal_retry import left_undone, refusal_of, still_refused
+from bot.orchestrator.act.task_builder import rested, task_of, worded
+from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.correction import outdated
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.say.replies import wordings
+from bot.orchestrator.sync.import_worker import ImportWorker
+from bot.record.action import Action, ActionId, Kind, Reply, action_id, kind_of
+from bot.record.fact import SilenceChanged
+from bot.record.inbound import SweepDue
+from bot.record.message import Message
+from bot.record.payload import Decided, Done, Failed, Received, Refused
+from bot.record.payload import Settled as SettledEntry
+from bot.state import evolve, refusals
+from bot.state.model import State
+from bot.state.owed import Pending
+from bot.state.sessions import Contents
+from bot.state.visibility import hidden_in
+from bot.vocabulary import Instant, Term, UserId
+
+End = Performed | Postponed | GivenUp | Settled
+
+
+class ActionWorker:
+    """Runs the outbox. ``lost`` is called when GitHub does not find a repository by its known name."""
+
+    def __init__(
+        self,
+        context: Context,
+        around: GatherDependencies,
+        importing: ImportWorker,
+        lost: Callable[[], None],
+    ) -> None:
+        self._context = context
+        self._around = around
+        self._lost = lost
+        self._agenda = ActionQueue(lambda: context.state, context.limits.acting, importing.busy)
+        self._importing = importing
+        self._due = Signal(context.scheduler)
+        self._warned: set[tuple[Kind, str]] = set()
+        importing.moved = self.look
+        self._agenda.fill()
+
+    async def run(self) -> None:
+        """Start what is due: replies to people first, then in the order of the log, one for each target."""
+        while True:
+            wake = None
+            if (me := self._me()) is not None:
+                while (action := self._agenda.take(self._context.now)) is not None:
+                    self._context.scheduler.start(self._act(action, me))
+                    # if the pacer holds this one back, no text is rendered for the next of its kind
+                    await self._context.scheduler.let_others_go()
+                wake = min((*self._agenda.wakes(), *self._importing.stalls()), default=None)
+            await self._due.wait(wake)
+
+    def look(self) -> None:
+        """Look again, since something may be due."""
+        self._due.set()
+
+    def decided(self, decided: Decided) -> None:
+        """A decision is in the log. If it is valid, its actions are in the outbox."""
+        for ordinal in range(len(decided.actions)):
+            self._agenda.add(action_id(decided.cause, ordinal))
+        for fact in decided.facts:
+            if isinstance(fact, SilenceChanged):
+                self._agenda.reconsider(fact.item)
+        self.look()
+
+    def settled(self, action: ActionId) -> None:
+        """The end of a run is in the log."""
+        self._agenda.settled(action)
+        self.look()
+
+    def _me(self) -> UserId | None:
+        app = self._around.app or self._context.state.app
+        return app.user if app else None
+
+    async def _act(self, action: ActionId, me: UserId) -> None:
+        """Run one action that is due, and log how it ended."""
+        state = self._context.state
+        pending = state.outbox.get(action)
+        if pending is None:  # a newer refresh replaced it since it was taken
+            self._agenda.drop(action)
+            return
+        try:
+            found = self._prepared(action, pending, me, await self._sessions(pending.action))
+        except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
+            park(self._context, error, "rendering a write", pending.action.item)
+            found = GivenUp(_broke(error), pending.uncertain)
+        match found:
+            case Task():
+                await self._perform(found, pending)
+            case int():
+                self._agenda.postpone(action, found)
+            case _:  # no call was made, so GitHub would still refuse what it refused
+                refused = refusals.last_refusal(state, pending.action)
+                await self._write_down(action, pending, found, refused)
+        self.look()
+
+    async def _sessions(self, action: Action) -> dict[Message, Contents]:
+        """The sessions that a reply shows. It does not wait for one that cannot be read, but says so."""
+        found, read = {}, self._context.session
+        for message in action.messages if isinstance(action, Reply) else ():
+            if read and (wanted := wordings()[type(message)].session):
+                try:
+                    found[message] = await read(*wanted(message))
+                except Outage as error:
+                    self._context.warn(f"a reply shows only a part of a session: {error}")
+        return found
+
+    def _prepared(
+        self, action: ActionId, pending: Pending, me: UserId, sessions: Mapping[Message, Contents]
+    ) -> Task | Instant | End:
+        """The task to perform, or when to ask again, or how the action ends without a call."""
+        context, state = self._context, self._context.state
+        task = task_of(action, pending, me, context)
+        if isinstance(task, str):
+            return GivenUp(task, pending.uncertain)
+        settling = pending.settle_at is not None
+        due = pending.due(context.now)
+        if not settling:
+            due = max(due, earliest(task), rested(pending.action, context))
+        if due > context.now:
+            return due
+        task = worded(task, context, sessions)
+        if settling:
+            return task
+        done = row_of(task.action).idle(task, state)
+        if done is not None:
+            return done
+        return left_undone(task) if still_refused(task, state) else task
+
+    async def _perform(self, task: Task, pending: Pending) -> None:
+        """Make the calls, unless the pacer or a newer action prevents it."""
+        context, known, settling = self._context, self._context.state, pending.settle_at is not None
+        patient = row_of(task.action).urgency.patient
+        run = ActionRun(context, task, pending.cause, settling, patient, self._lost)
+        task = replace(task, send=run.send)
+        end: End
+        try:
+            end = await settle(task) if settling else await perform(task)
+            if isinstance(end, Performed) and _was_restored(task) and not run.began:
+                await run.log_start(content=False)
+        except NotYet as held:
+            self._agenda.shut(task.id, held.until)
+            return
+        except Stopped:  # this replica ends; the action stays for the next leader
+            raise
+        except Superseded:
+            self._agenda.drop(task.id)
+            return
+        except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
+            park(context, error, "writing", task.action.item)
+            end, refused = GivenUp(_broke(error), run.began), None
+        else:
+            refused = None if settling else _refused(task, known, end)
+        await self._write_down(task.id, pending, end, refused)
+        if isinstance(task.action, Reply):
+            await self._swept_if_outdated(task)
+
+    async def _swept_if_outdated(self, task: Task) -> None:
+        """Request a sweep if something was hidden or corrected while the reply was being sent."""
+        item, state = task.action.item, self._context.state
+        hidden = (task.names or task.titles) and hidden_in(item, state)
+        if hidden or outdated(task.action, state):
+            await self._context.propose(Received(SweepDue((item,))), f"told:{task.id}")
+
+    async def _write_down(
+        self, action: ActionId, pending: Pending, end: End, refused: Refused | None
+    ) -> None:
+        """Log how the action ended. It counts as running until that is committed."""
+        context = self._context
+        if _may_have_moved(end, pending):
+            self._lost()
+            again = Instant(context.now + context.limits.renamed)
+            end = Postponed("404: its repository may have moved", again, end.uncertain)
+            refused = None
+        if isinstance(end, GivenUp) or (isinstance(end, Postponed) and not end.usual):
+            self._warn(action, pending, end.reason)
+        elif isinstance(end, Performed) and end.refusal is not None:
+            self._warn(action, pending, end.refusal)
+        entry = _entry(action, pending.cause, context.term, end)
+        if not isinstance(entry, SettledEntry):
+            entry = replace(entry, at=context.now, refused=refused)
+        with context.locks.held(evolve.writes(context.state, entry)):
+            await context.propose(entry, pending.cause)
+
+    def _warn(self, action: ActionId, pending: Pending, reason: str) -> None:
+        """Warn once for each kind of action and reason: a feature that a GitHub server lacks fails each time."""
+        said = (kind_of(pending.action), reason)
+        if said not in self._warned:
+            self._warned.add(said)
+            self._context.warn(f"action {action}: {reason}; see `ecos why {action}`")
+
+
+def _was_restored(task: Task) -> bool:
+    """Whether it is a reply that may be on GitHub although the log has no attempt, as after a restore."""
+    return task.tries.unlogged is not None and not task.tries.count
+
+
+def _may_have_moved(end: End, pending: Pending) -> TypeGuard[GivenUp]:
+    """Whether a reply found nothing at its target, for the first time."""
+    first = isinstance(pending.action, Reply) and not pending.postponed
+    return isinstance(end, GivenUp) and end.status == 404 and first
+
+
+def _broke(error: Exception) -> str:
+    return f"{type(error).__name__} on the way to the write; that is a mistake in ecos"
+
+
+def _refused(task: Task, known: State, end: End) -> Refused | None:
+    """The refusal that GitHub would repeat, if any."""
+    match end:
+        case GivenUp(status=int(status)) | Performed(status, refused=True):
+            return refusal_of(task, known, status)
+        case _:
+            return None
+
+
+def _entry(action: ActionId, cause: str, term: Term, end: End) -> Done | Failed | SettledEntry:
+    match end:
+        case Performed():
+            return Done(
+                cause,
+                action,
+                term,
+                end.status,
+                end.comment,
+                end.text,
+                end.as_of,
+                end.already,
+                end.twins_removed,
+                end.request_id,
+                end.settle_at,
+                details=end.details,
+            )
+        case Postponed(reason, retry_at, uncertain):
+            return Failed(cause, action, reason, retry_at, uncertain)
+        case GivenUp(reason, uncertain):
+            return Failed(cause, action, reason, None, uncertain)
+        case Settled(twins, rewritten, text, as_of):
+            return SettledEntry(cause, action, term, twins, rewritten, text, as_of)
+        case _:
+            assert_never(end)

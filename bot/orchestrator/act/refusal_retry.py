@@ -1,0 +1,64 @@
+"""Whether something that GitHub refused may succeed now: only if something that the refusal may depend on has changed.
+
+Pure. A refusal is stored with a digest of what it may depend on: the repositories and the App's permissions there, the
+items, and for a relation the words that state it and the relations beside it. So no webhook, sweep or restart alone
+leads to a new try.
+"""
+
+from hashlib import sha256
+
+from bot.github.task import GivenUp, Performed, Task
+from bot.orchestrator.act.write_table import row_of
+from bot.record.payload import Refused
+from bot.state import refusals
+from bot.state.model import State
+from bot.vocabulary import IssueId
+
+_PERHAPS_FOR_A_WHILE = (403, 404, 410)
+"""A conversation may be locked, or an item out of reach; an event of the item suggests that this has ended."""
+_INVALID = 422
+
+
+def refusal_of(task: Task, state: State, status: int) -> Refused:
+    """GitHub answered ``task`` with ``status``, and would do so again while the state is the same in what matters."""
+    return Refused(status, _read_set(task, state, status))
+
+
+def still_refused(task: Task, state: State) -> bool:
+    """Whether GitHub refused ``task``, and nothing that this may depend on has changed since."""
+    before = refusals.last_refusal(state, task.action)
+    if before is None or task.tries.uncertain:
+        return False
+    return refusal_of(task, state, before.status) == before
+
+
+def left_undone(task: Task) -> Performed | GivenUp:
+    """How a refused task ends without a call."""
+    if row_of(task.action).grounds is not None:
+        return Performed(status=0, as_of=task.as_of, already=True)
+    return GivenUp(
+        "GitHub refused it, and nothing that this may depend on has changed", uncertain=False
+    )
+
+
+def _read_set(task: Task, state: State, status: int) -> str:
+    action = task.action
+    grounds: list[object] = [task.present, task.text is None]
+    grounds += [_place(item, state) for item in action.threads]
+    besides = row_of(action).grounds
+    if besides is not None:
+        grounds += besides(action, state)
+    elif status in _PERHAPS_FOR_A_WHILE:
+        known = state.items.get(action.item)
+        grounds += [known and known.updated_at]
+    if status == _INVALID:
+        grounds += [task.text, task.plan]
+    return sha256(repr(grounds).encode()).hexdigest()[:16]
+
+
+def _place(item: IssueId, state: State) -> object:
+    """Where ``item`` is, the App's permissions there as far as its installation says, and the item's kind and state."""
+    home, known = state.repositories.get(item.repo), state.items.get(item)
+    at = home.installation if home is not None else None
+    account = state.installations.get(at) if at is not None else None
+    return home, account, known and (known.kind, known.state)

@@ -1,0 +1,112 @@
+"""Makes the task for an action of the outbox: where to write, what is known of earlier tries, and the text.
+
+Pure. The text is rendered from the current state, as late as possible, since what may be shown can change.
+"""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from bot.github.task import Task, Tries
+from bot.orchestrator.act.write_kind import Urgency
+from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.recovery import happened_before
+from bot.orchestrator.say.audience import Audience
+from bot.record.action import (
+    Action,
+    ActionId,
+    Desired,
+    Reply,
+)
+from bot.record.message import Message
+from bot.state.adoption import has_left
+from bot.state.clock import is_ahead
+from bot.state.owed import Pending
+from bot.state.sessions import Contents
+from bot.state.silence import silent_until
+from bot.vocabulary import Instant, UserId
+
+UPGRADE_PAUSE = 1_000
+"""Milliseconds after which a write looks again whether the upgrade of the log has ended."""
+
+
+def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) -> Task | str:
+    """The task without its text, or why it cannot be done."""
+    state = context.state
+    repository = state.repositories.get(pending.action.item.repo)
+    if repository is None:
+        return "its repository is gone"
+    if repository.installation is None:
+        return "ecos is not installed in its repository"
+    return Task(
+        action,
+        pending.action,
+        repository.snapshot.name,
+        repository.installation,
+        me,
+        state.applied,
+        comment=pending.comment,
+        names=pending.names,
+        tries=_tries(pending, context, state.let_in(repository.installation)),
+        patience=context.limits.patience,
+    )
+
+
+def rested(action: Action, context: Context) -> Instant:
+    """The earliest time for ``action``. What ecos keeps up to date also waits while its thread is muted.
+
+    Checks do not: they notify nobody, and merging may depend on them. Nor does anything after `ecos leave`.
+    """
+    row = row_of(action)
+    waits = isinstance(action, Desired) and row.urgency is not Urgency.GATE
+    silent = action.threads if waits and not has_left(action.item.repo, context.state) else ()
+    return max(
+        row.rested(action, context),
+        *(silent_until(one, context.state) for one in silent),
+        Instant(
+            context.now + UPGRADE_PAUSE if context.upgrading and isinstance(action, Desired) else 0
+        ),
+    )
+
+
+def worded(task: Task, context: Context, sessions: Mapping[Message, Contents]) -> Task:
+    """``task`` with the text to write now, and the repositories and titles that it shows."""
+    repository = context.state.repositories[task.action.item.repo]
+    audience = Audience(
+        context.state,
+        context.words,
+        context.pages,
+        repository.snapshot,
+        context.now,
+        sessions=sessions,
+    )
+    told = row_of(task.action).worded(task, task.action, audience)
+    titles = audience.titled if isinstance(task.action, Reply) else ()
+    return replace(
+        told,
+        names=tuple(sorted(audience.named - {repository.snapshot.id})),
+        titles=tuple(sorted(titles)),
+    )
+
+
+def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
+    """An attempt without an end was made by an earlier leader, so its write was sent before this one began to lead. The
+    same holds for an attempt in the future, by a clock that was ahead; then the time of the first one is unknown.
+    """
+    first, last = pending.first_attempt, pending.last_attempt
+    if last is not None and (pending.attempting or is_ahead(last, context.now)):
+        last = context.since if is_ahead(last, context.now) else max(last, context.since)
+    since = pending.since or first
+    if since is not None and is_ahead(since, context.now):
+        since = context.since
+    return Tries(
+        pending.attempts,
+        None if first is None or is_ahead(first, context.now) else first,
+        last,
+        pending.attempting or pending.uncertain,
+        pending.postponed,
+        None if since is None else min(context.now, max(since, let_in, context.since)),
+        happened_before(context.history, pending.cause, context.term, context.since)
+        if isinstance(pending.action, Reply)
+        else None,
+    )

@@ -1,0 +1,143 @@
+"""The table of writes: one row for each kind of write that ecos makes on GitHub. Features add their own.
+
+A test fails for a class of action or an aspect without a row.
+"""
+
+from dataclasses import replace
+from functools import cache
+from typing import Any
+
+from bot.github.clean_up import clean_up, settle_clean_up
+from bot.github.reaction import reaction, settle_reaction, unreaction
+from bot.github.reply import reply, settle_reply
+from bot.github.restoration import restoration, settle_restoration
+from bot.github.withdrawal import settle_withdrawal, withdrawal
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.inputs import correction, reply_limit
+from bot.orchestrator.say import replies, restored_edit
+from bot.orchestrator.say.log_text import LogText
+from bot.record.action import (
+    Action,
+    CleanUp,
+    Kind,
+    React,
+    Reply,
+    Restore,
+    Unreact,
+    Withdraw,
+    kind_of,
+)
+from bot.record.comment import spelled
+from bot.record.features import with_features
+from bot.state.kept import own_comment
+
+
+def _restored(action: Restore) -> str:
+    """A doubtful case waits long and does not write the body, so it must not delay writes of it."""
+    return place("doubt" if action.doubted else "body")(action)
+
+
+def _reacted(action: React | Unreact, log: LogText) -> str:
+    item = log.item(action.item)
+    where = f"{spelled(action.comment)} of {item}" if action.comment else item
+    given = "react with" if isinstance(action, React) else "take back the reaction"
+    return f"{given} {action.reaction.value} to {where}"
+
+
+def _withdrawn(action: Withdraw, log: LogText) -> str:
+    item = log.item(action.item)
+    return f"delete our comment {action.comment} of {item}, which does not apply any more"
+
+
+WRITES: tuple[WriteKind[Any], ...] = (
+    WriteKind(
+        action=Reply,
+        target=place("replies"),
+        urgency=Urgency.ANSWER,
+        late_duplicate=Harm.TWIN,
+        lookup="the thread's comments since the first attempt, by marker and own user id",
+        already="a comment of ours ends with the marker of this action",
+        perform=reply,
+        settle=settle_reply,
+        told=lambda action, log: f"reply in {log.item(action.item)}",
+        worded=lambda task, action, audience: replace(
+            task, text=replies.reply(action.messages, audience)
+        ),
+        shown=lambda action, audience: replies.reply(action.messages, audience),
+        rested=lambda action, context: reply_limit.room_at(action, context.state, context.now),
+        idle=correction.needless,
+    ),
+    WriteKind(
+        action=React,
+        target=place("reactions"),
+        urgency=Urgency.MARK,
+        late_duplicate=Harm.NONE,
+        lookup="none: GitHub keeps one of a kind for each user",
+        already="200 instead of 201",
+        perform=reaction,
+        settle=settle_reaction,
+        told=_reacted,
+    ),
+    WriteKind(
+        action=Unreact,
+        target=place("reactions"),
+        urgency=Urgency.MARK,
+        late_duplicate=Harm.NONE,
+        lookup="the reactions of this kind, by own user id",
+        already="none is ours",
+        perform=unreaction,
+        settle=settle_reaction,
+        told=_reacted,
+    ),
+    WriteKind(
+        action=Withdraw,
+        target=place("withdrawals"),
+        urgency=Urgency.ONCE,
+        late_duplicate=Harm.NONE,
+        lookup="none: a comment goes once",
+        already="404",
+        perform=withdrawal,
+        settle=settle_withdrawal,
+        told=_withdrawn,
+    ),
+    WriteKind(
+        action=CleanUp,
+        target=place("links"),  # the old roll-up is deleted before a new one is written
+        urgency=Urgency.ONCE,
+        late_duplicate=Harm.NONE,
+        lookup="the thread's comments by own user id; the issue's body",
+        already="no comment of ours from before the transfer, and no section",
+        perform=clean_up,
+        settle=settle_clean_up,
+        told=lambda action, log: (
+            f"delete what we had written in {log.item(action.item)} before it was moved there"
+        ),
+        worded=lambda task, action, audience: replace(
+            task, comment=own_comment(action.item, audience.state)
+        ),
+    ),
+    WriteKind(
+        action=Restore,
+        target=_restored,
+        urgency=Urgency.ONCE,
+        late_duplicate=Harm.TWIN,
+        lookup="the issue's body; for the sentence, the thread's comments by marker and own user id",
+        already="the body says what was to be put back, or another text than was to be replaced",
+        perform=restoration,
+        settle=settle_restoration,
+        told=lambda action, log: (
+            f"put back what a person wrote in the body of {log.item(action.item)} while we did"
+        ),
+        worded=restored_edit.restored,
+    ),
+)
+
+
+@cache
+def writes() -> dict[Kind, WriteKind[Any]]:
+    """All rows, by the kind of their action."""
+    return {(row.action, row.aspect): row for row in with_features(WRITES, "writes")}
+
+
+def row_of(action: Action) -> WriteKind[Any]:
+    return writes()[kind_of(action)]

@@ -1,0 +1,272 @@
+"""Takes each received cause to its decision in the log: gather, decide, agree.
+
+Causes that concern one item are decided in the order of the log; others do not wait for them. An exception while
+gathering, in a rule, or when the decision is folded on trial parks its cause: only an entry that is in the log may stop
+the replica.
+"""
+
+from collections import deque
+from collections.abc import Callable, Hashable
+from typing import Protocol
+
+from bot.errors import Outage
+from bot.frozen import dataclass, field
+from bot.github.port import Call, Outcome
+from bot.log.outcome import Disputed
+from bot.orchestrator.decide.cause_queue import CauseQueue
+from bot.orchestrator.decide.gather import GatherDependencies, Gathered, gather
+from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
+from bot.orchestrator.decide.repository_recheck import is_outdated
+from bot.orchestrator.decide.response_cache import ResponseCache
+from bot.orchestrator.inputs.incoming_text import is_imported, lane_of, source_of
+from bot.orchestrator.inputs.situation import Look, Looked, freeze, situation_of
+from bot.orchestrator.inputs.state_keys import keys_read
+from bot.orchestrator.inputs.text_limits import FEWEST_TARGETS
+from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import broken, raised_at
+from bot.record.entry import ENTRY_LIMIT
+from bot.record.inbound import Inbound
+from bot.record.listed import PageListed
+from bot.record.payload import Decided, Parked
+from bot.state import evolve
+from bot.state.model import State
+from bot.state.owed import Waiting
+from bot.state.slice import reads, slice_of
+from bot.vocabulary import Duration, InstallationId, Instant
+
+AT_ONCE = Duration(0)
+TOO_LARGE = "its decision is too large for one entry"
+GATHERING, DECIDING = "gathering", "deciding"
+QUICK_DISPUTES, DISPUTE_PAUSE = 6, Duration(4)
+"""So often, a disputed cause is decided again after a pause that doubles from this one, and without a warning."""
+OUTAGE = "outage: "
+"""Begins the reason for a cause that was parked because GitHub did not answer."""
+
+
+class Surveying(Protocol):
+    """Says which causes wait for a survey, and calls ``opened`` when they may continue."""
+
+    opened: Callable[[], None]
+
+    def blocks(self, installation: InstallationId | None) -> bool: ...
+
+
+@dataclass(slots=True)
+class _Work:
+    """One cause in progress. ``failures``: how often GitHub could not answer since ``since``; ``answers``: the
+    responses that did arrive. ``targets``: how many of the items that its texts name are looked up.
+    """
+
+    context: Context
+    cause: str
+    inbound: Inbound
+    since: Instant = Instant(0)
+    answers: ResponseCache = field(default_factory=ResponseCache)
+    failures: int = 0
+    disputes: int = 0
+    targets: int = TARGET_LIMIT
+
+    async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
+        """Send ``calls``, except for those that were answered in an earlier round, which failed for another call."""
+        return await self.context.scheduler.together([self._answer(call) for call in calls])
+
+    async def look(self, look: Look) -> Looked:
+        return await self.context.read(look)
+
+    async def _answer(self, call: Call) -> Outcome:
+        known = self.answers.of(call, self.context.now)
+        if known is not None:
+            return known
+        outcome = await self.context.send(call, patient=is_imported(self.inbound))
+        self.answers.keep(call, outcome, self.context.now)
+        return outcome
+
+
+class DecisionWorker:
+    """The causes that wait for a decision, in lanes by what they concern. Only the first of each lane is handled."""
+
+    def __init__(self, context: Context, around: GatherDependencies, surveying: Surveying) -> None:
+        self._context = context
+        self._around = around
+        self._turns = CauseQueue(context.scheduler, context.limits.gathering, surveying.blocks)
+        self._lanes: dict[Hashable, deque[str]] = {}
+        self._joined: set[str] = set()
+        surveying.opened = self._turns.look
+        waiting = context.state.waiting
+        for cause in sorted(waiting, key=lambda cause: waiting[cause].received):
+            self.join(cause)
+
+    async def run(self) -> None:
+        opened = self._context.watch(lambda state: state.installations)
+        while True:
+            await opened.wait()
+            self._turns.look()
+
+    def join(self, cause: str) -> None:
+        """Queue ``cause`` behind those of its lane."""
+        if cause in self._joined or not self._waits(cause):
+            return
+        self._joined.add(cause)
+        lane = lane_for(self._context.inbounds[cause], cause)
+        if lane in self._lanes:
+            self._lanes[lane].append(cause)
+        else:
+            self._lanes[lane] = deque((cause,))
+            self._context.scheduler.start(self._in_order(lane))
+
+    async def _in_order(self, lane: Hashable) -> None:
+        context, causes = self._context, self._lanes[lane]
+        while causes:
+            cause = causes[0]
+            while before := self._waits(cause):
+                await self._decide(cause)
+                if context.state.waiting.get(cause) is before:  # nothing about it was logged
+                    await self._sleep(context.limits.first_retry)
+            self._joined.remove(causes.popleft())
+        del self._lanes[lane]
+
+    def _waits(self, cause: str) -> Waiting | None:
+        waiting = self._context.state.waiting.get(cause)
+        return waiting if waiting is not None and waiting.parked is None else None
+
+    async def _sleep(self, pause: Duration) -> None:
+        await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
+
+    async def _decide(self, cause: str) -> None:
+        """Try until the log says what became of ``cause``: decided, parked, or superseded and to be decided again."""
+        work = _Work(self._context, cause, self._context.inbounds[cause])
+        while True:
+            pause: Duration | None = AT_ONCE
+            counted = await self._turns.enter(work.inbound)
+            try:
+                while pause is AT_ONCE and self._waits(cause):
+                    pause = await self._try(work)
+            except Disputed as dispute:
+                pause = self._disputed(work, str(dispute))
+            finally:
+                if counted:
+                    self._turns.leave()
+            if pause is None or not self._waits(cause):
+                return
+            await self._sleep(pause)
+
+    async def _try(self, work: _Work) -> Duration | None:
+        """Gather, decide, agree. Returns how long to wait before the next try, ``None`` once the outcome is logged."""
+        context, cause = self._context, work.cause
+        try:
+            gathered = await gather(work.inbound, self._around, work, work.targets)
+        except Outage as outage:
+            return await self._postponed(work, str(outage))
+        except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on
+            return await self._park(cause, broken(error, GATHERING), error)
+        await context.locks.free(gathered.wanted)
+        waiting = context.state.waiting.get(cause)
+        if waiting is None:  # with PBFT, a decision of the previous primary can still be committed
+            return None
+        if waiting.superseded >= context.limits.superseded:
+            return await self._park(cause, f"superseded {waiting.superseded} times")
+        try:
+            decided = decision_on(cause, work.inbound, gathered, context.state, context.now)
+            # folded on trial first: what cannot be folded must not reach the log
+            writes = evolve.writes(context.state, decided) if decided else frozenset()
+            proposal = context.own.encode(decided, cause, gathered.texts) if decided else None
+        except Exception as error:  # noqa: BLE001 as above
+            return await self._park(cause, broken(error, DECIDING), error)
+        if proposal is None:
+            work.answers = ResponseCache()  # what they say may be out of date
+            return AT_ONCE
+        if len(proposal.payload) > ENTRY_LIMIT:
+            return await self._take_less(work, gathered, len(proposal.payload))
+        with context.locks.held(writes):
+            await context.commit(proposal)
+        return None
+
+    async def _postponed(self, work: _Work, reason: str) -> Duration | None:
+        source, context = source_of(work.inbound), self._context
+        let_in = context.state.let_in(source.installation if source else None)
+        if work.failures == 0:
+            work.since = context.now
+        if (
+            context.now - max(self._failing_since(work.cause, work.since, work.failures), let_in)
+            >= context.limits.outage
+        ):
+            return await self._park(work.cause, OUTAGE + reason)
+        again = context.put_off(work.cause, reason, work.failures)
+        work.failures += 1
+        return Duration(again - context.now)
+
+    def _failing_since(self, cause: str, first: Instant, failures: int) -> Instant:
+        """``first``: the time of the first of the ``failures`` that this leader has seen."""
+        return first
+
+    def _disputed(self, work: _Work, reason: str) -> Duration:
+        """The other replicas of a PBFT group got another result. Mostly they know a newer entry, which arrives soon."""
+        context = self._context
+        work.answers, work.targets, work.disputes = ResponseCache(), TARGET_LIMIT, work.disputes + 1
+        if work.disputes <= QUICK_DISPUTES:
+            return Duration(DISPUTE_PAUSE << work.disputes)
+        why = f"the other replicas refuse its decision: {reason}"
+        return Duration(
+            context.put_off(work.cause, why, work.disputes - QUICK_DISPUTES) - context.now
+        )
+
+    async def _take_less(self, work: _Work, gathered: Gathered, size: int) -> Duration | None:
+        """Decide again with as many named items as fit in one entry; park the cause if it is large without them."""
+        work.targets = fewer_targets(work.inbound, work.targets, gathered, size)
+        if work.targets < FEWEST_TARGETS:
+            return await self._park(work.cause, TOO_LARGE)
+        return AT_ONCE
+
+    async def _park(self, cause: str, reason: str, bug: Exception | None = None) -> Duration | None:
+        where = f" ({raised_at(bug)})" if bug else ""
+        self._context.warn(f"parked {cause}: {reason}{where}; see `ecos parked`")
+        await self._context.propose(Parked(cause, reason), cause)
+        return None
+
+
+def lane_for(inbound: Inbound, cause: str) -> Hashable:
+    """The item, else the repository or installation. Commands on the terminal and listed pages wait for nothing."""
+    item = lane_of(inbound)
+    if item is not None:
+        return item
+    source = source_of(inbound)
+    if source is None or isinstance(inbound, PageListed):
+        return cause
+    return source.repository.id if source.repository else ("installation", source.installation)
+
+
+def fewer_targets(inbound: Inbound, targets: int, gathered: Gathered, size: int) -> int:
+    """How many named items fit in one entry, if a decision with ``targets`` had ``size`` bytes.
+
+    A listed page loses none: it is parked, and its import proposes each part alone.
+    """
+    if isinstance(inbound, PageListed):
+        return 0
+    return min(targets, len(gathered.wanted)) * ENTRY_LIMIT * 9 // (size * 10)
+
+
+def decision_on(
+    cause: str, inbound: Inbound, gathered: Gathered, state: State, now: Instant
+) -> Decided | None:
+    """The decision as it will be in the log; ``None`` if everything must be gathered again."""
+    if state is not gathered.state and not gathered.wanted.issuperset(keys_read(inbound, state)):
+        return None  # it matters elsewhere, too, since a decision that was made meanwhile
+    if state is not gathered.state and is_outdated(inbound, gathered.state, state):
+        return None
+    observed = gathered.observed(now)
+    known = slice_of(state, gathered.wanted)
+    make = situation_of if state is gathered.state else freeze
+    situation = make(cause, inbound, observed, known, gathered.looked)
+    if situation is None:
+        return None
+    decision = decide(inbound, situation)
+    return Decided(
+        cause,
+        reads(state, gathered.wanted),
+        observed,
+        state.policy_hash,
+        RULES_VERSION,
+        decision.facts,
+        decision.actions,
+    )

@@ -1,0 +1,219 @@
+"""Gathers everything that a decision needs from outside the log. It is asked for once and frozen.
+
+It reads the state only to know what to ask. What a decision may read is the slice that ``wanted`` names.
+"""
+
+from collections.abc import Callable
+
+from bot.commands.command import Doctor
+from bot.errors import Outage
+from bot.frozen import dataclass, field
+from bot.github import reader
+from bot.github.grant import grant_call, read_lacks
+from bot.github.port import Call, Outcome
+from bot.github.standing import stands
+from bot.orchestrator.decide import relation_recheck, repository_recheck
+from bot.orchestrator.decide.github_lookups import TARGET_LIMIT, Hand, Questions
+from bot.orchestrator.decide.writer_rights import Rights
+from bot.orchestrator.inputs.incoming_text import has_left, is_imported, place_of
+from bot.orchestrator.inputs.needs import Asked, Asking, needs
+from bot.orchestrator.inputs.needs import ask as _ask
+from bot.orchestrator.inputs.situation import Looked, Reading, hear, look_at
+from bot.record.detail import Detail, Details
+from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
+from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
+from bot.record.text import Text
+from bot.state.imports import is_scan
+from bot.state.model import State
+from bot.vocabulary import (
+    CommentId,
+    InstallationId,
+    Instant,
+    IssueRef,
+    RepoId,
+    UserId,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Gathered:
+    """The results. ``state``: the one that gathering read. ``texts``: new ones that the facts will name."""
+
+    state: State
+    app: AppSeen
+    looked: Looked
+    permissions: tuple[PermissionSeen, ...] = ()
+    items: tuple[ItemSeen, ...] = ()
+    wanted: frozenset[str] = frozenset()
+    overtaken: CommentId | None = None
+    texts: tuple[Text, ...] = ()
+    details: Details = field(default_factory=Details)
+
+    def observed(self, at: Instant) -> Observed:
+        """Everything that came from outside the log, as a decision made ``at`` this time stores it."""
+        return Observed(
+            at,
+            self.app,
+            self.permissions,
+            self.items,
+            self.overtaken,
+            self.details,
+        )
+
+
+@dataclass(slots=True)
+class GatherDependencies:
+    """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
+
+    ``rights``: of the repositories that are being imported; the import adds and removes them. Without ``fetches``, no
+    item that an imported text names is asked for.
+    """
+
+    state: Callable[[], State]
+    salt: Callable[[], bytes]
+    host: str
+    app: AppSeen | None = None
+    rights: dict[RepoId, Rights] = field(default_factory=dict)
+    fetches: bool = True
+
+
+async def gather(
+    inbound: Inbound, around: GatherDependencies, asking: Asking, targets: int = TARGET_LIMIT
+) -> Gathered:
+    """Ask for what a decision on ``inbound`` needs, and for at most ``targets`` of the items that it names.
+
+    Raises Outage when GitHub cannot answer now.
+    """
+    app = around.app or await _identify(asking, inbound, around)
+    state = around.state()
+    look = look_at(inbound, state, app)
+    looked = await asking.look(look) if look.texts else Looked({}, {}, look)
+    hand = Hand(looked.contents, around.salt, targets, around.fetches)
+    questions = Questions(inbound, state, app, hand)
+    if has_left(inbound, state):
+        await repository_recheck.await_return(asking, inbound, state)
+        return Gathered(state, app, looked, wanted=frozenset(questions.wanted))
+    examined = False
+    for incoming in look.spoken:
+        heard = hear(incoming, looked)
+        if heard is not None:
+            questions.ask_about(heard)
+            examined |= _examined(heard.reading)
+    where, own = place_of(inbound, state)
+    if questions.is_open():
+        rights = around.rights.get(where.id) if where and is_imported(inbound) else None
+        await _answer(asking, questions, own, rights or Rights())
+    found: list[Detail] = []
+    if (seen := await repository_recheck.visibility(asking, inbound, state)) is not None:
+        found.append(seen)
+    if (doubt := relation_recheck.question(inbound, state)) is not None:
+        found.append(await _related(asking, *doubt))
+    if examined and (lacks := await _lacks(asking, own)) is not None:
+        found.append(lacks)
+    asked = Asked(
+        inbound,
+        tuple(questions.said),
+        state,
+        own,
+        around.salt,
+        app,
+        tuple(questions.awaited()),
+        questions.wanted,
+    )
+    for need in needs():
+        if need.ask is not None:
+            details, texts = await need.ask(asked, asking)
+            found += details
+            questions.texts += texts
+    return Gathered(
+        state,
+        app,
+        looked,
+        tuple(questions.permissions),
+        tuple(questions.items.values()),
+        frozenset(questions.wanted),
+        questions.overtaken,
+        tuple(questions.texts),
+        Details(*found),
+    )
+
+
+async def _identify(asking: Asking, inbound: Inbound, around: GatherDependencies) -> AppSeen:
+    """Ask for ecos's own account, once a process: it does not change while it runs."""
+    (answer,) = await _ask(asking, (reader.app_call(),))
+    slug = reader.read_app(answer).slug
+    state = around.state()
+    installation = _speaks(inbound, state)
+    if installation is None:
+        return state.app or AppSeen(slug, UserId(0), around.host)
+    (answer,) = await _ask(asking, (reader.bot_user_call(installation, slug),))
+    user = reader.read_user(answer)
+    if user is None:
+        raise Outage(f"GitHub shows no account {slug}[bot]")
+    around.app = AppSeen(slug, user.id, around.host)
+    return around.app
+
+
+def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
+    """The installation to ask with: the event's own, unless it is suspended or the event ends it; else another."""
+    own = place_of(inbound, state)[1]
+    said = isinstance(inbound, InstallationChanged) and (
+        inbound.suspended or inbound.change is InstallationChange.DELETED
+    )
+    if own is not None and not (said or state.suspended(own) or own in state.uninstalled):
+        return own
+    others = (one for one in state.installations if one != own and not is_scan(one))
+    return min((one for one in others if not state.suspended(one)), default=None)
+
+
+async def _related(asking: Asking, call: Call, target: IssueRef) -> RelationSeen:
+    """Whether a doubtful relation exists."""
+
+    async def send(one: Call) -> Outcome:
+        (outcome,) = await _ask(asking, (one,))
+        return outcome
+
+    return RelationSeen(await stands(send, call, target))
+
+
+def _examined(reading: Reading) -> bool:
+    """Whether a text contains ``/ecos doctor``."""
+    return any(isinstance(one.command, Doctor) for one in reading.placed)
+
+
+async def _lacks(asking: Asking, installation: InstallationId | None) -> Lacks | None:
+    """The permissions and events that ecos needs and does not have in ``installation``; ``None`` if it cannot know."""
+    if installation is None:
+        return None
+    (outcome,) = await _ask(asking, (grant_call(installation),))
+    try:
+        return read_lacks(outcome)
+    except reader.NotOffered:
+        return None
+
+
+async def _answer(
+    asking: Asking, questions: Questions, own: InstallationId | None, remembered: Rights
+) -> None:
+    """Ask for the comment, rights that are not ``remembered`` and repositories, then for what needs these."""
+    rights, names = questions.rights(remembered), questions.unknown_repositories()
+    unclear = questions.unclear_comment()
+    outcomes = await _ask(asking, (*unclear, *rights.values(), *names.values()), own)
+    for outcome in outcomes[: len(unclear)]:
+        questions.learn_comment(outcome)
+    outcomes = outcomes[len(unclear) :]
+    for actor, outcome in zip(rights, outcomes, strict=False):
+        remembered.known[actor.id] = questions.learn_right(actor, outcome)
+    for name, outcome in zip(names, outcomes[len(rights) :], strict=True):
+        questions.learn_repository(name, outcome)
+    names = questions.upstream_repositories()
+    for name, outcome in zip(names, await _ask(asking, tuple(names.values()), own), strict=True):
+        questions.learn_upstream_repository(name, outcome)
+    away = questions.rights_elsewhere()
+    outcomes = await _ask(asking, tuple(away.values()), own)
+    for place, outcome in zip(away, outcomes, strict=True):
+        questions.learn_right_in(place, outcome)
+    unknown = questions.unknown_items()
+    outcomes = await _ask(asking, tuple(unknown.values()), own)
+    for ref, outcome in zip(unknown, outcomes, strict=True):
+        questions.learn_item(ref, outcome)

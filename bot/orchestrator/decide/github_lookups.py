@@ -1,0 +1,391 @@
+"""What must be asked of GitHub before one inbound can be decided, and what the answers mean.
+
+Collects calls and reads their outcomes, but sends nothing. ``wanted`` lists every key of the state that is read.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+
+from bot.commands.command import Command, Mistake, mentions_of
+from bot.commands.parser import parse_line
+from bot.frozen import dataclass, replace
+from bot.github import reader
+from bot.github.comment import comment_call, read_comment
+from bot.github.port import Call, NoToken, Outcome
+from bot.orchestrator.decide.writer_rights import Rights
+from bot.orchestrator.inputs import name_lookup, upstream
+from bot.orchestrator.inputs.incoming_text import is_imported, item_of, place_of, spoken_in
+from bot.orchestrator.inputs.needs import Awaited, needs
+from bot.orchestrator.inputs.situation import ReadText
+from bot.orchestrator.inputs.state_keys import keys_read
+from bot.orchestrator.rules import command_table
+from bot.record.inbound import (
+    Actor,
+    CommentWritten,
+    Inbound,
+    ItemSnapshot,
+    LookDue,
+    OperatorSpoke,
+    RepositorySnapshot,
+    TextDue,
+)
+from bot.record.link import Origin
+from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
+from bot.record.text import Place, Text, salted
+from bot.state import keys
+from bot.state.agents import bot_works_in
+from bot.state.imports import listed_until
+from bot.state.model import State, Statement
+from bot.state.slice import ALWAYS
+from bot.text.mentions import Mention
+from bot.vocabulary import (
+    FOREVER,
+    CommentId,
+    InstallationId,
+    Instant,
+    IssueId,
+    IssueRef,
+    ItemState,
+    Permission,
+    RepoId,
+    RepoName,
+    TextId,
+    Visibility,
+)
+
+TARGET_LIMIT = 500
+"""Distinct items that are looked up for one text; further ones are ignored. An entry has room for fewer new ones."""
+
+
+@dataclass(frozen=True, slots=True)
+class Hand:
+    """What a decision has besides the state: the words of the texts, random salts for new ones, and how many items it
+    may look up because they are named. ``fetches``: as in ``GatherDependencies``.
+    """
+
+    contents: Mapping[TextId, str]
+    salt: Callable[[], bytes]
+    targets: int = TARGET_LIMIT
+    fetches: bool = True
+
+
+class Questions:
+    """The open questions of one inbound and the answers so far."""
+
+    def __init__(self, inbound: Inbound, state: State, app: AppSeen, hand: Hand) -> None:
+        self.wanted: set[str] = {*ALWAYS, *keys_read(inbound, state)}
+        self.permissions: list[PermissionSeen] = []
+        self.items: dict[IssueRef, ItemSeen] = {}
+        self.texts: list[Text] = []
+        self.overtaken: CommentId | None = None
+        self.said: list[tuple[Command, IssueId | None]] = []
+        self._where, self._installation = place_of(inbound, state)
+        self._spoken_in = spoken_in(inbound)
+        self._own = item_of(inbound)
+        self._comment = inbound.comment if isinstance(inbound, CommentWritten) else None
+        self._state = state
+        self._hand, self._scans = hand, app.scans
+        self._imported = is_imported(inbound) and not isinstance(inbound, TextDue)
+        self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
+        self._actors: dict[Actor, None] = {}
+        self._repositories: dict[RepoName, RepositorySnapshot] = {}
+        self._elsewhere: dict[tuple[Actor, RepoId], None] = {}
+        self._awaited: list[tuple[Actor | None, list[IssueRef]]] = []
+        """What open items are said to depend on, by writer of a text or command."""
+        self._unserved: set[IssueRef] = set()
+        """Those of them that are asked for even if they are known, since no webhook tells of them."""
+        self._hidden: set[RepoName] = set()
+        for one in needs():
+            self._actors |= dict.fromkeys(one.people(inbound, state) if one.people else ())
+        if isinstance(inbound, OperatorSpoke):
+            meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
+            self._hear(meant, None, None)
+        if self._same_second():
+            self._refs[self._own_ref()] = FOREVER
+        if isinstance(inbound, LookDue) and self._where is not None and inbound.item in state.items:
+            ref = IssueRef(self._where.name, inbound.item.number)
+            self._awaited.append((None, [ref]))
+            self._refs[ref] = FOREVER
+
+    def ask_about(self, heard: ReadText) -> None:
+        """Note what a new text requires: its author's right, and the items that it names."""
+        incoming, reading = heard.incoming, heard.reading
+        says = reading.claims or reading.placed or reading.unread
+        if says and incoming.by.login:  # a deleted account has none
+            self._actors[incoming.by] = None
+        at = incoming.at if self._imported else FOREVER
+        self._name([claim.mention for claim in reading.claims], self._spoken_in, at)
+        item = self._own or self._state.items.get(incoming.origin.item)
+        if reading.claims and item is not None and item.state is ItemState.OPEN:
+            self._await(reading.awaited, self._spoken_in, incoming.by)
+        for one in reading.placed:
+            self._hear(one.command, incoming.origin.item, incoming.by)
+
+    def is_open(self) -> bool:
+        """Whether there may be anything to ask: most texts name no item and contain no command."""
+        return bool(
+            self._actors or self._refs or self._awaited or self._elsewhere or self.unclear_comment()
+        )
+
+    def rights_elsewhere(self) -> dict[tuple[Actor, RepoId], Call]:
+        """Calls for the rights of people whose command does something in another repository."""
+        known = ((place, self._state.repositories[place[1]]) for place in self._elsewhere)
+        return {
+            place: reader.permission_call(
+                repository.installation, repository.snapshot.name, place[0].login
+            )
+            for place, repository in known
+            if repository.installation is not None
+        }
+
+    def learn_right_in(self, place: tuple[Actor, RepoId], outcome: Outcome) -> Permission:
+        actor, repo = place
+        permission = reader.read_permission(outcome, actor.id, or_unknown=self._scans)
+        if actor.bot:  # its right comes from its registration alone
+            works = bot_works_in(actor, repo, self._state)
+            permission = Permission.TRIAGE if works else Permission.NONE
+        self.permissions.append(PermissionSeen(repo, actor.id, permission))
+        return permission
+
+    def rights(self, remembered: Rights) -> dict[Actor, Call]:
+        """Calls for the rights that are not ``remembered``; the others are added to ``permissions``."""
+        if self._where is None or self._installation is None:
+            return {}
+        for actor in [*self._actors]:
+            if not actor.bot and (right := remembered.of(actor.id)) is not None:
+                del self._actors[actor]
+                self.permissions.append(PermissionSeen(self._where.id, actor.id, right))
+        return {
+            actor: reader.permission_call(self._installation, self._where.name, actor.login)
+            for actor in self._actors
+        }
+
+    def learn_right(self, actor: Actor, outcome: Outcome) -> Permission:
+        assert self._where is not None
+        return self.learn_right_in((actor, self._where.id), outcome)
+
+    def unclear_comment(self) -> tuple[Call, ...]:
+        """A call for the comment, if the known version has the same second and other words."""
+        known = self._known_comment()
+        if known is None or self._comment is None or known.at != self._comment.updated_at:
+            return ()
+        if self._words(known.text) == self._words(self._comment.body):
+            return ()
+        if self._installation is None or self._where is None or self._own is None:
+            return ()
+        at = Origin(self._own.id, self._comment.id)
+        return (comment_call(self._installation, self._where.name, at),)
+
+    def learn_comment(self, outcome: Outcome) -> None:
+        known, stands = self._known_comment(), read_comment(outcome)
+        if known is not None and self._comment is not None and stands == self._words(known.text):
+            self.overtaken = self._comment.id
+
+    def unknown_repositories(self) -> dict[RepoName, Call]:
+        calls = {}
+        for ref in self._refs:
+            installation = self._installation_for(ref)
+            if installation is not None and self._state.meant(ref.repo) is None:
+                calls[ref.repo] = reader.repository_call(installation, ref.repo)
+        return calls
+
+    def learn_repository(self, name: RepoName, outcome: Outcome) -> None:
+        """Note a repository if its current name belongs to the ecosystem: GitHub finds it by former names too."""
+        repository = reader.read_repository(outcome)
+        if repository is not None and self._is_ours(repository.name):
+            self._repositories[name] = repository
+
+    def upstream_repositories(self) -> dict[RepoName, Call]:
+        """Calls for the repositories of the upstream items that are to be read. Rights must be known by now."""
+        for by, refs in self._awaited:
+            outside = [ref for ref in refs if ref not in self._refs and not self._is_ours(ref.repo)]
+            right = by is None or any(
+                seen.user == by.id and seen.permission.covers(Permission.TRIAGE)
+                for seen in self.permissions
+            )
+            taken = len(self._unserved)
+            for ref in upstream.admitted(outside, self._state, by_right=right, taken=taken):
+                self._refs[ref] = FOREVER
+            self._unserved.update(
+                ref for ref in refs if ref in self._refs and self._is_unserved(ref.repo)
+            )
+        asked = ((ref.repo, self._installation_for(ref)) for ref in sorted(self._unserved))
+        return {
+            name: reader.repository_call(installation, name)
+            for name, installation in asked
+            if installation is not None and name not in self._repositories
+        }
+
+    def learn_upstream_repository(self, name: RepoName, outcome: Outcome) -> None:
+        """Outside the ecosystem only a public one counts. Nor does one that has taken the name of a known one."""
+        found, known = reader.read_repository(outcome), self._state.meant(name)
+        same = found is not None and (known is None or known.snapshot.id == found.id)
+        if found and same and (found.visibility is Visibility.PUBLIC or self._is_ours(found.name)):
+            self._repositories[name] = found
+        elif not isinstance(outcome, NoToken):
+            self._hidden.add(name)
+
+    def awaited(self) -> Iterator[Awaited]:
+        """The items that open ones are said to depend on, as far as they were found."""
+        for ref in dict.fromkeys(ref for _, refs in self._awaited for ref in refs):
+            home, seen = self._repository(ref.repo), self.items.get(ref)
+            installation = self._installation_for(ref)
+            if home is not None and installation is not None and ref in self._refs:
+                known = self._state.items.get(IssueId(home.id, ref.number))
+                if (item := (seen.item if seen else None) or known) is not None:
+                    yield Awaited(item, home.name, installation)
+
+    def unknown_items(self) -> dict[IssueRef, Call]:
+        """Calls for the unknown items. Adds the key of every known one to ``wanted``."""
+        calls = {}
+        for ref, at in self._refs.items():
+            repository = self._repository(ref.repo)
+            if repository is None:
+                self.items[ref] = ItemSeen(ref, None, None)
+                continue
+            item = IssueId(repository.id, ref.number)
+            self.wanted.add(keys.item_key(item))
+            if item in self._state.moved:
+                self.wanted.add(keys.item_key(self._state.moved[item]))
+                continue
+            installation = self._installation_for(ref)
+            if installation is not None and (ref in self._unserved or self._must_fetch(item, at)):
+                calls[ref] = reader.item_call(installation, IssueRef(repository.name, ref.number))
+            elif ref.repo in self._repositories:  # known, but not by this name
+                self.items[ref] = ItemSeen(ref, None, repository)
+        return calls
+
+    def learn_item(self, ref: IssueRef, outcome: Outcome) -> None:
+        found, repository = reader.read_item(outcome), self._repository(ref.repo)
+        wanted = repository and IssueRef(repository.name.folded(), ref.number)
+        stands = found and IssueRef(found.repository.folded(), found.number)
+        if found is None or repository is None:
+            self.items[ref] = ItemSeen(ref, None, repository)
+            return
+        id_ = IssueId(repository.id, ref.number)
+        item = known = self._state.items.get(id_) if ref in self._unserved else None
+        if stands != wanted:
+            # these readers may not know the new repository of a transferred item; an upstream one still ends
+            item = known and replace(known, state=found.state, updated_at=found.updated_at)
+        elif known is None or (known.state, known.updated_at) != (found.state, found.updated_at):
+            item = self._snapshot(id_, found)
+        self.items[ref] = ItemSeen(ref, item, repository, found.marks.not_planned)
+
+    def _hear(self, command: Command | Mistake, here: IssueId | None, by: Actor | None) -> None:
+        """Note what a ``command`` by ``by`` in the thread of ``here`` requires; both are ``None`` on the terminal."""
+        self._name(mentions_of(command), None, FOREVER)
+        if isinstance(command, Mistake):
+            return
+        self.said.append((command, here))
+        self._await(command_table.awaited(command), None, by)
+        self.wanted.update(command_table.reads(command, here, self._where, self._state))
+        if by is not None:
+            places = command_table.elsewhere(command, here, self._where, self._state)
+            self._elsewhere |= {(by, repo): None for repo in places}
+
+    def _name(
+        self, mentions: Iterable[Mention], where: RepositorySnapshot | None, at: Instant
+    ) -> None:
+        for mention in mentions:
+            ref = name_lookup.resolve(mention, where or self._where, self._state)
+            if ref is None or len(self._refs) >= self._hand.targets:
+                continue
+            if name_lookup.foreign(mention, where or self._where, self._state) is None:
+                self._refs[ref] = max(at, self._refs.get(ref, at))
+            elif (found := name_lookup.find(ref, self._state)) and found[1] in self._state.items:
+                self.wanted.add(keys.item_key(found[1]))
+
+    def _await(
+        self, mentions: Iterable[Mention], where: RepositorySnapshot | None, by: Actor | None
+    ) -> None:
+        where, state = where or self._where, self._state
+        refs = (
+            name_lookup.foreign(one, where, state) or name_lookup.resolve(one, where, state)
+            for one in mentions
+        )
+        if found := [*dict.fromkeys(filter(None, refs))]:
+            self._awaited.append((by, found))
+
+    def _is_ours(self, name: RepoName) -> bool:
+        return name_lookup.is_ours(name, self._where, self._state)
+
+    def _is_unserved(self, name: RepoName) -> bool:
+        if not self._hand.fetches and self._is_ours(name):
+            return False
+        if (known := self._state.meant(name)) is not None:
+            return known.installation is None
+        return name in self._repositories or not self._is_ours(name)
+
+    def _known_comment(self) -> Statement | None:
+        if self._own is None or self._comment is None:
+            return None
+        return self._state.statements.get(Origin(self._own.id, self._comment.id))
+
+    def _same_second(self) -> bool:
+        """Whether the order of two changes is unknown, since GitHub's times are whole seconds. Then GitHub is asked."""
+        own = self._own
+        before = self._state.items.get(own.id) if own else None
+        if own is None or before is None or before == own or before.updated_at != own.updated_at:
+            return False
+        return before.state is not own.state or self._changed(before, own)
+
+    def _changed(self, before: ItemSnapshot, own: ItemSnapshot) -> bool:
+        words = self._words
+        return words(before.title) != words(own.title) or words(before.body) != words(own.body)
+
+    def _words(self, text: TextId | None) -> str:
+        return self._hand.contents.get(text, "") if text is not None else ""
+
+    def _own_ref(self) -> IssueRef:
+        assert self._own is not None
+        assert self._where is not None
+        return IssueRef(self._where.name, self._own.id.number)
+
+    def _must_fetch(self, item: IssueId, at: Instant) -> bool:
+        """An item is not fetched if its repository was listed after ``at``, when the text was written."""
+        if self._own is not None and item == self._own.id:
+            return self._same_second()
+        unlisted = self._hand.fetches and at >= listed_until(self._state, item.repo)
+        return item not in self._state.items and unlisted
+
+    def _repository(self, name: RepoName) -> RepositorySnapshot | None:
+        if name in self._hidden or name in self._repositories:
+            return self._repositories.get(name)
+        known = self._state.meant(name)
+        if known is not None:
+            return known.snapshot
+        if self._where is not None and name.folded() == self._where.name.folded():
+            return self._where
+        return None
+
+    def _installation_for(self, ref: IssueRef) -> InstallationId | None:
+        owner = ref.repo.owner.casefold()
+        near = self._where is not None and owner == self._where.name.owner.casefold()
+        own = self._installation if near else name_lookup.installation_of(owner, self._state)
+        if own is not None or ref not in self._unserved:
+            return own
+        return self._installation or upstream.reader_of(self._state, scans=self._scans)
+
+    def _snapshot(self, id_: IssueId, found: reader.ItemRead) -> ItemSnapshot:
+        """What was fetched, as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
+        title = salted(found.title, self._hand.salt(), Place(id_.repo, id_.number))
+        self.texts.append(title)
+        body = self._body_of_own(found) if self._own and self._own.id == id_ else None
+        return ItemSnapshot(
+            id_,
+            found.kind,
+            found.state,
+            title.id,
+            body,
+            found.author,
+            found.created_at,
+            found.updated_at,
+        )
+
+    def _body_of_own(self, found: reader.ItemRead) -> TextId | None:
+        """Which of the two known texts is on GitHub. A third one will come with its own webhook."""
+        assert self._own is not None
+        before = self._state.items.get(self._own.id)
+        stands = found.body or ""
+        if before is not None and self._words(before.body) == stands:
+            return before.body
+        return self._own.body

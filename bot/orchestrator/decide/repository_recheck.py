@@ -1,0 +1,50 @@
+"""Asks GitHub when a webhook and the state disagree about its repository, since either may be the older one."""
+
+from bot.errors import Outage
+from bot.github import reader
+from bot.orchestrator.inputs.incoming_text import has_left, is_imported
+from bot.orchestrator.inputs.needs import Asking, ask
+from bot.record.inbound import Inbound, RepositoryChanged, Webhook
+from bot.record.observed import VisibilitySeen
+from bot.state.model import Repository, State
+
+
+async def await_return(asking: Asking, inbound: Inbound, state: State) -> None:
+    """For a webhook from a repository that left. Raises Outage if that has returned, until a survey has recorded it."""
+    assert isinstance(inbound, Webhook), "nothing else comes from a repository that left"
+    home, installation = inbound.source.repository, inbound.source.installation
+    if home is None or installation not in state.installations:
+        return
+    namesake = state.named(home.name)
+    if namesake is not None and namesake.snapshot.id != home.id:
+        return
+    (outcome,) = await ask(asking, (reader.repository_installation_call(home.name),))
+    found = reader.read_installation(outcome)
+    if found is not None and found.id == installation:
+        raise Outage(f"{home.name} has returned to the App, and ecos has not listed it yet")
+
+
+async def visibility(asking: Asking, inbound: Inbound, state: State) -> VisibilitySeen | None:
+    """The current one, if a webhook about something else shows another one than the state."""
+    known = _disputed(inbound, state)
+    if known is None or known.installation is None:
+        return None
+    (outcome,) = await ask(
+        asking, (reader.repository_call(known.installation, known.snapshot.name),)
+    )
+    found = reader.read_repository(outcome)
+    return VisibilitySeen(found.visibility) if found and found.id == known.snapshot.id else None
+
+
+def is_outdated(inbound: Inbound, asked: State, now: State) -> bool:
+    """Whether the questions to GitHub are others ``now`` than when it was ``asked``."""
+    left = has_left(inbound, asked) is not has_left(inbound, now)
+    return left or _disputed(inbound, asked) != _disputed(inbound, now)
+
+
+def _disputed(inbound: Inbound, state: State) -> Repository | None:
+    if not isinstance(inbound, Webhook) or isinstance(inbound, RepositoryChanged):
+        return None
+    shown = None if is_imported(inbound) else inbound.source.repository
+    known = state.repositories.get(shown.id) if shown else None
+    return known if shown and known and known.snapshot.visibility is not shown.visibility else None

@@ -1,0 +1,54 @@
+"""Which webhooks are handled: those of the policy's owners or, without a policy, of the first installation's owner."""
+
+from collections.abc import Iterable
+
+from bot.github.reader import InstallationRead
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.incoming_text import source_of
+from bot.record.inbound import Actor, Inbound, InstallationChanged
+from bot.state.model import State
+from bot.vocabulary import InstallationId
+
+
+def admitted(inbound: Inbound, state: State) -> bool:
+    """Whether the event's owner belongs to the ecosystem. While no owner is known, the first one does."""
+    listed, source = name_lookup.served(state), source_of(inbound)
+    if source is not None and _is_known(source.installation, listed, state):
+        return True
+    if isinstance(inbound, InstallationChanged):
+        return not listed or (
+            inbound.account.login.casefold() in listed and not _is_taken(inbound.account, state)
+        )
+    repository = source.repository if source else None
+    return not listed or repository is None or repository.name.owner.casefold() in listed
+
+
+def of_the_ecosystem(
+    installations: Iterable[InstallationRead], state: State
+) -> tuple[InstallationRead, ...]:
+    """The installations of the ecosystem's owners, oldest first; while none is known, those of the oldest's owner."""
+    by_age = sorted({one.id: one for one in installations}.values(), key=lambda one: one.id)
+    first = {one.account.login.casefold() for one in by_age[:1]}
+    owners = name_lookup.served(state)
+    listed = owners or first
+    return tuple(
+        one
+        for one in by_age
+        if (one.account.login.casefold() in listed and not _is_taken(one.account, state))
+        or _is_known(one.id, owners, state)
+    )
+
+
+def _is_taken(account: Actor, state: State) -> bool:
+    """Whether another known account had this login last: it was renamed, and the event for that has not arrived yet."""
+    login = account.login.casefold()
+    return any(
+        known.login.casefold() == login and known.id != account.id
+        for known in state.installations.values()
+    )
+
+
+def _is_known(installation: InstallationId | None, owners: frozenset[str], state: State) -> bool:
+    """Whether the installation is known and its owner, who may have another login today, belongs to the ecosystem."""
+    known = state.installations.get(installation) if installation is not None else None
+    return known is not None and known.login.casefold() in owners

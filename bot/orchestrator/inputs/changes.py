@@ -1,0 +1,122 @@
+"""What one decision changes, and who can see it. From this ecos finds what it must update on GitHub.
+
+Pure. A rule of this kind says what to check, never what to write: that is determined when the action runs.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+
+from bot.frozen import dataclass
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.visibility import Readers, ends, readers
+from bot.record.action import Action
+from bot.record.failure import WorkFailed
+from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue
+from bot.record.link import Link
+from bot.state import silence, window
+from bot.state.branches import BRANCHES, is_on_side_branch
+from bot.state.model import State
+from bot.vocabulary import IssueId, Relation, RepoId
+
+Needed = frozenset[RepoId]
+"""The repositories that a reader must know of to see something."""
+
+
+@dataclass(frozen=True, slots=True)
+class Moved:
+    """Something changed at ``item``, visible only to readers who know of all of ``needed``.
+
+    ``face``: how ``item`` is shown may have changed. ``waits``: what it waits for changed. ``told``: readers must also
+    know one of the repositories that the event is about.
+    """
+
+    item: IssueId
+    needed: Needed
+    face: bool = False
+    waits: bool = False
+    told: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Changes:
+    """What one decision changes, for the rules that keep something up to date on GitHub.
+
+    ``faces``: the items whose title or state changed. ``moved``: the changes to items and links that readers may see.
+    ``again``: items where everything that is kept there must be checked.
+    """
+
+    before: State
+    after: State
+    readers: Readers
+    faces: frozenset[IssueId]
+    moved: tuple[Moved, ...]
+    again: tuple[IssueId, ...]
+
+    def shows(self, moved: Moved, where: IssueId) -> bool:
+        """Whether the readers of ``where`` can see the change. What is hidden from them changes nothing there."""
+        told = not moved.told or self.readers.hear(where.repo)
+        return told and self.readers.know(moved.needed, where.repo)
+
+    def waits_at(self, item: IssueId) -> Iterator[Link]:
+        """The links by which ``item`` waits for others or they for it, before or after the decision."""
+        for link in {*self.before.links_of.get(item, ()), *self.after.links_of.get(item, ())}:
+            if link.relation is Relation.DEPENDS_ON:
+                yield link
+
+
+LastRule = Callable[[Inbound, Situation, Changes], Iterable[Action]]
+"""Called after all else is decided, with the situation before. Returns what to do on GitHub about the changes."""
+
+
+def changes(inbound: Inbound, before: State, after: State) -> Changes:
+    """A new ``updated_at`` alone is no change."""
+    items = {*window.changed(before.items, after.items), *BRANCHES.changed(before, after)}
+    faces = frozenset([item for item in items if _face(before, item) != _face(after, item)])
+    swept = inbound.items if isinstance(inbound, SweepDue) else ()
+    if isinstance(inbound, WorkFailed) and inbound.item is not None:
+        swept = (inbound.item,)
+    return Changes(
+        before,
+        after,
+        readers(inbound, before, after),
+        faces,
+        tuple(_moved(inbound, before, after, faces)),
+        (*swept, *_spoken_in_again(before, after)),
+    )
+
+
+def _moved(
+    inbound: Inbound, before: State, after: State, faces: frozenset[IssueId]
+) -> Iterator[Moved]:
+    for item in faces:
+        yield Moved(item, frozenset((item.repo,)), face=True)
+    for link in window.changed(before.links, after.links):
+        if _look(before, link) != _look(after, link):
+            yield Moved(link.source, ends(link), waits=link.relation is Relation.DEPENDS_ON)
+            yield Moved(link.target, ends(link))
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged)):
+        yield from {  # all that showed a name, or what its readers may know
+            Moved(item, ends(link), face=True, told=True)
+            for link in before.links
+            for item in (link.source, link.target)
+        }
+
+
+def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:
+    """Where ecos was silent and may write again, or at another time than before: updates were held back there."""
+    return sorted(
+        item for item in silence.changed(before, after) if silence.silent_until(item, before)
+    )
+
+
+def _face(state: State, item: IssueId) -> object:
+    seen = state.items.get(item)
+    return seen and (seen.title, seen.state, _reached(state, item))
+
+
+def _reached(state: State, item: IssueId) -> object:
+    return BRANCHES.of(state)[item] if is_on_side_branch(item, state) else None
+
+
+def _look(state: State, link: Link) -> object:
+    record = state.links.get(link)
+    return record is not None and record.stands and (record.confirmed, record.is_alternative)

@@ -1,0 +1,130 @@
+"""What a command means: who gives it, and what follows from it."""
+
+from collections.abc import Callable, Iterable, Iterator
+from typing import Generic, TypeVar
+
+from bot.commands.arguments import Slot
+from bot.commands.catalogue import row_of
+from bot.commands.command import Command
+from bot.frozen import dataclass
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.fact import Fact
+from bot.record.inbound import RepositorySnapshot
+from bot.record.link import Link, Origin, Provenance
+from bot.record.message import Message, MistakeNoted
+from bot.record.mistake import MistakeKind
+from bot.record.text import Span
+from bot.state.agents import agent_of_bot
+from bot.state.claims import TERMINAL, Holder
+from bot.state.model import State
+from bot.state.visibility import may_know, may_name
+from bot.text.mentions import Mention
+from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId, UserId
+
+OPERATOR = UserId(0)
+"""The person at the terminal of ecos's own machine: no GitHub account, and every right."""
+
+
+@dataclass(frozen=True, slots=True)
+class Speaker:
+    """Who gives a command, with what right, when, in which text, and where.
+
+    ``origin`` and ``repository`` are absent on the terminal, where everything may be named.
+    """
+
+    provenance: Provenance
+    at: Instant
+    text: TextId
+    origin: Origin | None = None
+    repository: RepositorySnapshot | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """``message`` absent: the effect is answer enough. ``in_silence``: the answer is also written in a muted thread.
+
+    ``failed``: the command did not do what it asks for, as with each message that is ``failed``.
+    """
+
+    message: Message | None
+    facts: tuple[Fact, ...] = ()
+    in_silence: bool = False
+    failed: bool = False
+
+
+Said = TypeVar("Said", bound=Command)
+
+
+@dataclass(frozen=True, slots=True)
+class Meaning(Generic[Said]):
+    """``answer`` carries out a ``command`` that the speaker may give.
+
+    ``reads``: the keys of the state that the command reads in the thread of an item, besides those of the items that it
+    names. ``elsewhere``: the other repositories in which it does something, so that the speaker's right is checked
+    there too. ``removes``: the links that it may remove, as far as they are known before it is carried out.
+    ``in_order``: it sees what such commands above it in the same text did. ``awaits``: what it makes an item depend on.
+    """
+
+    command: type[Said]
+    answer: Callable[[Said, Speaker, Situation], Answer]
+    reads: Callable[[Said, IssueId | None, State], Iterable[str]] = lambda *_: ()
+    elsewhere: Callable[[Said, RepositorySnapshot | None, State], Iterable[RepoId]] = lambda *_: ()
+    removes: Callable[[Said, IssueId, RepositorySnapshot, State], Iterable[Link]] = lambda *_: ()
+    in_order: bool = False
+    awaits: Callable[[Said], Iterable[Mention]] = lambda _: ()
+
+
+def right_in(repo: RepoId, speaker: Speaker, situation: Situation) -> Permission:
+    """The speaker's right in ``repo``; on the terminal every right."""
+    if speaker.repository is None or speaker.repository.id == repo:
+        return speaker.provenance.right
+    return situation.right(speaker.provenance.by, repo)
+
+
+def holder_of(speaker: Speaker, state: State) -> Holder:
+    if speaker.origin is None:
+        return TERMINAL
+    login = speaker.provenance.login
+    agent = agent_of_bot(login, state)
+    return Holder(agent.name, login) if agent else Holder("", login, speaker.provenance.by)
+
+
+def other_repository(
+    mention: Mention | None, where: RepositorySnapshot | None, state: State
+) -> Iterator[RepoId]:
+    """That of ``mention``, if it is not ``where`` and may be known there."""
+    found = name_lookup.look_up(mention, where, state) if mention else None
+    if found and where and found[1].repo != where.id and may_know(state, found[1].repo, where.id):
+        yield found[1].repo
+
+
+def item_named(
+    mention: Mention | None, here: IssueId, where: RepositorySnapshot, state: State
+) -> IssueId | None:
+    """What :func:`item_meant` will find in a thread, as far as it is known before the command is carried out."""
+    if mention is None:
+        return here
+    found = name_lookup.look_up(mention, where, state)
+    return found[1] if found else None
+
+
+def item_meant(
+    mention: Mention | None, slot: Slot, command: Command, speaker: Speaker, situation: Situation
+) -> IssueId | MistakeNoted:
+    """The item that ``command`` names in ``slot``; without a name, the thread's item.
+
+    An item that may not be named here gets the same answer as one that does not exist.
+    """
+    if mention is None:
+        lacking = MistakeNoted(MistakeKind.MISSING_ARGUMENT, None, row_of(command).name, slot.value)
+        return speaker.origin.item if speaker.origin else lacking
+    found = name_lookup.look_up(mention, speaker.repository, situation.known)
+    none = MistakeNoted(MistakeKind.NO_SUCH_ITEM, Span(speaker.text, mention.start, mention.end))
+    if found is None or found[1] not in situation.known.items:
+        return none
+    repository, item = found
+    here = speaker.repository
+    if here and not may_name(repository.snapshot, here, situation.known.policy):
+        return none
+    return item

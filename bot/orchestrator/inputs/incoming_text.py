@@ -1,0 +1,296 @@
+"""Which texts an inbound contains, who is responsible for them, and whether they are new.
+
+Pure; it never looks at what a text says. Texts of bots are mute: they confirm nothing and ask for nothing, and what a
+person had written there before does not count any more. Registered agents count as people. Texts of ecos are skipped.
+"""
+
+from typing import assert_never
+
+from bot.frozen import dataclass, replace
+from bot.orchestrator.inputs import page_parts
+from bot.record.fact import GONE
+from bot.record.failure import WorkFailed
+from bot.record.inbound import (
+    Actor,
+    CheckAsked,
+    CommentDeleted,
+    CommentWritten,
+    FeatureInbound,
+    ImportEnded,
+    Inbound,
+    InstallationChange,
+    InstallationChanged,
+    ItemChange,
+    ItemDeleted,
+    ItemSnapshot,
+    ItemTransferred,
+    ItemWritten,
+    MergeGroupChanged,
+    OperatorSpoke,
+    Pushed,
+    RelationChanged,
+    RepositoryChange,
+    RepositoryChanged,
+    RepositorySnapshot,
+    Source,
+    SweepDue,
+    TextDue,
+    Webhook,
+    WorkflowRan,
+)
+from bot.record.link import Origin
+from bot.record.listed import PageListed
+from bot.state.agents import bot_works_in
+from bot.state.model import State
+from bot.state.plans import ENTRIES
+from bot.vocabulary import InstallationId, Instant, IssueId, RepoId, TextId, UserId
+
+
+@dataclass(frozen=True, slots=True)
+class IncomingText:
+    """``by`` wrote ``text``, which is at ``origin`` since ``at``; ``before`` is the text that was known there.
+
+    ``commands``: commands that ``by`` added are carried out. ``edited``: ``by`` changed a text; ``replaced`` is the
+    text before, absent where GitHub did not send it. ``late``: a newer version of the text came before. ``owed``: this
+    webhook says who changed the words, which came with somebody else's webhook before. So the words are known, and
+    their author is new. ``unrecorded``: the state has no statement or entries of it, and it is no edit of a comment.
+    Such a text can be ignored if it has no links or commands. ``newer``: a comment changed after its known version.
+    """
+
+    origin: Origin
+    text: TextId | None
+    before: TextId | None
+    by: Actor
+    at: Instant
+    commands: bool
+    late: bool = False
+    owed: bool = False
+    edited: bool = False
+    replaced: TextId | None = None
+    by_agent: bool = False
+    unrecorded: bool = False
+    newer: bool = False
+
+    @property
+    def mute(self) -> bool:
+        return self.by.bot and not self.by_agent
+
+
+_WITH_SOURCE = Webhook | TextDue | PageListed  # made once: that takes longer than the check
+_DELETED = (RepositoryChange.DELETED, InstallationChange.DELETED)
+
+
+def source_of(inbound: Inbound) -> Source | None:
+    """The envelope of a webhook, of a listed page, or of a text that is read again; all else has none."""
+    return inbound.source if isinstance(inbound, _WITH_SOURCE) else None
+
+
+def place_of(
+    inbound: Inbound, state: State
+) -> tuple[RepositorySnapshot | None, InstallationId | None]:
+    """Where ``inbound`` happened, and the installation to ask with there."""
+    source = source_of(inbound)
+    if source is not None:
+        return source.repository, source.installation
+    known = (
+        state.repositories.get(inbound.item.repo) if isinstance(inbound, FeatureInbound) else None
+    )
+    return (known.snapshot, known.installation) if known else (None, None)
+
+
+def spoken_in(inbound: Inbound) -> RepositorySnapshot | None:
+    """The repository in which the words of ``inbound`` were written: ``#4`` is its item, also after a transfer."""
+    if isinstance(inbound, ItemWritten) and inbound.moved_from is not None:
+        return inbound.moved_from
+    if isinstance(inbound, TextDue):
+        return inbound.written_in
+    source = source_of(inbound)
+    return source.repository if source is not None else None
+
+
+def item_of(inbound: Inbound) -> ItemSnapshot | None:
+    """The item as the inbound shows it."""
+    match inbound:
+        case CommentWritten() | CommentDeleted() | ItemWritten():
+            return inbound.item
+        case _:
+            return None
+
+
+def lane_of(inbound: Inbound) -> IssueId | None:
+    """The item whose causes must be decided in order; ``None`` for what concerns no single item."""
+    match inbound:
+        case CommentWritten() | CommentDeleted() | ItemWritten():
+            return inbound.item.id
+        case ItemDeleted() | ItemTransferred():
+            return inbound.item
+        case RelationChanged(_, link):
+            return link.source  # both ends send a webhook, so both must be in one lane
+        case TextDue(_, origin):
+            return origin.item
+        case MergeGroupChanged():
+            return inbound.pull
+        case RepositoryChanged() | InstallationChanged() | CheckAsked() | Pushed() | WorkflowRan():
+            return None
+        case FeatureInbound() | WorkFailed():
+            return inbound.item
+        case OperatorSpoke() | SweepDue() | ImportEnded() | PageListed():
+            return None
+        case _:
+            assert_never(inbound)
+
+
+def repositories_of(inbound: Inbound) -> frozenset[RepoId]:
+    """The repositories whose name, readers or installation the inbound changes."""
+    match inbound:
+        case RepositoryChanged(Source(repository=RepositorySnapshot(id=repo))):
+            return frozenset((repo,))
+        case InstallationChanged(added=added, removed=removed):
+            return frozenset((*(repository.id for repository in added), *removed))
+        case _:
+            return frozenset()
+
+
+def is_imported(inbound: Inbound) -> bool:
+    """Whether it comes from an import or is read again, instead of from a webhook."""
+    listed = isinstance(inbound, (CommentWritten, ItemWritten)) and inbound.imported
+    return listed or isinstance(inbound, (TextDue, PageListed))
+
+
+def has_left(inbound: Inbound, known: State) -> bool:
+    """Whether it is a webhook of a repository or installation that has left. News of a deletion still counts."""
+    if not (known.left or known.uninstalled) or not isinstance(inbound, Webhook):
+        return False
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged)) and inbound.change in _DELETED:
+        return False
+    source = inbound.source
+    left = source.repository is not None and source.repository.id in known.left
+    return left or source.installation in known.uninstalled
+
+
+def is_late(inbound: Inbound, known: State) -> bool:
+    """Whether it was listed in a repository, or for an item, that ecos lost access to before the decision."""
+    if isinstance(inbound, PageListed):
+        return not _reached(inbound.source, known)
+    if not isinstance(inbound, (CommentWritten, ItemWritten)) or not inbound.imported:
+        return False
+    lost = isinstance(inbound, CommentWritten) and inbound.item.id not in known.items
+    return lost or not _reached(inbound.source, known)
+
+
+def _reached(source: Source, known: State) -> bool:
+    repository = known.repositories.get(source.repository.id) if source.repository else None
+    return repository is not None and repository.installation == source.installation
+
+
+def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, ...]:
+    """The texts of ``inbound`` that may be new compared with ``known``, the item's body first."""
+    if is_late(inbound, known) or has_left(inbound, known):
+        return ()
+    return tuple(
+        [_of_agent(one, known, me) if one.by.bot else one for one in _spoken(inbound, known, me)]
+    )
+
+
+def _of_agent(text: IncomingText, known: State, me: UserId) -> IncomingText:
+    agent = text.by.id != me and bot_works_in(text.by, text.origin.item.repo, known)
+    return replace(text, by_agent=True) if agent else text
+
+
+def brought(inbound: Inbound, text: TextId) -> IncomingText | None:
+    """``text`` as ``inbound`` brought it, read with an empty state; ``None`` if it did not."""
+    if isinstance(inbound, PageListed):
+        items = (one.item for one in inbound.items if one.item.body == text)
+        said = [(Origin(one.id), one.author, one.updated_at) for one in items]
+        said += [(one.origin, one.by, one.at) for one in inbound.texts if one.text == text]
+        return next((IncomingText(at, text, None, by, when, False) for at, by, when in said), None)
+    spoken = _spoken(inbound, State(), UserId(0))
+    return next((incoming for incoming in spoken if incoming.text == text), None)
+
+
+def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, ...]:
+    match inbound:
+        case TextDue():
+            return _again(inbound, known)
+        case PageListed():
+            return tuple([one for due in page_parts.texts(inbound) for one in _again(due, known)])
+        case CommentWritten():
+            body = () if inbound.imported else _body(inbound.item, inbound.item.author, known)
+            return body + _comment(inbound, known, me)
+        case CommentDeleted(_, item):
+            return _body(item, item.author, known)
+        case ItemWritten(Source(sender=Actor(id=by)), change=ItemChange.EDITED) if by == me:
+            return ()  # the webhook of the person's edit says who wrote the text around ecos's section
+        case ItemWritten(source, item, change, rewritten, moved_from=moved_from):
+            # a transfer opens the issue elsewhere and says nothing new: its commands ran where it was opened first
+            opening = change is ItemChange.OPENED and source.sender.id == item.author.id
+            if opening and moved_from is None:
+                return _body(item, source.sender, known, opening=True)
+            if moved_from is not None and inbound.imported:
+                # a list of its new repository may have come first, where `#8` means another issue
+                again = _body(item, item.author, known, opening=True)
+                return tuple(replace(one, commands=False, owed=True) for one in again)
+            if change is ItemChange.EDITED and rewritten:
+                return _body(item, source.sender, known, rewriting=True)
+            # nor does an edit of the title alone. If the body is new all the same, it counts as its author's until the
+            # webhook of its edit comes.
+            return _body(item, item.author, known)
+        case _:
+            return ()
+
+
+def _again(due: TextDue, known: State) -> tuple[IncomingText, ...]:
+    """The text, if it is still in its place, with the author that is known."""
+    origin, item = due.origin, known.items.get(due.origin.item)
+    statement = known.statements.get(origin)
+    if item is None or (statement is not None and statement.text != due.text):
+        return ()
+    if statement is None and not origin.comment and item.body != due.text:
+        return ()
+    by, at = due.by, due.at
+    if statement is not None:
+        writer, at = statement.provenance, statement.at
+        bot = item.author.bot if writer.by == item.author.id else writer.login.endswith("[bot]")
+        by = Actor(writer.by, writer.login, bot)
+    return (IncomingText(origin, due.text, due.text, by, at, commands=False, owed=True),)
+
+
+def _body(
+    item: ItemSnapshot, by: Actor, known: State, *, opening: bool = False, rewriting: bool = False
+) -> tuple[IncomingText, ...]:
+    before = known.items.get(item.id)
+    old = before.body if before else None
+    if item.body == old and (old is None or not (rewriting or opening)):
+        return ()  # the known text, or none
+    origin, late = Origin(item.id), before is not None and before.updated_at > item.updated_at
+    statement = known.statements.get(origin)
+    owed = rewriting and (statement is None or statement.provenance.by != by.id)
+    if (late or item.body == old) and not owed and not opening:
+        return ()
+    at, new = item.updated_at, statement is None and item.id not in ENTRIES.of(known)
+    return (IncomingText(origin, item.body, old, by, at, opening, late, owed, unrecorded=new),)
+
+
+def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[IncomingText, ...]:
+    comment = inbound.comment
+    by = comment.author if inbound.imported else inbound.source.sender
+    origin = Origin(inbound.item.id, comment.id)
+    statement = known.statements.get(origin)
+    gone = statement is not None and statement.at == GONE
+    if gone or me in (comment.author.id, by.id):
+        return ()
+    return (
+        IncomingText(
+            origin,
+            comment.body,
+            statement.text if statement else None,
+            by,
+            comment.updated_at,
+            commands=not inbound.imported,
+            late=statement is not None and statement.at > comment.updated_at,
+            edited=inbound.edited,
+            replaced=inbound.replaced,
+            unrecorded=statement is None and not inbound.edited,
+            newer=statement is not None and statement.at < comment.updated_at,
+        ),
+    )

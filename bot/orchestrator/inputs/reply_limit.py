@@ -1,0 +1,38 @@
+"""How many replies a thread gets within an hour, and what happens to further ones.
+
+Pure. A command beyond the limit is carried out, and its reactions show the result. A reply that comes later than its
+command, such as a draft, has no reaction, so it waits until the limit allows it. At most once an hour, a notice says
+that the limit is reached.
+"""
+
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Reply
+from bot.record.message import LimitReached
+from bot.state.clock import is_recent
+from bot.state.model import State
+from bot.state.outbox import BUDGET_WINDOW, recent_replies
+from bot.vocabulary import Instant, IssueId
+
+REPLY_BUDGET = 20
+"""Replies that one thread gets within an hour."""
+
+
+def has_room(item: IssueId, situation: Situation) -> bool:
+    """Whether one more reply may be written in the thread of ``item`` now."""
+    return len(recent_replies(situation.known, item, situation.now)) < REPLY_BUDGET
+
+
+def notice(item: IssueId, situation: Situation) -> tuple[Reply, ...]:
+    """The notice that the limit is reached, unless it was written within the last hour."""
+    told = situation.known.limited.get(item, Instant(0))
+    if is_recent(told, situation.now, BUDGET_WINDOW):
+        return ()
+    return (Reply(item, (LimitReached(),)),)
+
+
+def room_at(reply: Reply, state: State, now: Instant) -> Instant:
+    """When ``reply``, which is counted already, may be written; 0 for at once, as for most."""
+    recent = recent_replies(state, reply.item, now)
+    if not any(message.waits for message in reply.messages) or len(recent) <= REPLY_BUDGET:
+        return Instant(0)
+    return Instant(recent[-REPLY_BUDGET - 1] + BUDGET_WINDOW)

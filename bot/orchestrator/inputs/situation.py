@@ -1,0 +1,303 @@
+"""Everything that a decision may read, frozen: made on the leader after gathering, and from the log in replays."""
+
+from collections.abc import Mapping
+
+from bot.commands.added import added
+from bot.commands.command import Mistake
+from bot.commands.parser import Placed
+from bot.frozen import dataclass, field, replace
+from bot.orchestrator.inputs import edit_conflict
+from bot.orchestrator.inputs.incoming_text import IncomingText, incoming_texts, item_of, source_of
+from bot.orchestrator.inputs.name_lookup import grammar_of
+from bot.record.action import Restore
+from bot.record.fact import Fact
+from bot.record.inbound import Inbound
+from bot.record.mistake import MistakeKind
+from bot.record.observed import AppSeen, Observed
+from bot.state.facts import fold
+from bot.state.model import State
+from bot.state.repo_settings import masters
+from bot.text.escape import QUOTE_LIMIT
+from bot.text.links import Claim
+from bot.text.mentions import Mention
+from bot.text.outline import Outline
+from bot.text.relations import Grammar
+from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
+
+
+@dataclass(frozen=True, slots=True)
+class Reading:
+    """What one text says: a pure function of the text, the policy's words and the known names.
+
+    ``whole`` is false for a text that is too long to be read to its end. ``outline``: of a description that lists work.
+    ``unread``: it states a dependency on something that is no mention.
+    """
+
+    claims: tuple[Claim, ...] = ()
+    placed: tuple[Placed, ...] = ()
+    whole: bool = True
+    outline: Outline | None = None
+    unread: bool = False
+
+    @property
+    def awaited(self) -> list[Mention]:
+        """What its item, or the work of one of its entries, is said to depend on."""
+        entries = self.outline.entries if self.outline and self.claims else ()
+        own = (one.mention for one in self.claims if one.waits)
+        return [*own, *(one for entry in entries for one in entry.requires)]
+
+
+SILENT = Reading()
+"""The reading of a text that says nothing to ecos."""
+_NO_KEYS: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class Look:
+    """The texts that a decision needs.
+
+    ``texts`` are fetched from the side table. ``parse``: those of them to parse, each with the known text that makes
+    this unnecessary if it is equal. ``spoken``: the texts with their authors. ``plans``: those that may list work.
+    ``mute``: those of them that state no link. ``bodies``: the descriptions. ``pulls``: those of pull requests, in
+    which a bot can state what that waits for and closes.
+    """
+
+    texts: tuple[TextId, ...]
+    parse: tuple[tuple[TextId, TextId | None], ...]
+    grammar: Grammar
+    spoken: "tuple[IncomingText, ...]" = ()
+    plans: tuple[TextId, ...] = ()
+    mute: tuple[TextId, ...] = ()
+    bodies: tuple[TextId, ...] = ()
+    pulls: tuple[TextId, ...] = ()
+
+    def asks_as(self, other: "Look | None") -> bool:
+        """Whether both ask for the same texts, and have them parsed alike."""
+        mine = (self.texts, self.parse, self.grammar, self.plans)
+        return other is not None and mine == (other.texts, other.parse, other.grammar, other.plans)
+
+
+@dataclass(frozen=True, slots=True)
+class Looked:
+    """Erased texts are missing from ``contents`` and have no reading. ``look``: what was asked for."""
+
+    contents: Mapping[TextId, str]
+    readings: Mapping[TextId, Reading]
+    look: Look | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class ReadText:
+    """What is new in a text: its links if its words are new in their place, and the commands that its writer added.
+
+    ``stands`` is false if newer words are known there: then only commands count. ``keys``: those of all commands in the
+    text, whoever wrote them.
+    """
+
+    incoming: IncomingText
+    reading: Reading
+    stands: bool = True
+    keys: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class Situation:
+    """``known`` is the slice of the state that ``based_on`` names; ``heard`` are the new texts, body first,
+    without those that have no links or commands and had none before.
+
+    ``kept``: new text id → the known one with the same words, so that equal texts stay one text. ``lost``: a person's
+    edit that a write of ecos has replaced.
+    """
+
+    cause: str
+    observed: Observed
+    known: State
+    heard: tuple[ReadText, ...] = ()
+    kept: Mapping[TextId, TextId] = field(default_factory=dict)
+    lost: tuple[Restore, ...] = ()
+
+    @property
+    def now(self) -> Instant:
+        return self.observed.at
+
+    @property
+    def me(self) -> UserId:
+        return self.observed.app.user
+
+    def right(self, user: UserId, repo: RepoId) -> Permission:
+        """The right of ``user`` in ``repo``, as GitHub said while gathering; none if it was not asked."""
+        for seen in self.observed.permissions:
+            if seen.user == user and seen.repo == repo:
+                return seen.permission
+        return Permission.NONE
+
+    def after(self, facts: tuple[Fact, ...]) -> "Situation":
+        """With the facts applied, as the fold will apply them once they are committed."""
+        branch = self.known.branch()
+        for fact in facts:
+            fold(branch, fact, Index(self.known.applied + 1), self.now)
+        return replace(self, known=branch)
+
+
+def look_at(inbound: Inbound, known: State, app: AppSeen) -> Look:
+    """The texts that are needed to find out what is new in ``inbound``."""
+    spoken = incoming_texts(inbound, known, app.user)
+    read = {*_titles(inbound, known), *edit_conflict.texts(inbound, known, app.user)}
+    parse: list[tuple[TextId, TextId | None]] = []
+    plans = tuple([one.text for one in spoken if one.text and _may_be_plan(one, inbound, known)])
+    mute = tuple([one.text for one in spoken if one.text and one.mute])
+    bodies = tuple([one.text for one in spoken if one.text and not one.origin.comment])
+    pulls = tuple([one.text for one in spoken if one.text and _is_of_pull(one, inbound, known)])
+    for incoming in spoken:
+        read.update((incoming.text, incoming.before, incoming.replaced))
+        if incoming.text is not None and (not incoming.mute or incoming.text in (*plans, *pulls)):
+            parse.append((incoming.text, _settled(incoming)))
+        if incoming.replaced is not None and not incoming.mute:
+            parse.append((incoming.replaced, None))
+    source = source_of(inbound)
+    words = grammar_of(known, app, source.repository if source else None)
+    return Look(
+        tuple(sorted(filter(None, read))), tuple(parse), words, spoken, plans, mute, bodies, pulls
+    )
+
+
+def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
+    """Whether it describes an issue. The boxes of a pull request are a form, unless that is a master issue."""
+    if text.origin.comment:
+        return False
+    item = item_of(inbound) or known.items.get(text.origin.item)
+    return item is not None and (item.kind is ItemKind.ISSUE or item.id in masters(known))
+
+
+def _is_of_pull(text: IncomingText, inbound: Inbound, known: State) -> bool:
+    item = None if text.origin.comment else item_of(inbound) or known.items.get(text.origin.item)
+    return item is not None and item.kind is ItemKind.PULL_REQUEST
+
+
+def freeze(
+    cause: str, inbound: Inbound, observed: Observed, known: State, looked: Looked
+) -> Situation | None:
+    """The situation of ``inbound``; ``None`` if the state changed and ``looked`` does not fit: then gather again."""
+    look = look_at(inbound, known, observed.app)
+    if look.texts and not look.asks_as(looked.look):
+        return None  # a text or a name came, went or was hidden while the texts were read
+    return situation_of(cause, inbound, observed, known, replace(looked, look=look))
+
+
+def situation_of(
+    cause: str, inbound: Inbound, observed: Observed, known: State, looked: Looked
+) -> Situation:
+    """:func:`freeze` for a state that has not changed since ``looked``."""
+    spoken = looked.look.spoken if looked.look else ()
+    heard, same = [], _same(*_titles(inbound, known), looked.contents)
+    for incoming in spoken:
+        if incoming.before is not None:
+            same |= _same(incoming.text, incoming.before, looked.contents)
+        if (one := hear(incoming, looked, observed)) is not None:
+            heard.append(one)
+    lost = edit_conflict.lost(inbound, known, observed.app.user, looked.contents)
+    return Situation(cause, observed, known, tuple(heard), same, lost)
+
+
+def _same(
+    new: TextId | None, old: TextId | None, contents: Mapping[TextId, str]
+) -> dict[TextId, TextId]:
+    """``new`` → ``old``, if both have the same words."""
+    if new is None or old is None or new not in contents:
+        return {}
+    return {new: old} if contents[new] == contents.get(old) else {}
+
+
+def hear(
+    incoming: IncomingText, looked: Looked, observed: Observed | None = None
+) -> ReadText | None:
+    """What is new in a text; ``None`` if nothing relevant is. ``observed`` is absent while it is being gathered."""
+    reading = looked.readings.get(incoming.text, SILENT) if incoming.text else SILENT
+    if incoming.unrecorded and reading == SILENT:
+        return None
+    contents, placed = looked.contents, _commands(incoming, reading, looked)
+    keys = frozenset(one.key for one in reading.placed) if reading.placed else _NO_KEYS
+    stands = is_news(incoming, contents) and (
+        observed is None or _same_words(incoming, contents) or not _overtaken(incoming, observed)
+    )
+    if not stands and not placed:
+        return None
+    claims = reading.claims if stands else ()
+    if (claims, placed) != (reading.claims, reading.placed):
+        reading = replace(reading, claims=claims, placed=placed)
+    return ReadText(incoming, reading, stands, keys)
+
+
+def _commands(incoming: IncomingText, reading: Reading, looked: Looked) -> tuple[Placed, ...]:
+    """The commands that the writer added; none for an edit if the text before it is unknown.
+
+    A line that was there before, and was no command because of the text around it, becomes a mistake, since its writer
+    expects an answer.
+    """
+    if not incoming.commands or not reading.placed:
+        return ()
+    if not incoming.edited:
+        return reading.placed
+    now = looked.contents.get(incoming.text) if incoming.text is not None else None
+    before = looked.contents.get(incoming.replaced) if incoming.replaced is not None else None
+    if now is None or before is None or incoming.replaced is None:
+        return ()
+    new = added(reading.placed, now, before)
+    known = {one.key for one in looked.readings[incoming.replaced].placed}
+    return tuple(
+        one if one in new else replace(one, command=_not_added(one))
+        for one in reading.placed
+        if one in new or one.key not in known
+    )
+
+
+def _not_added(placed: Placed) -> Mistake:
+    return Mistake(MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + QUOTE_LIMIT))
+
+
+def is_news(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    """Whether the words at the origin changed, or their author. An erased text is never new."""
+    if incoming.text is not None and incoming.text not in contents:
+        return False
+    if not _same_words(incoming, contents):
+        return not incoming.late
+    return incoming.owed or _reverts(incoming, contents)
+
+
+def _reverts(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    """Whether an edit restored the known words. It counts, so that the earlier edit is late when its webhook comes."""
+    replaced = contents.get(incoming.replaced) if incoming.replaced is not None else None
+    now = contents[incoming.text] if incoming.text is not None else ""
+    return incoming.newer and replaced not in (None, now)
+
+
+def _same_words(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    new = contents[incoming.text] if incoming.text is not None else ""
+    old = contents.get(incoming.before, "") if incoming.before is not None else ""
+    return new == old
+
+
+def _overtaken(incoming: IncomingText, observed: Observed) -> bool:
+    """Whether two changes had the same second, and GitHub still showed the text that was known before."""
+    if incoming.origin.comment:
+        return incoming.origin.comment == observed.overtaken
+    return any(
+        seen.item is not None
+        and seen.item.id == incoming.origin.item
+        and seen.item.body == incoming.before
+        for seen in observed.items
+    )
+
+
+def _titles(inbound: Inbound, known: State) -> tuple[TextId | None, TextId | None]:
+    """The item's title and the one that was there before, unless they are one text."""
+    item = item_of(inbound)
+    before = known.items.get(item.id) if item else None
+    if item is None or before is None or item.title == before.title:
+        return None, None
+    return item.title, before.title
+
+
+def _settled(incoming: IncomingText) -> TextId | None:
+    """The known text that makes parsing ``incoming`` unnecessary if both are equal."""
+    return None if incoming.commands or incoming.owed else incoming.before

@@ -1,0 +1,111 @@
+"""The keys of the state that a decision reads because of its inbound, besides those that the texts name."""
+
+from collections.abc import Iterator
+
+from bot.orchestrator.inputs.incoming_text import lane_of, repositories_of
+from bot.orchestrator.inputs.needs import needs
+from bot.orchestrator.inputs.page_parts import parts
+from bot.record.inbound import (
+    CommentWritten,
+    Inbound,
+    InstallationChanged,
+    ItemDeleted,
+    ItemTransferred,
+    ItemWritten,
+    RelationChanged,
+    SweepDue,
+)
+from bot.record.listed import PageListed
+from bot.state import keys
+from bot.state.imports import is_scan
+from bot.state.model import State
+from bot.vocabulary import InstallationId, IssueId, Relation, RepoId
+
+DEPENDANTS = 50
+"""So many of the items that wait for a changed item are read, so that the size of a decision is limited."""
+
+
+def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
+    """The item of ``inbound``; if a repository changed or was removed, everything linked with it: it may be hidden."""
+    if isinstance(inbound, PageListed):
+        for part in parts(inbound):
+            yield from keys_read(part, state)
+        return
+    lane = lane_of(inbound)
+    if lane is not None:
+        yield keys.item_key(lane)
+        if lane in state.links_of:
+            yield from map(keys.item_key, _dependants(lane, state)[:DEPENDANTS])
+    for one in needs():
+        yield from one.keys(inbound, state)
+    if not isinstance(inbound, (CommentWritten, ItemWritten)):
+        yield from _elsewhere(inbound, state)
+
+
+def _elsewhere(inbound: Inbound, state: State) -> Iterator[str]:
+    """What the rarer inbounds concern besides their own item."""
+    if isinstance(inbound, RelationChanged):
+        yield keys.item_key(inbound.link.target)
+    if isinstance(inbound, ItemDeleted):
+        yield from map(keys.item_key, _related(inbound.item, state))
+    if isinstance(inbound, SweepDue):
+        yield from map(keys.item_key, inbound.items)
+    if isinstance(inbound, ItemTransferred):
+        yield from map(keys.item_key, _tells_of(inbound.item, state))
+        if inbound.to is not None:
+            yield keys.item_key(inbound.to.id)
+    if isinstance(inbound, InstallationChanged):
+        yield from _refused(inbound.installation, state)
+    if changed := frozenset(one for one in repositories_of(inbound) if not _scanned(one, state)):
+        yield from _showing(changed, state)
+
+
+def _scanned(repo: RepoId, state: State) -> bool:
+    """Whether only a scan has read it. Then ecos shows nothing of it anywhere."""
+    return repo in state.repositories and is_scan(state.repositories[repo].installation)
+
+
+def _showing(changed: frozenset[RepoId], state: State) -> Iterator[str]:
+    """Where ecos may show something of these repositories."""
+    for item, links in state.links_of.items():
+        if item.repo in changed:
+            yield from (keys.item_key(end) for one in links for end in (one.source, one.target))
+    for (item, _), own in state.own.items():
+        if own.names and changed.intersection((item.repo, *own.names)):
+            yield keys.item_key(item)
+    for item, spoken in state.spoken.items():
+        if any(one.names and changed.intersection((item.repo, *one.names)) for one in spoken):
+            yield keys.item_key(item)
+
+
+def _tells_of(item: IssueId, state: State) -> Iterator[IssueId]:
+    """Where ecos may have written the title of ``item``."""
+    yield from (at for at, told in state.spoken.items() if any(item in one.titles for one in told))
+    for (at, _), own in state.own.items():
+        if item.repo in (at.repo, *own.names):
+            yield at
+
+
+def _refused(installation: InstallationId, state: State) -> Iterator[str]:
+    """Where GitHub refused something that it may allow now, since the App's permissions may have changed."""
+    for item in state.refused:
+        home = state.repositories.get(item.repo)
+        if home is not None and home.installation == installation:
+            yield keys.item_key(item)
+
+
+def _related(item: IssueId, state: State) -> Iterator[IssueId]:
+    """Where GitHub's own relation with ``item`` is gone: it may have a place for another one now."""
+    for link in state.links_of.get(item, ()):
+        native = state.links[link].native
+        if native.ours or native.theirs:
+            yield link.target if link.source == item else link.source
+
+
+def _dependants(item: IssueId, state: State) -> list[IssueId]:
+    """The items that wait for ``item``: a master issue that shows one of them as blocked must be checked too."""
+    return [
+        link.source
+        for link in state.links_of.get(item, ())
+        if link.relation is Relation.DEPENDS_ON and link.target == item
+    ]

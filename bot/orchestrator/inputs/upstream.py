@@ -1,0 +1,58 @@
+"""Upstream items: those in public repositories that ecos does not serve. No webhook tells of them.
+
+ecos reads one only if an open item is said to depend on it, and within these limits. Pure.
+"""
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from bot.orchestrator.inputs import name_lookup
+from bot.state.imports import is_scan
+from bot.state.model import State
+from bot.vocabulary import InstallationId, IssueId, IssueRef, Relation
+from bot.work.status import for_readers
+
+MOST, PER_TEXT = 200, 20
+"""Items that are followed at a time, and that one text or command can add."""
+OUTSIDERS_MOST, OUTSIDERS_PER_TEXT = 50, 3
+"""A writer without triage rights adds none once so many such items are known, followed or not."""
+
+
+def is_upstream(item: IssueId, state: State) -> bool:
+    home = state.repositories.get(item.repo)
+    return home is not None and home.installation is None
+
+
+def followed(state: State) -> Iterator[IssueId]:
+    """The upstream items that an open item depends on."""
+    unserved = {repo for repo, one in state.repositories.items() if one.installation is None}
+    work = for_readers(state, None)
+    for item in sorted(one for one in state.links_of if one.repo in unserved) if unserved else ():
+        links = (one for one in work.near(item).unconfirmed if one.relation is Relation.DEPENDS_ON)
+        waiting = (*work.needed_by(item), *(one.source for one in links if one.target == item))
+        if any(work.is_open(one) and one.repo not in unserved for one in waiting):
+            yield item
+
+
+def admitted(
+    wanted: Sequence[IssueRef], state: State, *, by_right: bool, taken: int
+) -> list[IssueRef]:
+    """Those of the items that one text names which are read. ``taken``: how many this decision has added already.
+
+    Those that are followed already take no room, so that reading a text again adds further ones.
+    """
+    if not wanted:
+        return []
+    known = {*followed(state)}
+    old = [ref for ref in wanted if (found := name_lookup.find(ref, state)) and found[1] in known]
+    room = min(PER_TEXT, MOST - len(known) - taken)
+    if not by_right:
+        stored = sum(is_upstream(one, state) for one in state.items)
+        room = min(room, OUTSIDERS_PER_TEXT - len(old), OUTSIDERS_MOST - stored - taken)
+    return [*old[:PER_TEXT], *islice((ref for ref in wanted if ref not in old), max(0, room))]
+
+
+def reader_of(state: State, *, scans: bool = False) -> InstallationId | None:
+    """An installation to ask with: each can read public repositories."""
+    usable = (one for one in state.installations if is_scan(one) is scans)
+    return min((one for one in usable if not state.suspended(one)), default=None)

@@ -1,0 +1,57 @@
+"""Readers: who can see that something happened, depending on what they may know.
+
+Pure. What no reader of a place can see must change nothing there: no word, no call, no time of a call.
+"""
+
+from collections.abc import Iterable
+
+from bot.frozen import dataclass
+from bot.orchestrator.inputs.incoming_text import repositories_of
+from bot.record.inbound import Inbound, InstallationChanged
+from bot.record.link import Link
+from bot.state.model import State
+from bot.state.visibility import may_know
+from bot.vocabulary import RepoId
+
+
+@dataclass(frozen=True, slots=True)
+class Readers:
+    """The readers of each repository, before and after one decision.
+
+    ``told``: the repositories whose name, readers or installation the event changes.
+    """
+
+    before: State
+    after: State
+    told: frozenset[RepoId]
+
+    def know(self, needed: Iterable[RepoId], where: RepoId) -> bool:
+        """Whether the readers of ``where`` may know of all of ``needed``, or might before."""
+        repos = tuple(needed)
+        return any(
+            all(may_know(state, repo, where) for repo in repos)
+            for state in (self.before, self.after)
+        )
+
+    def hear(self, where: RepoId) -> bool:
+        """Whether the readers of ``where`` may know of one of the repositories that the event changes."""
+        return any(self.know((repo,), where) for repo in self.told)
+
+
+def readers(inbound: Inbound, before: State, after: State) -> Readers:
+    """The readers for a decision on ``inbound``. A change of an installation concerns all of its repositories, unless
+    only some were added or removed.
+    """
+    told = repositories_of(inbound)
+    if isinstance(inbound, InstallationChanged):
+        id_ = inbound.installation
+        if before.installations.get(id_) != after.installations.get(id_):
+            told |= {
+                repo for repo, known in before.repositories.items() if known.installation == id_
+            }
+    return Readers(before, after, told)
+
+
+def ends(link: Link) -> frozenset[RepoId]:
+    """The repositories that one must know of to know of ``link``."""
+    return frozenset((link.source.repo, link.target.repo))

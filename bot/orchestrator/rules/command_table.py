@@ -1,0 +1,108 @@
+"""What each command means: one row for each, from the parsed command to its facts and message.
+
+A refusal reveals nothing: what may not be named in the thread does not exist there.
+"""
+
+from collections.abc import Iterable, Iterator
+from functools import cache
+from typing import Any
+
+from bot.commands import command as said
+from bot.commands.arguments import Slot
+from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say import gates
+from bot.record.features import with_features
+from bot.record.inbound import RepositorySnapshot
+from bot.record.message import (
+    DoctorShown,
+    GraphShown,
+    HelpShown,
+    MistakeNoted,
+    StatusShown,
+    WhyShown,
+)
+from bot.record.mistake import MistakeKind
+from bot.record.observed import Lacks
+from bot.state.model import State
+from bot.text.mentions import Mention
+from bot.vocabulary import IssueId, RepoId
+
+
+def answer(command: said.Command, speaker: Speaker, situation: Situation) -> Answer:
+    """Carry out one command that the speaker may give."""
+    answered = _meaning_of(command).answer(command, speaker, situation)
+    return gates.guarded(answered, speaker, situation)
+
+
+def reads(
+    command: said.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
+) -> Iterator[str]:
+    """The keys that ``command`` reads in the thread of ``here``, besides those of the items that it names."""
+    meaning = _meaning_of(command)
+    yield from meaning.reads(command, here, state)
+    if here is not None and where is not None:
+        yield from gates.keys_for(meaning.removes(command, here, where, state), where.id, state)
+
+
+def elsewhere(
+    command: said.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
+) -> Iterator[RepoId]:
+    """The other repositories in which ``command`` needs a right."""
+    meaning = _meaning_of(command)
+    yield from meaning.elsewhere(command, where, state)
+    if here is not None and where is not None:
+        yield from gates.places_for(meaning.removes(command, here, where, state), where.id, state)
+
+
+def awaited(command: said.Command) -> Iterable[Mention]:
+    return _meaning_of(command).awaits(command)
+
+
+def in_order(command: said.Command | said.Mistake) -> bool:
+    return isinstance(command, said.Command) and _meaning_of(command).in_order
+
+
+def _meaning_of(command: said.Command) -> Meaning[Any]:
+    return _meanings()[type(command)]
+
+
+@cache
+def _meanings() -> dict[type[said.Command], Meaning[Any]]:
+    return {row.command: row for row in with_features(MEANINGS, "meanings")}
+
+
+def _help(command: said.Help, speaker: Speaker, situation: Situation) -> Answer:
+    return Answer(HelpShown(command.topic))
+
+
+def _status(command: said.Status, speaker: Speaker, situation: Situation) -> Answer:
+    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    return Answer(item if isinstance(item, MistakeNoted) else StatusShown(item))
+
+
+def _graph(command: said.Graph, speaker: Speaker, situation: Situation) -> Answer:
+    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    return Answer(item if isinstance(item, MistakeNoted) else GraphShown(item))
+
+
+def _doctor(command: said.Doctor, speaker: Speaker, situation: Situation) -> Answer:
+    if speaker.origin is None:
+        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="doctor"))
+    return Answer(DoctorShown(speaker.origin.item, situation.observed.details.get(Lacks)))
+
+
+def _why(command: said.Why, speaker: Speaker, situation: Situation) -> Answer:
+    if isinstance(command.subject, str):
+        return Answer(MistakeNoted(MistakeKind.NOTHING_KNOWN, command="why"))
+    item = item_meant(command.subject, Slot.TARGET, command, speaker, situation)
+    return Answer(item if isinstance(item, MistakeNoted) else WhyShown(item))
+
+
+MEANINGS: tuple[Meaning[Any], ...] = (
+    Meaning(said.Help, _help),
+    Meaning(said.Status, _status),
+    Meaning(said.Graph, _graph),
+    Meaning(said.Why, _why),
+    Meaning(said.Doctor, _doctor),
+)

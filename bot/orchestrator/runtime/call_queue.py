@@ -1,0 +1,56 @@
+"""Calls that the pacer holds back, in queues; each is sent as soon as the pacer allows it.
+
+The pacer is asked only about the first of the calls that it treats alike, so holding thousands back costs no more than
+one.
+"""
+
+from collections import deque
+from collections.abc import Callable
+
+from bot.github.pacer import Pacer, creates_content
+from bot.github.port import Call
+from bot.orchestrator.runtime.scheduler import Scheduler, Signal
+from bot.vocabulary import InstallationId, Instant
+
+Like = tuple[bool, InstallationId | None, bool, bool]
+"""The first element: ``patient``, nobody waits for the call."""
+
+
+class CallQueue:
+    """One queue for each group of calls that the pacer treats alike."""
+
+    def __init__(self, pacer: Pacer, scheduler: Scheduler, now: Callable[[], Instant]) -> None:
+        self._pacer = pacer
+        self._scheduler = scheduler
+        self._now = now
+        self._queues: dict[Like, deque[Signal]] = {}
+        self.held: dict[tuple[InstallationId | None, bool], Instant] = {}
+        """By installation, for reads and for writes (true): until when the last one that was too early had to wait."""
+
+    async def admitted(self, call: Call, patient: bool) -> None:
+        """Return when the pacer allows ``call``, which then counts as sent."""
+        like = (patient, call.installation, call.writes, creates_content(call))
+        if like not in self._queues and self.reserve(call, patient) is None:
+            return
+        queue = self._queues.setdefault(like, deque())
+        turn = Signal(self._scheduler)
+        queue.append(turn)
+        if len(queue) > 1:
+            await turn.wait()
+        while (ready := self.reserve(call, patient)) is not None:
+            await self._scheduler.sleep_until(ready)
+        queue.popleft()
+        if queue:
+            queue[0].set()
+        else:
+            del self._queues[like]
+
+    def reserve(self, call: Call, patient: bool) -> Instant | None:
+        """Count ``call`` as sent if the pacer allows it now; otherwise return when to ask again."""
+        now = self._now()
+        ready = self._pacer.ready_at(call, now, patient=patient)
+        if ready > now:
+            self.held[call.installation, call.writes] = ready
+            return ready
+        self._pacer.admit(call, now)
+        return None

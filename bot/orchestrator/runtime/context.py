@@ -1,0 +1,298 @@
+"""What the coroutines of one replica share: the state, the time, the log, GitHub, and the texts.
+
+A coroutine that proposes an entry continues once the state includes it. While another replica leads, nothing is
+proposed or sent.
+"""
+
+import asyncio
+from collections.abc import AsyncIterator, Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from bot import frozen
+from bot.errors import Outage
+from bot.frozen import dataclass
+from bot.github.notices import Notices
+from bot.github.pacer import Pacer
+from bot.github.port import Call, NoAnswer, NoToken, Outcome
+from bot.log.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
+from bot.log.port import Fence
+from bot.orchestrator.inputs.situation import Look, Looked
+from bot.orchestrator.inputs.text_parsing import fetched, parsed, unread
+from bot.orchestrator.runtime.call_queue import CallQueue
+from bot.orchestrator.runtime.delays import Delays
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.locks import Locks
+from bot.orchestrator.runtime.own_entries import OwnEntries
+from bot.orchestrator.runtime.ports import Ports
+from bot.orchestrator.runtime.scheduler import Result, Scheduler, Signal
+from bot.orchestrator.runtime.text_cache import TextCache
+from bot.record.entry import Committed, Proposal
+from bot.record.inbound import (
+    Inbound,
+    InstallationChanged,
+    ItemDeleted,
+    ItemTransferred,
+    RepositoryChanged,
+)
+from bot.record.payload import Erased, Payload, Received
+from bot.record.text import Text
+from bot.state import evolve
+from bot.state.clock import is_ahead
+from bot.state.model import State
+from bot.vocabulary import Duration, Index, InstallationId, Instant, Term
+
+GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
+"""Changes after which texts may be erased."""
+
+SHORT = 2_000
+"""Characters that are parsed on the event loop, since handing them to a thread would take longer."""
+
+BUSY_PAUSE = 0.05
+"""Seconds until a proposal is offered again when the log is full or has no leader."""
+
+CONFIRMED = Duration(250)
+"""A write confirms the lead again if it leaves later than this: after a new token, a slow connection, or a freeze."""
+
+
+@dataclass(slots=True)
+class _Watch:
+    look: Callable[[State], object]
+    seen: object
+    signal: Signal
+
+
+class Context:
+    """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, or when its clock was
+    corrected after that. ``inbounds``: what each waiting cause received; ``leaving``: those of them after which texts
+    may be erased. ``surveyed``: whether GitHub has said where the App is installed since the start. ``upgrading``: see
+    ``earlier_entries.py``. ``shut_out`` is
+    called with an installation that gives no token, ``clock_set_back`` when all waits must start again. ``broken`` is
+    done when this replica must end.
+    """
+
+    def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
+        self.state = State()
+        self.history = ports.history
+        self.words = TextCache(ports.history.text)
+        self.own = OwnEntries()
+        self.pages = pages
+        self.limits = limits
+        self.crews, self.session = ports.crews, ports.session
+        self.warn, self.library = ports.warn, ports.library
+        self.fence: Fence | None = None
+        self.since = Instant(0)
+        self.inbounds: dict[str, Inbound] = {}
+        self.leaving: set[str] = set()
+        self.stopping = False
+        self.delays = Delays()
+        self.surveyed = self.upgrading = False
+        self.notices = Notices(ports.warn)
+        self.shut_out: Callable[[InstallationId], None] = lambda _: None
+        self.clock_set_back: Callable[[], None] = lambda: None
+        self.broken: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self.scheduler = Scheduler(lambda: self.now, self.broke)
+        self._ports = ports
+        self._machine = ports.machine or ports.now
+        self._pacer = pacer
+        self._latest = Instant(0)
+        self._reader = ThreadPoolExecutor(1, thread_name_prefix="reader")
+        self._told: dict[Index, Signal] = {}
+        self._late: dict[tuple[str, str, bytes], Signal] = {}
+        self._undecided: dict[str, list[Signal]] = {}
+        self.begin(lasting=True)
+
+    def begin(self, *, lasting: bool) -> None:
+        """Cancel what is in progress, since all pending work is in the log; ``lasting``: the lasting coroutines too."""
+        self.scheduler.cancel(lasting=lasting)
+        self.since = self.now
+        self.locks = Locks(self.scheduler)
+        self.outgoing = CallQueue(self._pacer, self.scheduler, lambda: self.now)
+        self._watches: list[_Watch] = []
+
+    def recall(self) -> None:
+        """Have the pacer count what was written before this replica began to lead."""
+        for installation, written in self.state.written.items():
+            self._pacer.recall(installation, written, self.now)
+
+    def broke(self, error: BaseException | None) -> None:
+        """End this replica, with ``error`` if a coroutine did not handle it."""
+        self.scheduler.cancel(lasting=True)
+        if self.broken.done():
+            return
+        if error is None:
+            self.broken.set_result(None)
+        else:
+            self.broken.set_exception(error)
+
+    def close(self) -> None:
+        self.scheduler.cancel(lasting=True)
+        self._reader.shutdown(wait=False, cancel_futures=True)
+
+    def resume(self, state: State, inbounds: dict[str, Inbound]) -> None:
+        """Start from the state of the log; ``inbounds`` are those of its waiting causes."""
+        self.state, self.inbounds = state, inbounds
+        self.leaving = {cause for cause, one in inbounds.items() if isinstance(one, GOING)}
+
+    @property
+    def now(self) -> Instant:
+        """Stands still while the clock catches up after a correction by seconds."""
+        told = self._ports.now()
+        if told >= self._latest:
+            self._latest = told
+        elif is_ahead(self._latest, told):
+            self._pacer.set_back(Duration(self._latest - told))
+            self._latest = told
+            self.clock_set_back()
+        return self._latest
+
+    @property
+    def term(self) -> Term:
+        """The term that this replica leads."""
+        assert self.fence is not None, "asked by leaders only"
+        return self.fence.term
+
+    def put_off(self, work: str, why: str, failures: int, name: str = "") -> Instant:
+        """Say why ``work`` waits after ``failures`` in a row. Returns when to try again. ``name``: for the log."""
+        wait = self.limits.pause(failures)
+        again = Instant(self.now + wait)
+        self.delays.note(work, why, again, self.now)
+        self.warn(f"{name or work}: {why}; asked again in {wait / 1000:.0f} s")
+        return again
+
+    def watch(self, look: Callable[[State], object], signal: Signal | None = None) -> Signal:
+        """A signal that is set whenever ``look`` finds another object in the state."""
+        signal = signal or Signal(self.scheduler)
+        self._watches.append(_Watch(look, look(self.state), signal))
+        return signal
+
+    def record(self, committed: Committed) -> Payload | None:
+        """Fold one entry. Returns its payload, unless it changes nothing."""
+        entry, before = committed.entry, self.state
+        payload = self.own.decode(entry) if committed.first else None
+        self.state = after = evolve.fold(before, committed, payload)
+        self._ports.folded(before, after, payload)
+        key, waiting = entry.key, after.waiting.get(entry.key)
+        if type(payload) is Received:
+            self.inbounds[key] = payload.inbound
+            if type(payload.inbound) in GOING:
+                self.leaving.add(key)
+        elif type(payload) is Erased:
+            self.words.forget(payload.texts)
+        if waiting is None:
+            self.inbounds.pop(key, None)
+            self.leaving.discard(key)
+        if self._undecided and (waiting is None or waiting.parked is not None):
+            for signal in self._undecided.pop(key, ()):
+                signal.set()
+        _wake(self._told, entry.index)
+        if self._late:
+            _wake(self._late, (entry.kind, key, entry.payload))
+        return payload
+
+    def recorded(self) -> None:
+        """Several entries are folded: set the signals of the watches whose object changed."""
+        for watch in self._watches:
+            seen = watch.look(self.state)
+            if seen is not watch.seen:
+                watch.seen = seen
+                watch.signal.set()
+
+    async def propose(self, payload: Payload, cause: str, texts: tuple[Text, ...] = ()) -> None:
+        await self.commit(self.own.encode(payload, cause, texts))
+
+    async def commit(self, *batch: Proposal) -> None:
+        """Return when the state includes all of ``batch``. With PBFT it may raise Disputed."""
+        if self.fence is not None:
+            batch = tuple([frozen.replace(one, term=self.fence.term) for one in batch])
+        while True:
+            try:
+                receipts = await self._ports.log.append(batch)
+            except (Overloaded, NoLeader):
+                await asyncio.sleep(BUSY_PAUSE)
+                continue
+            except OutcomeUnknown:
+                index = await self._found(batch[-1])
+            except Disputed:
+                raise
+            except Outage as error:  # without a working log nothing may be done
+                self.broke(error)
+                await self.scheduler.for_ever()
+            else:
+                index = receipts[-1].index
+            if index > self.state.applied:
+                self._told[index] = signal = Signal(self.scheduler)
+                await signal.wait()
+            return
+
+    async def decided(self, cause: str) -> None:
+        """Return when ``cause`` is decided or parked."""
+        waiting = self.state.waiting.get(cause)
+        if waiting is not None and waiting.parked is None:
+            self._undecided.setdefault(cause, []).append(signal := Signal(self.scheduler))
+            await signal.wait()
+
+    async def send(self, call: Call, *, patient: bool = False) -> Outcome:
+        """Send ``call`` as soon as the pacer allows it. ``patient``: as for the pacer."""
+        await self.outgoing.admitted(call, patient)
+        return await self.send_now(call)
+
+    async def send_now(self, call: Call) -> Outcome:
+        """Send ``call``, which the pacer has allowed; a write only if this replica still leads."""
+        if self.stopping:
+            await self.scheduler.for_ever()
+        if call.writes:
+            call = replace(call, veto=partial(self._lapsed, self._machine()))
+            if (refusal := await self._unconfirmed()) is not None:
+                return NoAnswer(refusal, sent=False)
+        outcome = await self._ports.github.send(call)
+        self._pacer.note(call, outcome, self.now)
+        self.notices.hear(call, outcome)
+        if isinstance(outcome, NoToken):
+            self.shut_out(outcome.installation)
+        return outcome
+
+    async def read(self, look: Look) -> Looked:
+        """Fetch and parse texts of the side table, long ones off the event loop."""
+        contents = fetched(look, self.words)
+        short = sum(map(len, contents.values())) <= SHORT
+        if short or sum(len(contents[text]) for text in unread(look, contents)) <= SHORT:
+            return parsed(look, contents)
+        return await asyncio.get_running_loop().run_in_executor(
+            self._reader, parsed, look, contents
+        )
+
+    async def in_thread(self, work: Callable[[], Result]) -> Result:
+        return await asyncio.to_thread(work)  # not the reader: decisions wait for that
+
+    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+        return self._ports.log.tail(after)
+
+    async def _unconfirmed(self) -> str | None:
+        """Why this replica must not write now, if so: another replica may have taken the lead during a long pause."""
+        assert self.fence is not None, "only a leader writes"
+        try:
+            await self._ports.log.confirm(self.fence)
+        except NotCommitted as refusal:
+            return str(refusal)
+        return None
+
+    async def _lapsed(self, asked: Instant) -> str | None:
+        return None if 0 <= self._machine() - asked < CONFIRMED else await self._unconfirmed()
+
+    async def _found(self, proposal: Proposal) -> Index:
+        """The index of ``proposal`` in the log. A leader's entry is lost only with its lead or its disk."""
+        wanted = (proposal.kind, proposal.key, proposal.payload)
+        for one in self.history.by_key(proposal.key):
+            if (one.entry.kind, one.entry.key, one.entry.payload) == wanted:
+                return one.entry.index
+        self._late[wanted] = signal = Signal(self.scheduler)
+        await signal.wait()
+        return self.state.applied
+
+
+def _wake(signals: dict[Any, Signal], key: object) -> None:
+    if (signal := signals.pop(key, None)) is not None:
+        signal.set()

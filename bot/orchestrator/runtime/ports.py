@@ -1,0 +1,49 @@
+"""Everything outside of a replica that it uses; production, the simulation and tests pass in their own."""
+
+from collections.abc import Awaitable, Callable
+from typing import Protocol
+
+import structlog
+
+from bot.crews.port import Crews
+from bot.crews.title_matcher import TitleMatcher
+from bot.frozen import dataclass, field
+from bot.github.port import GitHub
+from bot.log.history import Reading
+from bot.log.port import Log
+from bot.orchestrator.runtime.library import Library
+from bot.record.payload import Payload
+from bot.record.session import SessionId
+from bot.state.model import State
+from bot.state.sessions import Contents
+from bot.vocabulary import Instant
+
+
+def _warn(text: str) -> None:
+    """Gets the logger on each call: one from before ``configure_logs`` would not redact."""
+    structlog.get_logger().warning(text)
+
+
+class SessionReader(Protocol):
+    def __call__(self, session: SessionId, until: Instant | None = None, /) -> Awaitable[Contents]:
+        """``until``: as it was then."""
+
+
+@dataclass(frozen=True, slots=True)
+class Ports:
+    """``history``: what ``log`` committed, on this replica's disk. ``folded`` gets the states around each entry.
+
+    ``session`` reads a session with its document, and may raise Outage. Without it, only the log has notes.
+    ``machine``: the machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept.
+    """
+
+    now: Callable[[], Instant]
+    history: Reading
+    log: Log
+    github: GitHub
+    crews: Crews = field(default_factory=TitleMatcher)
+    warn: Callable[[str], None] = _warn
+    folded: Callable[[State, State, Payload | None], None] = lambda *_: None
+    session: SessionReader | None = None
+    library: Library = Library()
+    machine: Callable[[], Instant] | None = None

@@ -1,0 +1,179 @@
+"""Who reads a text of ecos in its place, and so what it may name there, and how.
+
+Pure. Everything that a thread shows of an item goes through here, so that nothing private shows: no name, no number, no
+gap.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cache, partial
+from typing import Generic, TypeVar
+
+from bot.orchestrator.inputs.name_lookup import is_ours
+from bot.orchestrator.inputs.upstream import is_upstream
+from bot.record.fact import PlanEntry
+from bot.record.inbound import RepositorySnapshot
+from bot.record.link import Link
+from bot.record.message import Message
+from bot.record.session import SessionId
+from bot.state.circles import Onward, onward
+from bot.state.model import State
+from bot.state.plans import ENTRIES
+from bot.state.repo_settings import settings_for
+from bot.state.sessions import Contents
+from bot.state.silence import silent_until
+from bot.state.visibility import may_name
+from bot.text.escape import escaped, quoted
+from bot.text.outline import task_words
+from bot.text.templates import Markdown
+from bot.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
+from bot.work.status import Work
+
+TASK_WORDS = 200
+"""Code points of an entry of a checklist that are kept."""
+_WITHOUT_TRACE = {"https://github.com": "https://redirect.github.com"}
+"""Links to this host leave no entry in the timeline of their target. GitHub Enterprise Server has no such host."""
+
+
+def _may_name(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
+    repository = state.repositories.get(repo)
+    if repository is None:
+        return False
+    return where is None or may_name(repository.snapshot, where, state.policy)
+
+
+@dataclass(frozen=True, slots=True)
+class Audience:
+    """``where`` absent: the terminal, whose reader may read everything.
+
+    ``words`` returns a text of the side table, ``None`` once it is erased. ``pages``: the address of GitHub's pages,
+    without a slash at the end. ``now`` absent: the time of the newest entry. ``named`` collects the repositories whose
+    items were named, ``titled`` the items whose titles were shown. ``sessions``: what was read for messages.
+    """
+
+    state: State
+    words: Callable[[TextId], str | None]
+    pages: str
+    where: RepositorySnapshot | None = None
+    now: Instant | None = None
+    named: set[RepoId] = field(default_factory=set, compare=False)
+    titled: set[IssueId] = field(default_factory=set, compare=False)
+    sessions: Mapping[Message, Contents] = field(default_factory=dict, compare=False)
+    _work: list[Work] = field(default_factory=list, compare=False, init=False)
+
+    @property
+    def work(self) -> Work:
+        """What is done, blocked and ready for these readers."""
+        if not self._work:  # with a bound method, only the garbage collector could free the state
+            sees = cache(partial(_may_name, self.state, self.where))
+            self._work.append(Work(self.state, sees, self.now))
+        return self._work[0]
+
+    def tasks(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
+        """The words of these ``entries`` of ``plan``; an ellipsis for each once they are erased."""
+        source = self.words(ENTRIES.of(self.state)[plan].text) if entries else None
+        words = task_words(source, TASK_WORDS) if source else {}
+        return [words.get(one.start, "…") for one in entries]
+
+    @property
+    def language(self) -> Language:
+        """The language of the thread's repository; on the terminal English."""
+        return (
+            Language.ENGLISH
+            if self.where is None
+            else settings_for(self.state, self.where).language
+        )
+
+    def readable(self, item: IssueId) -> bool:
+        return self.may_name(item.repo)
+
+    def may_name(self, repo: RepoId) -> bool:
+        return _may_name(self.state, self.where, repo)
+
+    def shown(self, item: IssueId, *, confirmed: bool = True) -> list[Link]:
+        """The links at ``item`` whose other end may be named here; ``confirmed=False`` includes unconfirmed ones."""
+        return [
+            link
+            for link in self.state.links_at(item)
+            if self.readable(other_end(link, item))
+            and (self.state.links[link].confirmed or not confirmed)
+        ]
+
+    def onward(self, relation: Relation) -> Onward:
+        """Returns the function from an item to the items that it has ``relation`` to and that the readers may see."""
+        steps = onward(self.state, relation)
+        return lambda item: filter(self.readable, steps(item))
+
+    def open(self, item: IssueId) -> bool:
+        return self.state_of(item) is ItemState.OPEN
+
+    def state_of(self, item: IssueId) -> ItemState | None:
+        """``None`` while ecos does not know the item."""
+        known = self.state.items.get(item)
+        return known.state if known else None
+
+    def silent_until(self, item: IssueId) -> Instant | None:
+        """When ecos may write in the thread of ``item`` again, if it may not now."""
+        until = silent_until(item, self.state)
+        return until if until > (self.now or self.state.recorded_at) else None
+
+    def since(self, item: IssueId) -> Instant:
+        """Since when ``item`` has its state; 0 while ecos does not know it."""
+        return self.state.since.get(item, Instant(0))
+
+    def name(self, item: IssueId) -> Markdown:
+        """``REPO#12`` as a link that leaves no entry in the other item's timeline.
+
+        Where GitHub has no host for such links, an upstream item is named in code.
+        """
+        short = self.short(item)
+        if self.where is None:
+            return short
+        if self.pages not in _WITHOUT_TRACE and is_upstream(item, self.state):
+            return Markdown(quoted(short))
+        pages = _WITHOUT_TRACE.get(self.pages, self.pages)
+        name = self.state.repositories[item.repo].snapshot.name
+        return Markdown(f"[{escaped(short)}]({pages}/{name}/issues/{item.number})")
+
+    def short(self, item: IssueId) -> Markdown:
+        """The name as people in the thread would type it. Only for items that are :meth:`readable`."""
+        return Markdown(f"{self.repository(item.repo)}#{item.number}")
+
+    def repository(self, repo: RepoId) -> Markdown:
+        """Its name, with the owner if that is another one than here. Only where :meth:`may_name`."""
+        self.named.add(repo)
+        name = self.state.repositories[repo].snapshot.name
+        if self.where is not None:
+            away = self.where.name.owner.casefold() != name.owner.casefold()
+        else:
+            unserved = self.state.repositories[repo].installation is None
+            away = unserved and not is_ours(name, None, self.state)
+        return Markdown(str(name) if away else name.name)
+
+    def title(self, item: IssueId) -> Markdown:
+        """The title, quoted and with a blank before it; empty once it is erased."""
+        words = self.title_words(item)
+        return Markdown(f" {quoted(words)}" if words else "")
+
+    def title_words(self, item: IssueId) -> str | None:
+        known = self.state.items.get(item)
+        if known is None:
+            return None
+        self.titled.add(item)
+        return self.words(known.title)
+
+
+def other_end(link: Link, item: IssueId) -> IssueId:
+    return link.target if link.source == item else link.source
+
+
+Said = TypeVar("Said", bound=Message)
+
+
+@dataclass(frozen=True, slots=True)
+class Wording(Generic[Said]):
+    """``text`` puts a ``message`` into words for its audience. ``session``: which one to read first, and as of when."""
+
+    message: type[Said]
+    text: Callable[[Said, Audience], str]
+    session: Callable[[Said], tuple[SessionId, Instant | None]] | None = None

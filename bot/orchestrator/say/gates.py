@@ -1,0 +1,108 @@
+"""Which links keep a pull request from merging: only who may waive what its check asks for may remove them.
+
+Pure. Only pull requests count that the readers of the thread may know of.
+"""
+
+from collections.abc import Iterable, Iterator
+from itertools import permutations
+
+from bot.orchestrator.inputs.command_answer import Answer, Speaker, right_in
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.wording import TEXTS, sentence
+from bot.record.link import Link, LinkDeclined
+from bot.record.message import DependencyKept
+from bot.state import keys
+from bot.state.model import State
+from bot.state.repo_settings import level_of
+from bot.state.visibility import may_know
+from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
+from bot.work.graph import own_proofs, reached
+from bot.work.status import Work, for_readers, merge_grounds
+
+WAIVING = Permission.WRITE
+"""The right that ``/ecos waive`` needs."""
+
+
+def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
+    """The pull requests behind a gate that wait because of ``link``, as far as ``where`` may know of them.
+
+    Also closed ones: who may remove the link could close and reopen them.
+    """
+    return [
+        pull
+        for pull in dict.fromkeys(_waiting(link, state))
+        if level_of(state, pull.repo) is CheckLevel.GATE
+        and state.repositories[pull.repo].installation is not None
+        and may_know(state, pull.repo, where)
+        and (known := state.items.get(pull)) is not None
+        and known.kind is ItemKind.PULL_REQUEST
+        and known.state is not ItemState.MERGED
+    ]
+
+
+def _waiting(link: Link, state: State) -> Iterator[IssueId]:
+    """What waits because of ``link``: items, their parts, and what closes these."""
+    record = state.links.get(link)
+    if record is None or not (record.confirmed or own_proofs(link, state)):
+        return
+    work = for_readers(state, None)
+    for start in _waiters(link, work):
+        for item in (start, *reached(start, work.parts)):
+            yield from (item, *work.near(item).closed_by)
+
+
+def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
+    """The items to which ``link`` gives a dependency, or passes one on."""
+
+    def needs_any(item: IssueId) -> bool:
+        return any(map(work.needs, (item, *work.ancestors(item))))
+
+    closing = link.relation is Relation.CLOSES and needs_any(link.target)
+    if closing or link.relation is Relation.DEPENDS_ON:
+        yield link.source
+    for one, other in permutations((link.source, link.target)):
+        if work.parts(one).get(other) == link and (needs_any(one) or work.needs(other)):
+            yield other
+        if work.near(one).named.get(other) == link:
+            yield from (
+                item for item in work.needed_by(other) if work.needs(item).get(other) == link
+            )
+
+
+def keys_for(links: Iterable[Link], where: RepoId, state: State) -> Iterator[str]:
+    """The keys that a decision reads if it may remove ``links``."""
+    for link in links:
+        pulls = held(link, where, state)
+        read = (one for pull in pulls for one in merge_grounds(pull, state))
+        for item in (link.source, link.target, *read) if pulls else ():
+            yield keys.item_key(item)
+
+
+def places_for(links: Iterable[Link], where: RepoId, state: State) -> Iterator[RepoId]:
+    """The other repositories in which somebody needs a right to remove ``links``."""
+    for link in links:
+        yield from (pull.repo for pull in held(link, where, state) if pull.repo != where)
+
+
+def guarded(answer: Answer, speaker: Speaker, situation: Situation) -> Answer:
+    """``answer``, or a refusal if it removes a link that the speaker may not remove."""
+    here = speaker.repository
+    for fact in answer.facts if here is not None else ():
+        if here is not None and isinstance(fact, LinkDeclined):
+            for pull in held(fact.link, here.id, situation.known):
+                if not right_in(pull.repo, speaker, situation).covers(WAIVING):
+                    return Answer(DependencyKept(fact.link, pull))
+    return answer
+
+
+def _kept(said: DependencyKept, audience: Audience) -> str:
+    return TEXTS[audience.language].dependency_kept(
+        ends=sentence(said.link, audience),
+        pull=audience.name(said.pull),
+        repository=audience.repository(said.pull.repo),
+        needed=WAIVING.name.lower(),
+    )
+
+
+WORDING = Wording(DependencyKept, _kept)

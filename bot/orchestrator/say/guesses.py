@@ -1,0 +1,27 @@
+"""Guesses: links that a text may mean, and that count only once somebody confirms them. Pure."""
+
+from collections.abc import Iterable, Iterator
+
+from bot.orchestrator.say.audience import other_end
+from bot.record.link import Link
+from bot.state.model import Proof, State
+from bot.vocabulary import Relation
+
+
+def guesses(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
+    """Those in the texts that prove ``mentions``, each with its words, unless the link is known already."""
+    found: dict[Link, Proof] = {}
+    for mention in mentions:
+        for link, proof in _guessed(mention, state) if mention.relation is Relation.RELATES else ():
+            if link not in state.links:
+                found.setdefault(link, proof)
+    return found
+
+
+def _guessed(mention: Link, state: State) -> Iterator[tuple[Link, Proof]]:
+    for proof in state.links[mention].live:
+        item = proof.origin.item
+        statement = state.statements.get(proof.origin)
+        for one in statement.evidence if statement else ():
+            if one.link == mention and one.guess is not None:
+                yield one.guess.link(item, other_end(mention, item)), proof

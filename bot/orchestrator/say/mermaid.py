@@ -1,0 +1,93 @@
+"""The neighbourhood of an item as a Mermaid flowchart, which GitHub draws inside a comment.
+
+Pure and bounded. Titles are untrusted: nothing in them may become a node, an edge or a directive.
+https://mermaid.js.org/syntax/flowchart.html
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import islice
+
+from bot.orchestrator.say.audience import Audience, other_end
+from bot.record.link import Link
+from bot.text.plain import shortened
+from bot.vocabulary import IssueId
+from bot.work.status import Status
+
+STEPS = 2
+NODES = 40
+EDGES = 80
+TITLE = 40
+"""Code points of a title that a node shows."""
+
+JOINERS = "\u200c\u200d"
+"""Invisible, but parts of Persian words and of emoji."""
+
+_CLASSES = """\
+  classDef open fill:#dafbe1,stroke:#1a7f37,color:#1f2328
+  classDef done fill:#ddd6fe,stroke:#8250df,color:#1f2328
+  classDef blocked fill:#ffebe9,stroke:#cf222e,color:#1f2328"""
+_DROPPED = "  classDef dropped fill:#eaeef2,stroke:#6e7781,color:#1f2328"
+_CLASS_OF = {one: one.value for one in (Status.DONE, Status.DROPPED, Status.BLOCKED)}
+
+
+def neighbourhood(item: IssueId, audience: Audience) -> list[IssueId]:
+    """The items within :data:`STEPS` links of ``item`` that may be shown, the nearest first."""
+    found = {item: None}
+    ring = [item]
+    for _ in range(STEPS):
+        ends = (other_end(link, one) for one in ring for link in audience.shown(one))
+        ring = list(dict.fromkeys(ends))
+        found |= dict.fromkeys(ring)
+    return list(found)[1:]
+
+
+def graph(
+    item: IssueId, near: Sequence[IssueId], audience: Audience, says: Callable[[Link], str]
+) -> str:
+    """A Mermaid block with ``item``, ``near`` and the links among them; ``""`` without neighbours."""
+    nodes = [item, *near[: NODES - 1]]
+    return drawing(nodes, _edges(nodes, audience), audience, says) if near else ""
+
+
+def drawing(
+    nodes: Sequence[IssueId],
+    links: Iterable[Link],
+    audience: Audience,
+    says: Callable[[Link], str] = lambda _: "",
+) -> str:
+    """A Mermaid block with ``nodes`` and those ``links`` that join two of them, each with what it ``says``."""
+    names = {one: f"n{nth}" for nth, one in enumerate(nodes)}
+    inside = (link for link in links if link.source in names and link.target in names)
+    lines = ["flowchart LR"]
+    lines += [
+        f'  {names[one]}["{_label(one, audience)}"]:::{_class(one, audience)}' for one in nodes
+    ]
+    for link in islice(inside, EDGES):
+        label = f'|"{words}"|' if (words := says(link)) else ""
+        lines.append(f"  {names[link.source]} -->{label} {names[link.target]}")
+    dropped = [_DROPPED] if Status.DROPPED in map(audience.work.status, nodes) else []
+    return "\n".join(("```mermaid", *lines, _CLASSES, *dropped, "```"))
+
+
+def _edges(nodes: Iterable[IssueId], audience: Audience) -> Iterator[Link]:
+    for one in nodes:
+        yield from (link for link in audience.shown(one) if link.source == one)
+
+
+def _class(item: IssueId, audience: Audience) -> str:
+    return _CLASS_OF.get(audience.work.status(item), "open")
+
+
+def _label(item: IssueId, audience: Audience) -> str:
+    """Name and title on one line, which Mermaid wraps. With a ``<br/>`` it would read the title as Markdown."""
+    title = (audience.title_words(item) or "").strip()
+    return _plain(f"{audience.short(item)} {shortened(title, TITLE)}".strip())
+
+
+def _plain(words: str) -> str:
+    """Letters, digits and blanks as they are; all else as an entity, which Mermaid shows and does not interpret."""
+    return "".join(
+        char if char.isalnum() or char in " -_./" else f"#{ord(char)};"
+        for char in words
+        if char.isprintable() or char in JOINERS
+    )

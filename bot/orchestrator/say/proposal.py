@@ -1,0 +1,66 @@
+"""The proposal: what ecos would write if it were adopted, and how to adopt it.
+
+Pure. It counts and names only what may be read both here and in the place where it would be written, so that it reveals
+nothing hidden. Each feature adds one line on what it would keep there.
+"""
+
+from collections.abc import Callable
+from functools import cache
+
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience, other_end
+from bot.orchestrator.say.wording import TEXTS
+from bot.record.features import with_features
+from bot.record.link import Link
+from bot.text.templates import Markdown
+from bot.vocabulary import IssueId, RepoId
+
+
+@dataclass(frozen=True, slots=True)
+class Reach:
+    """What adoption would affect: everything in the same installation, as far as ``audience`` may know of it.
+
+    ``links``: the confirmed ones. ``shows``: whether an affected item would show one of its links.
+    """
+
+    audience: Audience
+    links: tuple[Link, ...]
+    shows: Callable[[IssueId, Link], bool]
+
+
+Preview = Callable[[Reach], Markdown | None]
+"""Returns one line on what would be kept there."""
+
+
+def proposal(item: IssueId, audience: Audience) -> str:
+    """The text at ``item``, below its roll-up."""
+    reach = _reach(item, audience)
+    previews: tuple[Preview, ...] = with_features((), "previews")
+    kept = (preview(reach) for preview in previews)
+    return str(TEXTS[audience.language].proposal(previews=[line for line in kept if line]))
+
+
+def _reach(item: IssueId, audience: Audience) -> Reach:
+    state = audience.state
+    installation = state.repositories[item.repo].installation
+
+    @cache
+    def there(repo: RepoId) -> Audience | None:
+        """The readers of ``repo``, if adoption affects it and it may be named here."""
+        known = state.repositories.get(repo)
+        if known is None or known.installation != installation:
+            return None
+        readable = audience.readable(IssueId(repo, 0))
+        return Audience(state, audience.words, audience.pages, known.snapshot) if readable else None
+
+    def shows(one: IssueId, link: Link) -> bool:
+        seen, other = there(one.repo), other_end(link, one)
+        return seen is not None and seen.readable(other) and audience.readable(other)
+
+    links = tuple(
+        link
+        for link, record in state.links.items()
+        if record.stands and record.confirmed
+        if shows(link.source, link) or shows(link.target, link)
+    )
+    return Reach(audience, links, shows)

@@ -1,0 +1,347 @@
+"""The replies to the commands of the core: what they contain, and in which order. Their words are in templates.
+
+Pure: a text is rendered from a message, the state and the words of the side table when it is written. It contains
+nothing that the readers of a thread may not read: no name, no number, no gap.
+"""
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import fields, is_dataclass, replace
+from functools import cache, partial
+from typing import Any
+
+from bot.commands.catalogue import catalogue, row_named
+from bot.commands.row import Row
+from bot.github.classify import REASON_LENGTH
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
+from bot.orchestrator.say import gates, mermaid
+from bot.orchestrator.say.audience import Audience, Wording, other_end
+from bot.orchestrator.say.guesses import guesses
+from bot.orchestrator.say.name_suggestion import nearest
+from bot.orchestrator.say.unresolved import Cause, unresolved
+from bot.orchestrator.say.wording import (
+    TEXTS,
+    cut,
+    end_of,
+    linking,
+    listed,
+    minute,
+    native_name,
+    phrase,
+    verb,
+)
+from bot.record.comment import comment_of
+from bot.record.features import with_features
+from bot.record.inbound import RepositorySnapshot
+from bot.record.link import Link
+from bot.record.message import (
+    DoctorShown,
+    GraphShown,
+    HelpShown,
+    LimitReached,
+    Message,
+    MistakeNoted,
+    StatusShown,
+    WhyShown,
+)
+from bot.record.mistake import MistakeKind
+from bot.record.observed import Lacks
+from bot.state import repo_settings
+from bot.state.model import Proof
+from bot.text.escape import quoted
+from bot.text.relations import canonical_words
+from bot.text.templates import Markdown
+from bot.vocabulary import IssueId, Language
+from bot.work.plan import progress
+from bot.work.texts import reasons_words, status_words
+
+BODY_LIMIT = 60_000
+"""Code points of one comment; GitHub refuses more than 65,536 and the marker needs room."""
+
+PARTLY = 10
+"""At most so many names or texts are listed."""
+
+
+def reply(messages: tuple[Message, ...], audience: Audience) -> str:
+    """One comment that answers all commands of one text."""
+    answers = (str(_say(message, audience)) for message in messages)
+    said = list(dict.fromkeys(answers))  # equal answers once
+    if audience.where is None:
+        return "\n\n".join(said)
+    kept = cut(said, BODY_LIMIT)
+    left_out = len(said) - len(kept)
+    more = TEXTS[audience.language].unanswered(count=left_out)
+    return "\n\n".join([*kept, more] if left_out else kept)
+
+
+def _say(message: Message, audience: Audience) -> str:
+    if not all(audience.readable(item) for item in _named(message)):
+        return TEXTS[audience.language].no_such_item()  # it was hidden after the decision
+    return wordings()[type(message)].text(message, audience)
+
+
+@cache
+def wordings() -> dict[type[Message], Wording[Any]]:
+    return {row.message: row for row in with_features(WORDINGS, "wordings")}
+
+
+def _named(noun: object) -> Iterator[IssueId]:
+    """The items anywhere in ``noun``: whatever a message is about can be hidden between decision and reply."""
+    if isinstance(noun, IssueId):
+        yield noun
+    elif isinstance(noun, tuple):
+        yield from (item for one in noun for item in _named(one))
+    elif is_dataclass(noun):
+        yield from (item for field in fields(noun) for item in _named(getattr(noun, field.name)))
+
+
+def _help(said: HelpShown, audience: Audience) -> str:
+    language = audience.language
+    row = row_named(said.topic) if said.topic else None
+    if row is None and audience.where is None:
+        commands = [{"usage": row.usage, "help": row.help(language)} for row in catalogue()]
+        return TEXTS[language].help_list(commands=commands)
+    if row is None:
+        common, others = (
+            [_help_line(row, language) for row in catalogue() if row.common is wanted]
+            for wanted in (True, False)
+        )
+        return TEXTS[language].help_folded(common=common, others=others)
+    return TEXTS[language].help_one(
+        usage=row.usage,
+        help=row.help(language),
+        right=row.permission.name.lower(),
+        more=row.more(language),
+        examples=Markdown("\n".join((*row.natural, *row.examples))),
+    )
+
+
+def _help_line(row: Row[Any], language: Language) -> dict[str, str]:
+    natural = row.natural[0] if row.aliases or row.nameless else ""
+    return {"form": row.shortest, "natural": natural, "help": row.help(language)}
+
+
+def _doctor(said: DoctorShown, audience: Audience) -> str:
+    item, state, say = said.item, audience.state, TEXTS[audience.language]
+    known, muted = state.repositories[item.repo], audience.silent_until(item)
+    stuck = [one for one in state.waiting.values() if one.repo == item.repo and one.parked]
+    faults = (
+        "" if known.installation in state.installations else say.not_installed(),
+        *_lacking(said.lacks, audience),
+        say.parked(count=len(stuck)) if stuck else "",
+        *_mistaken_files(known.snapshot, audience),
+    )
+    notes = (
+        "" if adoption.adopted(item.repo, state) else say.not_adopted(),
+        "" if item in repo_settings.masters(state) else say.no_master(name=audience.name(item)),
+        "" if muted is None else say.muted(until=end_of(muted)),
+    )
+    rows = [*filter(None, (*faults, *notes))]
+    return say.doctor(name=str(known.snapshot.name), faults=any(faults), rows=rows)
+
+
+def _mistaken_files(where: RepositorySnapshot, audience: Audience) -> Iterator[str]:
+    """The configuration files with mistakes that apply in ``where``, as far as its readers may know of them."""
+    for place, file in repo_settings.faulty(audience.state, where):
+        if audience.may_name(place.repo):
+            audience.named.add(place.repo)
+            name = audience.state.repositories[place.repo].snapshot.name
+            lines = ", ".join(map(str, file.wrong))
+            yield TEXTS[audience.language].file_wrong(path=place.path, name=str(name), lines=lines)
+
+
+def _lacking(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
+    say = TEXTS[audience.language]
+    if lacks is None:
+        yield say.grant_unknown()
+    else:
+        for said, missing in (
+            (say.permissions_missing, lacks.permissions),
+            (say.events_missing, lacks.events),
+        ):
+            if missing:
+                yield said(
+                    missing=Markdown(", ").join(Markdown("`{}`").format(one) for one in missing)
+                )
+
+
+def _status(said: StatusShown, audience: Audience) -> str:
+    item, say = said.item, TEXTS[audience.language]
+    links, known = audience.shown(item), audience.state.items.get(item)
+    head = say.status(
+        name=audience.name(item),
+        title=audience.title(item),
+        state=say.state(value=known.state.value) if known else "",
+        work=_standing(item, audience) if known else "",
+    )
+    mentions = "\n\n".join(filter(None, (_unfound(item, audience), _unconfirmed(item, audience))))
+    if known is None and not links and not mentions:
+        return say.unknown(name=audience.name(item))
+    if not links:
+        return f"{head} {mentions or say.unlinked()}"
+    rows = "\n".join(listed([_row(item, link, audience) for link in links], audience))
+    return "\n\n".join(
+        part for part in (head, rows, _guesses(item, links, audience), mentions) if part
+    )
+
+
+def _standing(item: IssueId, audience: Audience) -> Markdown:
+    """Its status with the reasons, and how far its own work is."""
+    standing, language = audience.work.standing(item), audience.language
+    found = progress(item, audience.work)
+    counted = found.items or item in audience.work.masters
+    return TEXTS[language].standing(
+        status=status_words(standing.status, language),
+        reasons=reasons_words(standing.reasons, audience.name, language),
+        done=found.done,
+        total=found.total if counted else 0,
+    )
+
+
+def _row(item: IssueId, link: Link, audience: Audience) -> str:
+    other = other_end(link, item)
+    known = audience.state.items.get(other)
+    state = f" · {TEXTS[audience.language].state(value=known.state.value)}" if known else ""
+    return f"- {phrase(item, link, audience)}{audience.title(other)}{state}"
+
+
+def _unfound(item: IssueId, audience: Audience) -> str:
+    """What its texts say that it depends on, as far as its own readers cannot find it."""
+    home = audience.state.repositories[item.repo].snapshot
+    found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
+    named = (one for one in found if one.words and one.cause is not Cause.LATE)
+    count = sum(not one.inverse for one in named)
+    return TEXTS[audience.language].unfound(count=count) if count else ""
+
+
+def _guesses(item: IssueId, links: list[Link], audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    rows = [
+        say.guess(link=phrase(item, link, audience), command=linking(link, audience, "confirm"))
+        for link in guesses(links, audience.state)
+    ]
+    return "\n".join((say.guesses(), *listed(rows, audience, PARTLY))) if rows else ""
+
+
+def _unconfirmed(item: IssueId, audience: Audience) -> str:
+    confirmed = audience.shown(item)
+    others = {
+        other_end(link, item)
+        for link in audience.shown(item, confirmed=False)
+        if link not in confirmed
+    }
+    names = Markdown(", ").join(audience.name(other) for other in sorted(others)[:PARTLY])
+    more = max(0, len(others) - PARTLY)
+    return TEXTS[audience.language].unconfirmed(names=names, more=more) if others else ""
+
+
+def _graph(said: GraphShown, audience: Audience) -> str:
+    item, say = said.item, TEXTS[audience.language]
+    near = mermaid.neighbourhood(item, audience)
+    if not near:
+        return f"{say.nothing_to_draw(name=audience.name(item))} {say.unlinked()}"
+    drawing = mermaid.graph(item, near, audience, partial(verb, language=audience.language))
+    left_out = len(near) + 1 - mermaid.NODES
+    return f"{drawing}\n\n{say.left_out(count=left_out)}" if left_out > 0 else drawing
+
+
+def _why(said: WhyShown, audience: Audience) -> str:
+    item, say = said.item, TEXTS[audience.language]
+    links = audience.shown(item, confirmed=False)
+    rows = listed(["\n".join(_reasons(item, link, audience)) for link in links], audience)
+    name = audience.name(item)
+    linked = say.why(name=name, rows=map(Markdown, rows)) if rows else say.why_not(name=name)
+    reasons: tuple[Callable[[IssueId, Audience], Iterable[str]], ...] = with_features((), "reasons")
+    more = "\n".join(line for tell in reasons for line in tell(item, audience))
+    return "\n\n".join(part for part in (linked, _partly(item, audience), more) if part)
+
+
+def _partly(item: IssueId, audience: Audience) -> str:
+    """The texts of ``item`` whose end, or some of whose items, did not count."""
+    say = TEXTS[audience.language]
+    known = (
+        (one, audience.state.statements[one]) for one in audience.state.origins_of.get(item, ())
+    )
+    texts = [
+        say.partly_read(
+            comment=bool(origin.comment),
+            login=said.provenance.login,
+            at=minute(said.at),
+        )
+        for origin, said in known
+        if said.partly
+    ]
+    named = Markdown("; ").join(texts[:PARTLY])
+    return say.partly(texts=named, more=max(0, len(texts) - PARTLY)) if texts else ""
+
+
+def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
+    """The link, and below it why it exists."""
+    record, say = audience.state.links[link], TEXTS[audience.language]
+    unsure = "" if record.confirmed else Markdown(" {}").format(say.not_confirmed())
+    yield Markdown("- {}{}").format(phrase(item, link, audience), unsure)
+    grounds = []
+    if record.declaration is not None:
+        by = record.declaration.provenance
+        grounds.append(say.by_command(login=by.login, right=by.right.name.lower()))
+    if record.vouched is not None:
+        by = record.vouched.provenance
+        grounds.append(say.confirmed_by(login=by.login, right=by.right.name.lower()))
+    if record.native.by is not None:
+        login, native = record.native.by.login, native_name(link, audience)
+        grounds.append(say.made_native(login=login, native=native))
+    if audience.where is None and record.native.unmirrored:
+        # the reason may be hidden from the readers of a thread
+        said = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)
+        grounds.append(say.unmirrored(end=record.native.unmirrored.value, said=Markdown(said)))
+    grounds += [
+        _proof(proof, audience) for proof in record.live if audience.readable(proof.origin.item)
+    ]
+    yield from (f"  {row}" for row in listed([f"- {one}" for one in grounds], audience, PARTLY))
+
+
+def _proof(proof: Proof, audience: Audience) -> Markdown:
+    say, comment = TEXTS[audience.language], proof.origin.comment
+    words = audience.words(proof.words.text)
+    said = quoted(words[proof.words.start : proof.words.end]) if words is not None else ""
+    return say.proof(
+        login=proof.provenance.login,
+        right=proof.provenance.right.name.lower(),
+        words=Markdown(said),
+        place=say.place(comment=comment_of(comment)[0].value if comment else ""),
+        name=audience.name(proof.origin.item),
+    )
+
+
+def _mistake(noted: MistakeNoted, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    words = audience.words(noted.words.text) if noted.words else None
+    wrong = words[noted.words.start : noted.words.end] if words and noted.words else None
+    row = row_named(noted.command) if noted.command else None
+    meant = noted.suggestion
+    if wrong and noted.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
+        meant = meant or nearest(wrong, audience)
+    return say.mistake(
+        kind=noted.kind.value,
+        said=Markdown(quoted(wrong)) if wrong is not None else "",
+        hint=say.did_you_mean(meant=meant) if meant else "",
+        form=say.form(usage=row.usage if row else ""),
+        command=noted.command or "",
+        suggestion=noted.suggestion or "",
+        relations=Markdown(", ").join(Markdown("`{}`").format(one) for one in canonical_words()),
+    )
+
+
+WORDINGS: tuple[Wording[Any], ...] = (
+    Wording(HelpShown, _help),
+    Wording(StatusShown, _status),
+    Wording(GraphShown, _graph),
+    Wording(WhyShown, _why),
+    Wording(DoctorShown, _doctor),
+    Wording(
+        LimitReached,
+        lambda _, audience: TEXTS[audience.language].limit_reached(most=REPLY_BUDGET),
+    ),
+    Wording(MistakeNoted, _mistake),
+    gates.WORDING,
+)

@@ -1,0 +1,166 @@
+"""The dependencies that an item's texts state and that lead to no link. Pure.
+
+The texts are read here again, so that nothing between reading and linking can let a pull request merge too early.
+"""
+
+import re
+from collections.abc import Iterator
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.text_parsing import without_notes
+from bot.orchestrator.say.audience import Audience
+from bot.record.link import Link, Origin
+from bot.state.agents import is_mute
+from bot.state.model import State
+from bot.text.links import read_links
+from bot.text.mentions import Mention
+from bot.text.reader import read
+from bot.text.relations import Grammar
+from bot.vocabulary import IssueId, Permission, Relation, TextId
+from bot.work.status import Work
+
+_MAY_WAIT = re.compile(
+    r"^.*?(?:d[eé]pend|block|bloqu|need|besoin|requi|n[eé]cessit|wait|attend|stack|top of|based on|after|apr[eè]s).*",
+    re.IGNORECASE | re.MULTILINE,
+)
+"""The lines that are read of what follows the limit of a text."""
+
+
+class Cause(StrEnum):
+    """``UNKNOWN`` is the same for what is hidden and what does not exist."""
+
+    UNKNOWN = "unknown"
+    FOREIGN = "foreign"
+    """Of another owner, and not found in a public repository within the limits."""
+    ADDRESS = "address"
+    WORDS = "words"
+    """The value of a label, which looks like no reference."""
+    LATE = "late"
+    """It exists, but the text was read before that, or by an earlier version of ecos."""
+    CUT = "cut"
+    """It comes after the point up to which the text is read."""
+    LOST = "lost"
+    """An upstream item is no longer public."""
+
+
+@dataclass(frozen=True, slots=True)
+class Unresolved:
+    """``words`` of the text at ``origin``, in this ``line``, counted from 1. ``meant``: what they may be meant to say.
+
+    ``inverse``: they say what waits for the pull request, which is only worth a warning.
+    """
+
+    origin: Origin
+    line: int
+    words: str
+    cause: Cause
+    meant: str | None = None
+    inverse: bool = False
+
+
+def texts_of(item: IssueId, state: State) -> dict[Origin, TextId]:
+    """Its description, and the comments that can make it wait and say that it does."""
+    known = state.items.get(item)
+    found = {Origin(item): known.body} if known is not None and known.body else {}
+    for origin in state.origins_of.get(item, ()) if known else ():
+        said = state.statements[origin]
+        counts = said.provenance.right.covers(Permission.TRIAGE) or (
+            known and said.provenance.by == known.author.id
+        )
+        if origin.comment and said.waits and said.text and counts:
+            found[origin] = said.text
+    return found
+
+
+def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
+    state = audience.state
+    if state.app is None:
+        return
+    grammar = name_lookup.grammar_of(state, state.app, audience.where)
+    for origin, text in texts_of(item, state).items():
+        if source := audience.words(text):
+            by_bot = not origin.comment and is_mute(state.items[item].author, item.repo, state)
+            yield from _in_text(
+                without_notes(source) if by_bot else source, origin, grammar, audience
+            )
+    if _has_lost(item, audience):
+        yield Unresolved(Origin(item), 1, "", Cause.LOST)
+
+
+def _in_text(
+    source: str, origin: Origin, grammar: Grammar, audience: Audience
+) -> Iterator[Unresolved]:
+    document = read(source)
+    said = read_links(document, grammar, description=not origin.comment)
+
+    def at(start: int, end: int, cause: Cause, meant: str | None, *, inverse: bool) -> Unresolved:
+        line = source.count("\n", 0, start) + 1
+        return Unresolved(origin, line, source[start:end], cause, meant, inverse)
+
+    found: dict[int, Unresolved] = {}
+    for one in said.unread:
+        why = _cause_of(source[one.start : one.end], shaped=one.shaped)
+        found[one.start] = at(one.start, one.end, why, one.meant, inverse=one.inverse)
+    for claim in said.claims:
+        named = claim.mention
+        if claim.relation is Relation.DEPENDS_ON and not (claim.inverse and origin.comment):
+            cause = _cause(named, origin, audience)
+            if cause is not None and (claim.waits or cause is Cause.UNKNOWN):
+                found[named.start] = at(named.start, named.end, cause, None, inverse=claim.inverse)
+    yield from (found[start] for start in sorted(found))
+    if _states_more(source, document.read_to, grammar):
+        yield at(document.read_to, document.read_to, Cause.CUT, None, inverse=False)
+
+
+def _states_more(source: str, read_to: int, grammar: Grammar) -> bool:
+    rest = "\n\n".join(_MAY_WAIT.findall(source, read_to)) if read_to < len(source) else ""
+    if not rest:
+        return False
+    document = read(rest)
+    said = read_links(document, grammar)
+    return (
+        document.read_to < len(rest) or bool(said.unread) or any(one.waits for one in said.claims)
+    )
+
+
+def _cause_of(words: str, *, shaped: bool) -> Cause:
+    if not shaped:
+        return Cause.WORDS
+    return Cause.ADDRESS if "://" in words or words.startswith("www.") else Cause.UNKNOWN
+
+
+def _cause(mention: Mention, origin: Origin, audience: Audience) -> Cause | None:
+    """``None`` if the text proves a dependency on that item, even one that somebody overruled."""
+    state = audience.state
+    found = name_lookup.look_up(mention, audience.where, state)
+    if found is None or found[1] not in state.items or not audience.readable(found[1]):
+        return (
+            Cause.FOREIGN if name_lookup.foreign(mention, audience.where, state) else Cause.UNKNOWN
+        )
+    record = state.links.get(Link(origin.item, Relation.DEPENDS_ON, found[1]))
+    proved = record is not None and any(one.origin == origin for one in record.proofs)
+    return None if proved or found[1] == origin.item else Cause.LATE
+
+
+def _has_lost(item: IssueId, audience: Audience) -> bool:
+    """GitHub answers alike for another owner's repository that is private and one that is gone, so this tells nothing.
+
+    What its own texts name is reported there.
+    """
+    state = audience.state
+    lost = {
+        repo
+        for repo, one in state.repositories.items()
+        if one.installation is None and not audience.may_name(repo)
+        if not name_lookup.is_ours(one.snapshot.name, audience.where, state)
+    }
+    if not lost:
+        return False
+    work = Work(state, lambda repo: repo in lost or audience.may_name(repo), audience.now)
+    return any(
+        one.item.repo in lost and not work.is_met(item, one)
+        for one, _ in work.to_merge(item)
+        if one.of != item or not state.links[one.link].live
+    )

@@ -1,0 +1,38 @@
+"""A coroutine of a feature that runs while its replica leads, for example to look for what no webhook reports."""
+
+from typing import ClassVar
+
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.record.inbound import Inbound
+from bot.record.payload import Decided
+
+
+class FeatureWorker:
+    """One coroutine, started again with each term. It keeps nothing that must outlive it: pending work is in the log.
+
+    ``lasting``: it continues when others start again because the clock was set back.
+    """
+
+    lasting: ClassVar[bool] = False
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        self._context = context
+        self._around = around
+
+    @property
+    def busy(self) -> bool:
+        """Whether it will have a result soon, although the log shows no pending work."""
+        return False
+
+    async def run(self) -> None:
+        raise NotImplementedError
+
+    def received(self, inbound: Inbound) -> None:
+        """Called with each inbound, before it is decided."""
+
+    def decided(self, decided: Decided) -> None:
+        """Called with each decision after it is folded."""
+
+    def dismiss(self) -> None:
+        """End the work that others do for it: this replica stops, and the next leader continues."""

@@ -1,0 +1,180 @@
+"""Finds what must be done because a change reached an item through others: a parent, a plan's entry, a duplicate.
+
+A decision reads only the items near its event. This worker reads the whole state, and asks the features about each item
+whose status may have changed. It asks about all items at the start of a term and once a day, so it loses nothing.
+"""
+
+from collections.abc import Callable, Collection, Iterator
+from functools import cache, partial
+from operator import is_
+
+from bot.frozen import dataclass
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.sweeping import CHUNK
+from bot.record.action import ActionId, Aspect, Refresh, action_id
+from bot.record.features import with_features
+from bot.record.inbound import Inbound, SweepDue
+from bot.record.payload import Decided, Received
+from bot.state.model import State
+from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
+from bot.work.changes import affected, changed, setting, shape, shown, touched
+from bot.work.status import for_readers
+
+PREFIX = "follow-up"
+MANY, PAUSE = 100, Duration(1_000)
+"""While more items than this wait for their writes, they are looked at only so often."""
+SLICE = 20
+"""Items after which other work goes first."""
+
+
+@dataclass(frozen=True, slots=True)
+class FollowUp:
+    """``due`` gets an item and its readers, and returns what is to be decided now, if anything.
+
+    ``aspect``: what it keeps up to date. It is not asked if that was refreshed after the change.
+    """
+
+    due: Callable[[IssueId, Audience], Inbound | None]
+    aspect: Aspect | None = None
+
+
+class FollowUps(FeatureWorker):
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._seen: State | None = None
+        self._day = 0
+        self._touched: dict[IssueId, Index] = {}
+        self._dirty: dict[IssueId, Index | None] = {}
+        """The items to ask about, each with the entry that may have changed it, if one did."""
+        self._asked: dict[Refresh, tuple[Index, ActionId]] = {}
+        """For each, the last entry that asked for it, and its action."""
+        self._consulted: dict[IssueId, Collection[IssueId]] = {}
+        """For master issues: the items on which the last answers depended, if that is known."""
+
+    @property
+    def busy(self) -> bool:
+        return bool(self._touched) or any(map(self._is_due, self._dirty))
+
+    def decided(self, decided: Decided) -> None:
+        state = self._context.state
+        if not (decided.facts or decided.actions) or decided.cause in state.waiting:
+            return
+        items = dict.fromkeys(touched(state, decided), state.applied)
+        self._touched |= items
+        if decided.cause.startswith(f"{PREFIX}:"):  # the item may have changed again meanwhile
+            self._dirty |= items
+        for nth, action in enumerate(decided.actions):
+            if type(action) is Refresh:
+                self._asked[action] = state.applied, action_id(decided.cause, nth)
+
+    async def run(self) -> None:
+        context = self._context
+        self._seen, state = None, context.state
+        for action, pending in state.outbox.items():
+            if type(pending.action) is Refresh and pending.settle_at is None:
+                self._asked[pending.action] = state.applied, action
+        changed_state = context.watch(lambda state: state)
+        while True:
+            if not context.upgrading:
+                self._look()
+                await self._ask()
+            if len(self._dirty) > MANY:
+                await context.scheduler.sleep_until(Instant(context.now + PAUSE))
+            await changed_state.wait()
+
+    def _look(self) -> None:
+        """Note the items that changed since the last look."""
+        before, state, now = self._seen, self._context.state, self._context.now
+        items, self._touched, self._seen = self._touched, {}, state
+        day, self._day = self._day, now // DAY
+        if before is not None and (seeds := changed(items, before, state)):
+            work, earlier = (for_readers(one, None, now) for one in (state, before))
+            reshaped = affected(seeds, partial(shape, work=earlier), work)
+            found = {*reshaped}
+            news = {
+                one for one in found if reshaped[one] or shown(one, earlier) != shown(one, work)
+            }
+            found.update(one for item in [*found] for one in work.near(item).closed_by)
+            found.update([one for one in work.masters if self._may_show(one, news)])
+            since = max(index for item, index in items.items() if item in seeds)
+            self._dirty |= dict.fromkeys(found, since)
+        if before is None or day != self._day or not all(map(is_, setting(before), setting(state))):
+            work = for_readers(state, None, now)
+            self._consulted.clear()
+            kept = (item for item, _ in state.own)
+            self._dirty = dict.fromkeys((*state.links_of, *work.masters, *kept)) | self._dirty
+
+    def _may_show(self, master: IssueId, items: Collection[IssueId]) -> bool:
+        consulted = self._consulted.get(master)
+        return bool(items) if consulted is None else any(map(consulted.__contains__, items))
+
+    async def _ask(self) -> None:
+        if not self._dirty:
+            return
+        context, state = self._context, self._context.state
+        audience_of = cache(partial(self._audience, state))
+        found: dict[Inbound, None] = {}
+        due = {item: self._dirty[item] for item in sorted(filter(self._is_due, self._dirty))}
+        for nth, (item, since) in enumerate(due.items(), 1):
+            home = state.repositories.get(item.repo)
+            try:
+                if home is not None and home.installation is not None and item in state.items:
+                    found |= dict.fromkeys(self._due(item, since, audience_of(item.repo)))
+            except Exception as error:  # noqa: BLE001 whatever it is, the other items go on
+                park(context, error, "following up on a change", item)
+            if nth % SLICE == 0:
+                await context.scheduler.let_others_go()
+        for nth, inbound in enumerate(_joined(found)):
+            await context.propose(Received(inbound), f"{PREFIX}:{state.applied}:{nth}")
+        for item, since in due.items():
+            if self._dirty[item] is since:
+                del self._dirty[item]
+
+    def _due(self, item: IssueId, since: Index | None, audience: Audience) -> Iterator[Inbound]:
+        state, is_master = audience.state, item in audience.work.masters
+        if is_master:  # with a model of its own, to learn what it depends on
+            audience = self._audience(state, item.repo)
+        skipped = False
+        for row in _rows():
+            if row.aspect and self._is_covered(Refresh(item, row.aspect), since, state):
+                skipped = True
+            elif (inbound := row.due(item, audience)) is not None:
+                yield inbound
+        if is_master and skipped:
+            self._consulted.pop(item, None)
+        elif is_master:
+            self._consulted[item] = {item, *audience.work.consulted}
+
+    def _is_due(self, item: IssueId) -> bool:
+        """Not while an earlier refresh waits: whether that shows the change is known once it is written."""
+        since, outbox = self._dirty[item], self._context.state.outbox
+        if since is None:
+            return True
+        known = (self._asked.get(Refresh(item, row.aspect)) for row in _rows() if row.aspect)
+        earlier = (outbox.get(action) for asked, action in filter(None, known) if asked < since)
+        return all(one is None or one.settle_at is not None for one in earlier)
+
+    def _is_covered(self, refresh: Refresh, since: Index | None, state: State) -> bool:
+        """Whether it was asked for after the change. Without a change: whether its last write waits, or failed."""
+        own = state.own.get((refresh.item, refresh.aspect))
+        asked = self._asked[refresh][0] if refresh in self._asked else 0
+        written = own.as_of if own else 0
+        return written < asked if since is None else max(asked, written) >= since
+
+    def _audience(self, state: State, repo: RepoId) -> Audience:
+        context, where = self._context, state.repositories[repo].snapshot
+        return Audience(state, context.words, context.pages, where, context.now)
+
+
+def _rows() -> tuple[FollowUp, ...]:
+    return with_features((), "follow_ups")
+
+
+def _joined(inbounds: Collection[Inbound]) -> Iterator[Inbound]:
+    swept = [item for one in inbounds if isinstance(one, SweepDue) for item in one.items]
+    yield from (SweepDue(tuple(swept[at : at + CHUNK])) for at in range(0, len(swept), CHUNK))
+    yield from (one for one in inbounds if not isinstance(one, SweepDue))

@@ -1,0 +1,134 @@
+"""Finds what a list of changes does not show: items and comments that are gone.
+
+GitHub does not say who removed something, so that counts as done by its "ghost" account.
+"""
+
+from collections.abc import Mapping
+
+from bot.errors import Outage
+from bot.github import listing
+from bot.github.comment import comment_call
+from bot.github.port import Outcome
+from bot.github.reader import (
+    GHOST,
+    ItemRead,
+    NotOffered,
+    item_call,
+    read_item,
+    read_repository,
+    repository_call,
+    spoken,
+)
+from bot.orchestrator.sync.import_piece import Import, Piece, source_at
+from bot.record.inbound import (
+    CommentDeleted,
+    ItemChange,
+    ItemDeleted,
+    ItemTransferred,
+    ItemWritten,
+)
+from bot.record.link import Origin
+from bot.record.text import Place
+from bot.state.model import Repository
+from bot.vocabulary import Instant, IssueId, IssueRef, ItemState, RepoName
+
+GONE = (404, 410)
+
+
+async def find_gone(work: Import, since: Instant, listed: Mapping[int, ItemRead]) -> None:
+    """Compare the state with what is ``listed``, by number. Raises Outage when GitHub cannot answer now."""
+    missing = [
+        one.id
+        for one in work.state.items.values()
+        if one.id.repo == work.repo and one.id.number not in listed
+        if one.state is ItemState.OPEN or not work.scans
+    ]
+    for item in sorted(missing):
+        await look_for(work, item)
+    for found in listed.values():
+        if found.updated_at >= since:
+            await deleted_comments(work, found)
+
+
+async def look_for(work: Import, item: IssueId) -> ItemRead | None:
+    """Ask for a known item. Returns it if it is in its place; else says that it was deleted or transferred."""
+    asked = work.ref(item.number)
+    outcome = await work.ask(item_call(work.access, asked))
+    found = None if _gone(outcome) else read_item(outcome)
+    if found is None:
+        if _gone(await work.ask(repository_call(work.access, asked.repo))):
+            raise Outage(f"GitHub does not show {asked.repo}")
+        await work.say(Piece(f"gone/{item.number}", ItemDeleted(work.source(GHOST), item)))
+    elif is_at(found, asked):
+        return found
+    else:
+        await _transferred(work, item, found)
+    return None
+
+
+async def repository_named(work: Import, name: RepoName) -> Repository | None:
+    """The one in the state, else as GitHub shows it."""
+    if (known := work.state.named(name)) is not None:
+        return known
+    outcome = await work.ask(repository_call(work.access, name))
+    snapshot = None if _gone(outcome) else read_repository(outcome)
+    return Repository(snapshot, None) if snapshot is not None else None
+
+
+def is_at(found: ItemRead, ref: IssueRef) -> bool:
+    return (found.repository.folded(), found.number) == (ref.repo.folded(), ref.number)
+
+
+async def _transferred(work: Import, item: IssueId, found: ItemRead) -> None:
+    """As GitHub says it with two webhooks: that it left, and that it opened elsewhere."""
+    there, name = await repository_named(work, found.repository), f"gone/{item.number}"
+    if there is None:
+        await work.say(Piece(name, ItemTransferred(work.source(GHOST), item, None, None)))
+        return
+    texts = work.texts(Place(there.snapshot.id, found.number))
+    left = ItemTransferred(work.source(GHOST), item, texts.item(found), there.snapshot)
+    await work.say(Piece(name, left, texts.all))
+    if there.installation is not None:
+        texts = work.texts(Place(there.snapshot.id, found.number))
+        opened = ItemWritten(
+            source_at(there, GHOST),
+            texts.item(found),
+            ItemChange.OTHER,
+            imported=True,
+            moved_from=work.home.snapshot,
+            since=found.closed_at,
+        )
+        await work.say(Piece(f"moved/{item.number}", opened, texts.all))
+
+
+async def deleted_comments(
+    work: Import, found: ItemRead, thread: list[listing.CommentRead] | None = None
+) -> None:
+    """Find the deleted comments that state links or whose texts are stored; for a scan, only the former.
+
+    Those that are in the ``thread`` need no request of their own.
+    """
+    state, item = work.state, IssueId(work.repo, found.number)
+    origins = state.origins_of.get(item, ())
+    kept = {
+        one.comment for one in origins if one.comment and state.statements[one].text is not None
+    }
+    if not work.scans:
+        kept |= work.context.history.comments_at(item)
+    if thread is None and len(kept) > 2:
+        try:
+            thread = await listing.thread(work.ask, work.access, found)
+        except NotOffered:
+            thread = None
+    listed = {one.id for one in thread or ()}
+    for origin in (Origin(item, one) for one in sorted(kept - listed)):
+        call = comment_call(work.access, work.home.snapshot.name, origin)
+        known = work.state.items.get(item)
+        if known is not None and _gone(await work.ask(call)):
+            deleted = CommentDeleted(work.source(GHOST), known, origin.comment)
+            await work.say(Piece(f"gone/{item.number}/{origin.comment}", deleted))
+
+
+def _gone(outcome: Outcome) -> bool:
+    """Raises Outage when GitHub cannot answer now."""
+    return spoken(outcome, "what may be gone").status in GONE

@@ -1,0 +1,261 @@
+"""Imports what a repository contained before ecos came: lists it page by page.
+
+The items come first, of all repositories, so that reading a text for links needs no request for what it names. The log
+says which page is next, so an import that was interrupted goes on there.
+
+It also imports what changed since a time: while webhooks were lost for good, or since the last scan. Then it reads only
+the comments that changed, but all items, since only that shows which are gone. A scan leaves out closed items that did
+not change.
+"""
+
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import Any, TypeVar
+
+from bot.errors import Outage
+from bot.frozen import dataclass, field
+from bot.github import listing, reader
+from bot.github.limits import MINUTE
+from bot.github.port import Answer, Call, Outcome
+from bot.github.reader import ItemRead, NotOffered
+from bot.github.standing import stands
+from bot.orchestrator.decide.writer_rights import Rights
+from bot.orchestrator.inputs import texts_to_reread
+from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.sync.import_differences import find_gone
+from bot.orchestrator.sync.import_entries import Entries
+from bot.orchestrator.sync.import_piece import Import, Job, Piece
+from bot.orchestrator.sync.import_relations import Relations
+from bot.record.inbound import ImportEnded
+from bot.record.listed import ImportStep, Query
+from bot.state import imports
+from bot.state.imports import ITEMS
+from bot.text.mentions import most_mentions
+from bot.text.outline import most_boxes
+from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
+
+BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
+PAUSE = MINUTE
+"""After a longer one, a list goes on one page earlier."""
+
+Found = TypeVar("Found")
+Take = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
+
+
+@dataclass(slots=True)
+class Lists:
+    """Which lists of a repository are ``read`` completely, and why others are ``unread``: GitHub does not show them.
+
+    ``followed``: what ``read`` was when the last steps of :meth:`Importer.resolve` ran. If only changes are imported,
+    ``items`` has what was listed, by number and without texts, and ``bodies`` the numbers of those to read.
+    """
+
+    read: set[str] = field(default_factory=set)
+    unread: dict[str, str] = field(default_factory=dict)
+    followed: set[str] | None = None
+    items: dict[int, ItemRead] = field(default_factory=dict)
+    bodies: set[int] = field(default_factory=set)
+
+
+class Importer:
+    """Call :meth:`list_items`, then :meth:`resolve`. Both raise Outage when GitHub cannot answer now.
+
+    ``lists``: what earlier tries have read, which is not read again.
+    """
+
+    def __init__(self, work: Import, lists: Lists) -> None:
+        self.work, self.lists, self.entries = work, lists, Entries(work)
+        if (known := imports.progress(work.state, work.repo)) is not None:
+            lists.read |= known.read
+
+    async def list_items(self) -> None:
+        work, name = self.work, self.work.home.snapshot.name
+        if work.changed is None or not work.scans:
+            await self._pages(ITEMS, listing.items_call(work.access, name), self._items)
+            return
+        closed = listing.items_call(work.access, name, "closed")
+        await self._pages("open issues", listing.items_call(work.access, name, "open"), self._items)
+        await self._pages(ITEMS, listing.changed_since(closed, work.changed), self._items)
+
+    async def resolve(self) -> None:
+        """Read relations and texts; then what other repositories had said about the items."""
+        work, lists = self.work, self.lists
+        if ITEMS in lists.read:
+            if lists.followed is None:
+                await self._compare()
+            await work.way.run_all(self._bodies, *self._other_lists())
+        if lists.followed != lists.read:
+            await self.entries.unknown_rights()
+            if work.changed is None:
+                await self._follow()
+            lists.followed = set(lists.read)
+
+    async def end(self) -> None:
+        """Log the end of the import, if all of it could be read."""
+        await self.work.finish_parked()
+        if not self.lists.unread:
+            await self.work.say(Piece("end", ImportEnded(self.work.repo, self.work.since)))
+
+    async def _items(self, page: Sequence[ItemRead], step: ImportStep) -> None:
+        work, known, changed = self.work, self.work.state.items, self.work.changed
+        naming = [one for one in page if one.body and _may_say_more(one, one.body)]
+        if changed is None:
+            bodies = tuple(one.number for one in naming)
+            relatives = tuple(one.relatives for one in page if one.relatives.related)
+            await self.entries.items(page, replace(step, bodies=bodies, relatives=relatives))
+            return
+        moved = {*work.state.moved.values()}  # their texts keep the meaning that they had
+        for one in naming:
+            item = IssueId(work.repo, one.number)
+            if (one.updated_at >= changed or item not in known) and item not in moved:
+                self.lists.bodies.add(one.number)
+        self.lists.items |= {one.number: replace(one, title="", body=None) for one in page}
+        await self.entries.items(page)
+
+    async def _compare(self) -> None:
+        """Find GitHub's own relations, and what is gone."""
+        work, relations = self.work, Relations(self.work)
+        if work.changed is not None:
+            await find_gone(work, work.changed, self.lists.items)
+            await relations.compare(self.lists.items.values(), work.changed)
+        elif (known := imports.progress(work.state, work.repo)) is not None:
+            await relations.add(known.relatives)
+
+    async def _bodies(self) -> None:
+        if BODIES not in self.lists.read:
+            known = imports.progress(self.work.state, self.work.repo)
+            if known is not None and known.bodies:
+                await self.entries.bodies(known.bodies, ImportStep(BODIES))
+            else:
+                await self.entries.bodies(self.lists.bodies)
+            self.lists.read.add(BODIES)
+
+    def _other_lists(self) -> list[Job]:
+        """Those that can have entries. A scan writes no checks, so it needs no commits."""
+        work, entries = self.work, self.entries
+        items = [one for one in work.state.items.values() if one.id.repo == work.repo]
+        at, jobs = (work.access, work.home.snapshot.name), list[Job]()
+        if items:
+            jobs.append(partial(self._comments, COMMENTS, listing.comments_call(*at)))
+        if any(one.kind is ItemKind.PULL_REQUEST for one in items):
+            jobs.append(partial(self._comments, REVIEW_COMMENTS, listing.review_comments_call(*at)))
+        if not work.scans and any(one.is_open_pull for one in items):
+            jobs.append(partial(self._pages, PULLS, listing.pulls_call(*at), entries.heads))
+        return jobs
+
+    async def _comments(self, what: str, first: Call) -> None:
+        changed = self.work.changed
+
+        async def take(page: Sequence[listing.CommentRead], step: ImportStep) -> None:
+            short = changed is not None and step.onward is None  # not worth an entry
+            await self.entries.comments(page, None if short else step)
+
+        await self._pages(
+            what, first if changed is None else listing.changed_since(first, changed), take
+        )
+
+    async def _pages(self, what: str, first: Call, take: Take[Found]) -> None:
+        """Import one list from its next page on. If GitHub does not show it, the import goes on without."""
+        if what in self.lists.read:
+            return
+        work, known = self.work, imports.progress(self.work.state, self.work.repo)
+        later = replace(first, imports=work.home.snapshot.name)
+        onward = dict(known.pages).get(what) if known else None
+        if known and onward and work.context.now > known.at + PAUSE:
+            onward = _page_before(onward)
+        outcomes = [await work.ask(first if onward is None else replace(later, query=onward))]
+        if onward and isinstance(outcomes[0], Answer) and outcomes[0].status == 422:
+            outcomes = [await work.ask(first)]  # GitHub no longer knows that page
+
+        async def fetch(call: Call | None) -> None:
+            if call is not None:
+                outcomes.append(await work.ask(call))
+
+        while outcomes:
+            outcome = outcomes.pop()
+            try:
+                page = self._read(what, outcome)
+            except NotOffered as refusal:
+                if not work.way.believes(what):
+                    raise
+                self.lists.unread[what] = str(refusal)
+                return
+            call = reader.next_page(later, outcome)
+            step = ImportStep(what, call.query if call else None)
+            await work.way.run_all(partial(take, page, step), partial(fetch, call))
+        self.lists.read.add(what)
+        self.lists.unread.pop(what, None)
+
+    def _read(self, what: str, outcome: Outcome) -> Sequence[Any]:
+        """One page. An entry that cannot be read is parked, unless nothing on the page is what GitHub describes."""
+        read = _READERS.get(what, listing.read_items)
+        try:
+            return read(outcome)
+        except Exception as error:
+            body = outcome.body if isinstance(outcome, Answer) and outcome.status == 200 else None
+            found: list[Any] = []
+            for one in body if isinstance(body, list) else ():
+                with suppress(Exception):  # it is parked below
+                    found += read(Answer(200, body=[one]))
+            if isinstance(error, Outage) and not found:
+                raise
+            park(self.work.context, error, f"reading a page of {what}", repo=self.work.repo)
+            return found
+
+    async def _follow(self) -> None:
+        """Read again what may name the items, and check earlier links."""
+        work, rights, borrowed = self.work, self.work.around.rights, set[RepoId]()
+        try:
+            for due in texts_to_reread.naming(
+                work.repo, work.since, work.state, work.context.history
+            ):
+                if due is None:
+                    await work.context.scheduler.let_others_go()
+                    await work.way.turn()
+                    continue
+                if due.origin.item.repo not in rights:
+                    owner = work.state.repositories[due.origin.item.repo].snapshot.owner
+                    known = {owner: Permission.ADMIN} if work.scans else {}
+                    rights[due.origin.item.repo] = Rights(known)
+                    borrowed.add(due.origin.item.repo)
+                await work.say(Piece(f"again/{due.text}", due))
+        finally:
+            for repo in borrowed:
+                rights.pop(repo, None)
+        await self._former_relations()
+        for sweep in texts_to_reread.linked(work.repo, work.state):
+            await work.say(Piece(f"links/{work.state.applied}", sweep))
+
+    async def _former_relations(self) -> None:
+        """Check which of GitHub's relations that people had made still exist: while ecos had no access, no webhook
+        came.
+        """
+        work = self.work
+        for link in texts_to_reread.links(work.repo, work.state):
+            made = texts_to_reread.made(link, work.state)
+            if made is not None:
+                call, target, relation = made
+                if await stands(work.way.send, call, target):
+                    await work.say(Piece(f"relation/{work.state.applied}", relation))
+
+
+def _page_before(query: Query) -> Query:
+    """Entries that were deleted have moved later ones to the page before. A cursor does not move."""
+    return tuple(
+        (name, str(max(1, int(value) - 1)) if name == "page" and value.isdecimal() else value)
+        for name, value in query
+    )
+
+
+_READERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
+    COMMENTS: listing.read_comments,
+    REVIEW_COMMENTS: listing.read_review_comments,
+    PULLS: listing.read_heads,
+}
+
+
+def _may_say_more(item: ItemRead, body: str) -> bool:
+    """Whether it may name items, or list work."""
+    return bool(most_mentions(body) or (item.kind is ItemKind.ISSUE and most_boxes(body)))

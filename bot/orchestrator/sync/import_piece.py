@@ -1,0 +1,241 @@
+"""What the parts of an import share: the repository, and how they reach GitHub and the log."""
+
+from collections.abc import Awaitable, Callable, Iterable
+from hashlib import sha256
+from typing import Protocol
+
+from bot.errors import Outage
+from bot.frozen import dataclass, field
+from bot.github.port import Call, NoToken, Outcome
+from bot.github.reader import ItemRead
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.page_parts import is_overtaken, parts, removed_after
+from bot.orchestrator.runtime.context import Context
+from bot.record import codec
+from bot.record.inbound import Actor, Inbound, ItemSnapshot, RepositorySnapshot, Source
+from bot.record.listed import ImportStep, ListedItem, ListedRelation, ListedText, PageListed
+from bot.record.payload import ParkedChoice, Received, Unparked
+from bot.record.text import Place, Text, salted
+from bot.state.imports import is_scan, scan_installation
+from bot.state.model import Repository, State
+from bot.vocabulary import (
+    DeliveryId,
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    IssueRef,
+    RepoId,
+    TextId,
+    UserId,
+)
+
+IMPORTED = "import:"
+"""Begins the cause of each piece."""
+NOBODY = Actor(UserId(0), "")
+LARGE = 200_000
+"""Characters of new texts after which a batch takes no more: a PBFT group refuses an entry with 4 MiB."""
+Job = Callable[[], Awaitable[None]]
+
+
+class Way(Protocol):
+    """How an import shares GitHub and the replica with other work."""
+
+    async def send(self, call: Call) -> Outcome: ...
+
+    async def turn(self) -> None:
+        """Wait while much else is to be decided."""
+
+    async def run_all(self, *jobs: Job) -> None:
+        """Run ``jobs``, in their order or at the same time."""
+
+    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+        """Called before ``texts`` of ``home`` are read for links."""
+
+    def believes(self, what: str) -> bool:
+        """Whether to go on without a list that GitHub does not show. Else it is asked again soon."""
+
+
+@dataclass(frozen=True, slots=True)
+class Piece:
+    """What the import found, with its new texts. ``name``: the end of its cause."""
+
+    name: str
+    inbound: Inbound
+    texts: tuple[Text, ...] = ()
+
+
+@dataclass(slots=True)
+class Texts:
+    """The new texts of one piece, which are at ``place``."""
+
+    salt: Callable[[], bytes]
+    place: Place
+    all: tuple[Text, ...] = ()
+
+    def lay_aside(self, content: str) -> TextId:
+        text = salted(content, self.salt(), self.place)
+        self.all += (text,)
+        return text.id
+
+    def item(self, found: ItemRead) -> ItemSnapshot:
+        """``found``, which is at ``place``."""
+        return ItemSnapshot(
+            IssueId(self.place.repo, found.number),
+            found.kind,
+            found.state,
+            self.lay_aside(found.title),
+            self.lay_aside(found.body) if found.body else None,
+            found.author,
+            found.created_at,
+            found.updated_at,
+        )
+
+
+@dataclass(slots=True)
+class Batch:
+    """The parts of one ``PageListed``, and their new texts. ``seen``: the newest entry before the first was chosen."""
+
+    seen: Index
+    items: list[ListedItem] = field(default_factory=list)
+    texts: list[ListedText] = field(default_factory=list)
+    relations: list[ListedRelation] = field(default_factory=list)
+    step: ImportStep | None = None
+    new: list[Text] = field(default_factory=list)
+
+    @property
+    def is_large(self) -> bool:
+        return sum(len(one.content) for one in self.new) > LARGE
+
+    def name(self) -> str:
+        """It differs from that of other parts."""
+        said = (
+            [(one.item.id, one.item.updated_at) for one in self.items],
+            [(one.origin, one.at) for one in self.texts],
+            [one.link for one in self.relations],
+            self.step,
+        )
+        return sha256(codec.dump(said)).hexdigest()[:8]
+
+
+@dataclass(frozen=True, slots=True)
+class Import:
+    """One import of ``repo``, which entry ``since`` began. ``changed``: it reads only what changed since then.
+
+    ``gone``: items that were deleted or transferred meanwhile. The repository must be known whenever it continues.
+    """
+
+    repo: RepoId
+    since: Index
+    changed: Instant | None
+    context: Context
+    around: GatherDependencies
+    way: Way
+    gone: set[IssueId] = field(default_factory=set)
+
+    @property
+    def state(self) -> State:
+        return self.context.state
+
+    @property
+    def home(self) -> Repository:
+        return self.state.repositories[self.repo]
+
+    @property
+    def access(self) -> InstallationId:
+        """A scan also asks about repositories that it does not import; its token is the same for all."""
+        return self.home.installation or scan_installation(self.home.snapshot.owner)
+
+    @property
+    def scans(self) -> bool:
+        return is_scan(self.home.installation)
+
+    def ref(self, number: int) -> IssueRef:
+        return IssueRef(self.home.snapshot.name, number)
+
+    def source(self, sender: Actor = NOBODY) -> Source:
+        return source_at(self.home, sender)
+
+    def texts(self, place: Place) -> Texts:
+        return Texts(self.around.salt, place)
+
+    async def ask(self, call: Call) -> Outcome:
+        """Raises Outage if GitHub gives no token."""
+        outcome = await self.way.send(call)
+        if isinstance(outcome, NoToken):
+            raise Outage(outcome.reason)
+        return outcome
+
+    async def say(self, *pieces: Piece) -> None:
+        """Return when all ``pieces`` are decided or parked. Those that the log has already are not added again."""
+        context, causes = self.context, {self._cause(one.name): one for one in pieces}
+        new = [
+            context.own.encode(Received(one.inbound), cause, one.texts)
+            for cause, one in causes.items()
+            if not context.history.by_key(cause)
+        ]
+        if new:
+            await context.commit(*new)
+        for cause in causes:
+            await context.decided(cause)
+        await self.way.turn()
+
+    async def say_page(self, what: str, batch: Batch, sender: Actor = NOBODY) -> None:
+        """Say ``batch`` in one entry. If that is parked, say each part alone, so that only the wrong one is."""
+        batch = self._without_gone(batch)
+        if not (batch.items or batch.texts or batch.relations or batch.step):
+            return
+        name = f"{what}/{self.state.applied}/{batch.name()}"
+        head = self.source(sender), self.since, batch.seen
+        listed = tuple(batch.items), tuple(batch.texts), tuple(batch.relations)
+        page = PageListed(*head, *listed, batch.step)
+        await self.say(Piece(name, page, tuple(batch.new)))
+        await self._take_apart(self._cause(name))
+
+    async def finish_parked(self) -> None:
+        """Do the same for the pages that were parked just before a restart."""
+        for cause in [one for one in self.context.inbounds if one.startswith(self._cause(""))]:
+            await self._take_apart(cause)
+
+    async def _take_apart(self, cause: str) -> None:
+        page, waiting = self.context.inbounds.get(cause), self.state.waiting.get(cause)
+        if not isinstance(page, PageListed) or waiting is None or waiting.parked is None:
+            return
+        each: list[Inbound] = [
+            one for one in parts(page) if not is_overtaken(one, page, self.state)
+        ]
+        if page.step is not None and parts(page):
+            each.append(PageListed(page.source, page.since, page.seen, step=page.step))
+        for part in each:
+            name = sha256(codec.to_bytes(part)).hexdigest()[:16]
+            await self.say(Piece(f"part/{name}", part))
+        if each:
+            await self.context.propose(Unparked(cause, ParkedChoice.DROP, "the import"), cause)
+
+    def _without_gone(self, batch: Batch) -> Batch:
+        """What was deleted while ``batch`` was collected must not come back, nor its texts be stored."""
+        state = self.state
+
+        def stays(item: IssueId) -> bool:
+            return not removed_after(batch.seen, item, state) and item not in self.gone
+
+        return Batch(
+            batch.seen,
+            [one for one in batch.items if stays(one.item.id)],
+            [one for one in batch.texts if stays(one.origin.item)],
+            [one for one in batch.relations if all(stays(end.id) for end in one.ends)],
+            batch.step,
+            [
+                one
+                for one in batch.new
+                if one.place and stays(IssueId(one.place.repo, one.place.number))
+            ],
+        )
+
+    def _cause(self, name: str) -> str:
+        return f"{IMPORTED}{self.since}:{self.repo}/{name}"
+
+
+def source_at(repository: Repository, sender: Actor) -> Source:
+    """The envelope of what was found in ``repository``, where no webhook names one."""
+    return Source(DeliveryId("import"), repository.installation, repository.snapshot, sender)

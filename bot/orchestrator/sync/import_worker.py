@@ -1,0 +1,299 @@
+"""When a repository is imported, and how fast: one at a time in each installation, with lower priority than webhooks.
+
+The items of all repositories are listed before any text is read. It proposes the next entry when the last one is
+decided, so that somebody who writes to ecos waits for one page of each installation at most.
+"""
+
+from collections.abc import Callable, Iterable, Iterator
+
+from bot.errors import Outage
+from bot.frozen import dataclass, field
+from bot.github.port import Call, Outcome
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.limits import MOST_DOUBLINGS
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.import_pages import Importer, Lists
+from bot.orchestrator.sync.import_piece import IMPORTED, Import, Job
+from bot.record.inbound import (
+    Inbound,
+    InstallationChanged,
+    ItemDeleted,
+    ItemTransferred,
+    RepositorySnapshot,
+)
+from bot.state.backlog import import_work
+from bot.state.imports import ITEMS
+from bot.state.visibility import may_know
+from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
+
+FEW = 8
+"""An import continues while at most so many other causes are undecided."""
+RETRIES = 3
+NEVER = Instant(2**53)
+PATIENCE = Duration(10_000)
+"""After so long, imports go on without a list: GitHub may not show all of a new repository at once."""
+STALLED = Duration(60_000)
+"""After so long without progress nothing waits for the end of an import."""
+
+
+class _Unwanted(Exception):
+    """The repository was removed, or added again."""
+
+
+@dataclass(slots=True)
+class _Progress:
+    """What is remembered of an import between two tries.
+
+    ``again``: when to try again, after it came to its end ``ends`` times without some lists.
+    """
+
+    lists: Lists = field(default_factory=Lists)
+    failures: int = 0
+    ends: int = 0
+    again: Instant = Instant(0)
+
+
+class _Work:
+    """One import in progress. ``moved``: time of its last progress; ``calm`` is set when less else is to be decided."""
+
+    def __init__(
+        self,
+        importing: "ImportWorker",
+        around: GatherDependencies,
+        installation: InstallationId,
+        repo: RepoId,
+        progress: _Progress,
+    ) -> None:
+        context = importing.context
+        self._importing = importing
+        self._context = context
+        self._installation = installation
+        self.progress = progress
+        since, changed = context.state.imports[repo], context.state.changed.get(repo)
+        self.of = Import(repo, since, changed, context, around, self)
+        self._importer = Importer(self.of, progress.lists)
+        self.calm = Signal(context.scheduler)
+        self.moved = context.now
+
+    async def run(self) -> bool:
+        """List the items, or do the rest if they are listed. Returns whether nothing is left to do now."""
+        importer, lists = self._importer, self.progress.lists
+        try:
+            await self.turn()
+            if ITEMS not in lists.read:
+                await importer.list_items()
+                if ITEMS in lists.read and self.of.changed is None:
+                    return False
+            await importer.resolve()
+            await importer.end()
+        except _Unwanted:
+            pass
+        finally:
+            self.of.around.rights.pop(self.of.repo, None)
+        return True
+
+    async def send(self, call: Call) -> Outcome:
+        outcome = await self._context.send(call, patient=True)
+        await self.turn()
+        return outcome
+
+    async def run_all(self, *jobs: Job) -> None:
+        """One after another, as GitHub asks of Apps."""
+        for job in jobs:
+            await job()
+
+    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+        """The survey has found all repositories that they may name."""
+
+    def believes(self, what: str) -> bool:
+        return self._importing.refused(self.of.repo, what)
+
+    async def turn(self) -> None:
+        while self._is_wanted() and not self._importing.is_calm():
+            await self.calm.wait()
+        if not self._is_wanted():
+            raise _Unwanted
+        self.moved = self._context.now
+
+    def _is_wanted(self) -> bool:
+        state, repo = self._context.state, self.of.repo
+        known = state.repositories.get(repo)
+        mine = known is not None and known.installation == self._installation
+        return mine and state.imports.get(repo) == self.of.since
+
+
+class ImportWorker:
+    """The imports in progress, one for each installation. ``moved`` is called when one ends or makes progress."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        self.context = context
+        self.moved: Callable[[], None] = lambda: None
+        self._around = around
+        self._works: dict[InstallationId, _Work] = {}
+        self._undecided: set[str] = set()
+        for cause in context.state.waiting:
+            self.noted(cause)
+        self._homes: set[InstallationId] = set()
+        self._progress: dict[tuple[RepoId, Index], _Progress] = {}
+        self._refused: dict[str, Instant] = {}
+        self._missing: set[str] = set()
+        self._wanted = context.watch(lambda state: state.imports)
+
+    async def run(self) -> None:
+        while True:
+            self._name_missing()
+            for installation in sorted({*map(self._home, self.context.state.imports)}):
+                if installation not in self._homes:
+                    self._homes.add(installation)
+                    # its first import is registered at once, since updates on GitHub must wait for it
+                    first = self._next(installation)
+                    self.context.scheduler.start(self._import_all(installation, first))
+            times = (one.again for one in self._progress.values())
+            later = (at for at in times if self.context.now < at < NEVER)
+            await self._wanted.wait(min(later, default=None))
+
+    async def _import_all(self, installation: InstallationId, work: _Work | None) -> None:
+        """Import one repository after another."""
+        while work is not None:
+            try:
+                ended = await work.run()
+            except Outage as outage:
+                del self._works[installation]
+                await self._pause(work.of.repo, work.progress, str(outage))
+            except Exception as error:  # noqa: BLE001 whatever it is, the other imports go on
+                del self._works[installation]
+                park(self.context, error, "importing", repo=work.of.repo)
+                work.progress.again = NEVER
+            else:
+                del self._works[installation]
+                if ended:
+                    self._ended(work.of.repo, work.progress)
+            work = self._next(installation)
+            self._moved()
+        self._homes.remove(installation)
+
+    def _next(self, installation: InstallationId) -> _Work | None:
+        """The next import: one whose items are not listed yet, unless it fails again and again."""
+        new = _Progress()
+        todo = (
+            (known.failures > RETRIES, ITEMS in known.lists.read, known.failures, repo, since)
+            for repo, since in self.context.state.imports.items()
+            if self._home(repo) == installation
+            and (known := self._progress.get((repo, since), new)).again <= self.context.now
+        )
+        first = min(todo, default=None)
+        if first is None:
+            return None
+        *_, repo, since = first
+        progress = self._progress.setdefault((repo, since), new)
+        work = self._works[installation] = _Work(self, self._around, installation, repo, progress)
+        return work
+
+    def _ended(self, repo: RepoId, progress: _Progress) -> None:
+        """Try an incomplete import again later: a server may be updated, or a permission granted."""
+        now, unread = self.context.now, progress.lists.unread
+        progress.again = NEVER
+        if unread:
+            pause = min(self.context.limits.suspended << min(progress.ends, MOST_DOUBLINGS), DAY)
+            progress.ends, progress.again = progress.ends + 1, Instant(now + pause)
+            why = f"not complete: {'; '.join(unread.values())}"
+            self.context.delays.note(import_work(repo), why, progress.again, now, planned=True)
+            self._name_missing()
+            self._wanted.set()
+
+    def _name_missing(self) -> None:
+        """Name each list once for an account while GitHub does not show it for some of its repositories."""
+        imports = self.context.state.imports
+        self._progress = {
+            (repo, since): one
+            for (repo, since), one in self._progress.items()
+            if imports.get(repo) == since
+        }
+        unread = {
+            self._name(repo, what): why
+            for (repo, _), one in self._progress.items()
+            for what, why in one.lists.unread.items()
+        }
+        for name in self._missing | unread.keys():
+            self.context.notices.note(name, unread.get(name))
+        self._missing = {*unread}
+
+    def refused(self, repo: RepoId, what: str) -> bool:
+        """GitHub does not show a list. Returns whether to go on without: if the account lacks it for some time."""
+        name, now = self._name(repo, what), self.context.now
+        return name in self._missing or now >= self._refused.setdefault(name, now) + PATIENCE
+
+    def _name(self, repo: RepoId, what: str) -> str:
+        """What a list is called in notices."""
+        return f"import of {what} for {self.context.state.repositories[repo].snapshot.name.owner}"
+
+    async def _pause(self, repo: RepoId, progress: _Progress, reason: str) -> None:
+        self._moved()
+        name = f"import of {self.context.state.repositories[repo].snapshot.name}"
+        again = self.context.put_off(import_work(repo), reason, progress.failures, name)
+        progress.failures += 1
+        await self.context.scheduler.sleep_until(again)
+
+    def _moved(self) -> None:
+        for work in self._works.values():
+            work.calm.set()
+        self.moved()
+
+    def _home(self, repo: RepoId) -> InstallationId:
+        installation = self.context.state.repositories[repo].installation
+        assert installation is not None, "only what is installed is imported"
+        return installation
+
+    def received(self, inbound: Inbound) -> None:
+        """Remember what is deleted or transferred while it is listed, so that the list does not bring it back.
+
+        After a change of an installation, which may grant permissions, incomplete imports are tried again.
+        """
+        if isinstance(inbound, InstallationChanged):
+            self._refused.clear()
+            for one in self._progress.values():
+                if one.again != NEVER:
+                    one.ends, one.again = 0, Instant(0)
+            self._wanted.set()
+        if isinstance(inbound, (ItemDeleted, ItemTransferred)):
+            for work in self._works.values():
+                if work.of.repo == inbound.item.repo:
+                    work.of.gone.add(inbound.item)
+
+    def noted(self, cause: str) -> None:
+        """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
+        waiting, calm = self.context.state.waiting.get(cause), self.is_calm()
+        if waiting is not None and waiting.parked is None and not cause.startswith(IMPORTED):
+            self._undecided.add(cause)
+        else:
+            self._undecided.discard(cause)
+        if self._works and calm is not self.is_calm():
+            self._moved()
+
+    def is_calm(self) -> bool:
+        """Whether few other causes are undecided. Webhooks go first."""
+        return len(self._undecided) <= FEW
+
+    def busy(self, repo: RepoId) -> bool:
+        """Whether an import in progress may change what is shown in ``repo``, so that one update at its end is better.
+
+        An import of a repository that the readers of ``repo`` may not know changes nothing there, so nothing waits for
+        it once ``repo`` itself is imported.
+        """
+        state = self.context.state
+        known = state.repositories.get(repo)
+        at = known.installation if known is not None else None
+        work = self._works.get(at) if at is not None else None
+        return (
+            work is not None
+            and self.is_calm()
+            and self.context.now < work.moved + STALLED
+            and (repo in state.imports or may_know(state, work.of.repo, repo))
+        )
+
+    def stalls(self) -> Iterator[Instant]:
+        """When to stop waiting for each import that makes no progress."""
+        ends = (Instant(work.moved + STALLED) for work in self._works.values())
+        return (end for end in ends if end > self.context.now)

@@ -1,0 +1,122 @@
+"""Finds webhooks that GitHub sent and that are not in the log, and logs them as missing. ``CatchUp`` then gets them.
+
+GitHub may list a delivery minutes after it sent it, so each look also covers the end of what was checked before.
+"""
+
+from collections.abc import Callable
+
+from bot.errors import Outage
+from bot.frozen import dataclass
+from bot.github.reconcile import Attempt, Looked, Window, reconcile
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.sync.catch_up import CatchUp, Receive
+from bot.record.payload import DeliveryMissed, Reconciled, cause_of
+from bot.state.clock import is_ahead
+from bot.state.deliveries import kept, lost
+from bot.vocabulary import Duration, Index, Instant
+
+SECOND = 1_000
+"""GitHub's times are whole seconds."""
+MARK_EVERY = Duration(3_600_000)
+"""How often the progress is logged if nothing is missing."""
+MARK = "reconcile"
+
+
+@dataclass(frozen=True, slots=True)
+class Inbox:
+    """``takes``: whether ecos handles an event with this action. ``holds``: whether the log has a cause, or says that
+    it is ignored.
+    """
+
+    app: int
+    takes: Callable[[str, str | None], bool]
+    holds: Callable[[str], bool]
+    receive: Receive
+
+    def cause(self, attempt: Attempt) -> str:
+        return cause_of(self.app, attempt.delivery)
+
+    def here(self, attempt: Attempt) -> bool:
+        return not self.takes(attempt.event, attempt.action) or self.holds(self.cause(attempt))
+
+
+class ReconcileWorker:
+    def __init__(self, context: Context, inbox: Inbox) -> None:
+        self._context = context
+        self._inbox = inbox
+        self._seen_to = self._told = Instant(0)
+        self._catch_up = CatchUp(context, inbox.holds, inbox.receive)
+
+    async def run(self) -> None:
+        """Check GitHub's list regularly. Some servers have none: then lost webhooks stay lost."""
+        context = self._context
+        catching_up = context.scheduler.start(self._catch_up.run())
+        failures = 0
+        # what was lost right before the term is too young for the first check
+        pause = Duration(min(context.limits.reconcile, context.limits.grace + SECOND))
+        while True:
+            due, pause = Instant(context.now + pause), context.limits.reconcile
+            try:
+                looked = await self._look()
+            except Outage as outage:
+                due, failures = context.put_off("deliveries", str(outage), failures), failures + 1
+            else:
+                failures = 0
+                if looked is None:
+                    catching_up.cancel()
+                    context.notices.note(
+                        "list of deliveries", "GitHub answered 404, so lost webhooks stay lost"
+                    )
+                    await self._mark(context.now)
+                    return
+                await self._report(looked)
+            await context.scheduler.sleep_until(due)
+
+    def missed(self, cause: str, at: Instant) -> None:
+        """A delivery that GitHub sent ``at`` that time is logged as missing."""
+        self._catch_up.add(cause, at)
+
+    async def _look(self) -> Looked | None:
+        context, limits = self._context, self._context.limits
+        checked = max(self._seen_to, self._marked())
+        again = max(checked - limits.overlap, min(checked, self._began()))
+        since = Instant(max(again, context.now - kept(context.state)))
+        window = Window(since, Instant(context.now - limits.grace), limits.grace)
+        if window.since >= window.before:
+            return Looked((), since)
+        return await reconcile(window, self._inbox.here, context.send)
+
+    def _began(self) -> Instant:
+        """When the log began; 0 if its clock was ahead. What GitHub sent before that is not missing."""
+        first = self._context.history.entry(Index(1))
+        at = first.entry.recorded_at if first is not None else Instant(0)
+        return Instant(0) if is_ahead(at, self._context.now) else at
+
+    async def _report(self, looked: Looked) -> None:
+        """Log what is new. A time counts as checked once every missing delivery before it is in the log."""
+        context = self._context
+        missing = {self._inbox.cause(one): one for one in looked.missing}
+        new = {cause: one for cause, one in missing.items() if not context.history.by_key(cause)}
+        with self._catch_up.paused():
+            await context.scheduler.together(
+                [
+                    context.propose(
+                        DeliveryMissed(one.delivery, one.id, one.event, one.action, one.at), cause
+                    )
+                    for cause, one in new.items()
+                ]
+            )
+        self._seen_to = max(self._seen_to, looked.upto)
+        await self._mark(looked.upto, often=not new)
+
+    async def _mark(self, upto: Instant, *, often: bool = False) -> None:
+        """Log how far GitHub's list was checked: at once if webhooks are lost for good, else from time to time."""
+        since = lost(self._context.state, self._context.now)
+        if since is not None or (often and upto - self._marked() >= MARK_EVERY):
+            self._told = upto
+            await self._context.propose(Reconciled(upto, since), MARK)
+
+    def _marked(self) -> Instant:
+        """Up to when deliveries were checked, by the log; if a clock was ahead then, by this term's own entries."""
+        marked = self._context.state.reconciled
+        return self._told if is_ahead(marked, self._context.now) else marked

@@ -1,0 +1,214 @@
+"""Lists the installations and their repositories on GitHub, and finds what the state does not know.
+
+GitHub pages its lists by position, so an entry that is added or removed meanwhile may shift another one past the border
+of a page. So GitHub is asked about each repository that is missing in a list before it counts as removed.
+"""
+
+from collections.abc import Awaitable, Callable, Iterable
+from dataclasses import replace
+from typing import TypeVar
+
+from bot.frozen import dataclass
+from bot.github import reader
+from bot.github.port import Call, NoToken, Outcome
+from bot.github.reader import InstallationRead, NotOffered
+from bot.orchestrator.inputs.admission import of_the_ecosystem
+from bot.record.inbound import (
+    Actor,
+    InstallationChange,
+    InstallationChanged,
+    RepositorySnapshot,
+    Source,
+)
+from bot.state.imports import is_scan
+from bot.state.model import Repository, State
+from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, UserId, Visibility
+
+CHUNK = 200
+"""Repositories of one entry, so that it stays far below the limit of an entry."""
+
+NOBODY = Actor(UserId(0), "")
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """One installation as GitHub lists it. ``gone``: known repositories that it certainly has no access to any more.
+
+    ``unlisted``: why GitHub does not list its repositories, if so; then webhooks alone name them.
+    """
+
+    installation: InstallationRead
+    repositories: tuple[RepositorySnapshot, ...]
+    gone: tuple[RepoId, ...] = ()
+    unlisted: str | None = None
+
+
+Listed = TypeVar("Listed")
+Send = Callable[[Call], Awaitable[Outcome]]
+
+
+async def survey(
+    state: Callable[[], State], send: Send, *, complete: bool = False
+) -> tuple[Found, ...]:
+    """List the ecosystem's installations and their repositories. Raises Outage when GitHub cannot answer now, and if
+    ``complete`` also when it does not show the repositories of one.
+    """
+    installations = await _pages(send, reader.installations_call(), reader.read_installations)
+    listed: list[Found] = []
+    for installation in of_the_ecosystem(installations or (), state()):
+        held = await _listed(send, installation, complete)
+        listed.append(await _without_stale(send, held, state()))
+    everywhere = {one.id: one for found in listed for one in found.repositories}
+    for place, found in enumerate(listed):
+        if found.unlisted is None:
+            gone = await _gone(send, found.installation, everywhere, state())
+            listed[place] = replace(found, gone=gone)
+    return tuple(listed)
+
+
+async def _listed(send: Send, installation: InstallationRead, complete: bool) -> Found:
+    """An installation with its repositories. One that gives no token counts as suspended, whatever the list says."""
+    if installation.suspended:
+        return Found(installation, ())
+    call = reader.installation_repositories_call(installation.id)
+    try:
+        repositories = await _pages(send, call, reader.read_repositories)
+    except NotOffered as refusal:
+        if complete:
+            raise
+        return Found(installation, (), unlisted=str(refusal))
+    if repositories is None:
+        return Found(replace(installation, suspended=True), ())
+    return Found(installation, tuple({one.id: one for one in repositories}.values()))
+
+
+async def _without_stale(send: Send, found: Found, state: State) -> Found:
+    """A list may be out of date, so GitHub is asked about each repository in it that has left."""
+    kept = [
+        one
+        for one in found.repositories
+        if one.id not in state.left or await _reaches(send, found.installation.id, one.name)
+    ]
+    return replace(found, repositories=tuple(kept))
+
+
+async def _pages(
+    send: Send, call: Call | None, read: Callable[[Outcome], Iterable[Listed]]
+) -> list[Listed] | None:
+    """Everything in a list; ``None`` if GitHub gives no token for it."""
+    found: list[Listed] = []
+    while call is not None:
+        outcome = await send(call)
+        if isinstance(outcome, NoToken):
+            return None
+        found += read(outcome)
+        call = reader.next_page(call, outcome)
+    return found
+
+
+async def _gone(
+    send: Send,
+    installation: InstallationRead,
+    listed: dict[RepoId, RepositorySnapshot],
+    state: State,
+) -> tuple[RepoId, ...]:
+    """The repositories that are in no list, and of which GitHub says that ``installation`` has no access to them."""
+    taken = {one.name.folded() for one in listed.values()}
+    gone = []
+    for repo, known in sorted(state.repositories.items()):
+        if known.installation != installation.id or repo in listed or installation.suspended:
+            continue
+        name = known.snapshot.name
+        # a name that another repository has today leads there, so it cannot be used to ask
+        if name.folded() in taken or not await _reaches(send, installation.id, name):
+            gone.append(repo)
+    return tuple(gone)
+
+
+async def _reaches(send: Send, installation: InstallationId, name: RepoName) -> bool:
+    outcome = await send(reader.repository_installation_call(name))
+    found = reader.read_installation(outcome)
+    return found is not None and found.id == installation
+
+
+def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
+    """What the state does not know of ``found`` yet, in pieces that fit into an entry each."""
+    id_, known = found.installation.id, state.repositories
+    added = [
+        repository
+        for repository in found.repositories
+        if repository.id not in known
+        or known[repository.id].installation != id_
+        or not _same(known[repository.id].snapshot, repository)
+    ]
+    removed = tuple(
+        repo for repo in found.gone if repo in known and known[repo].installation == id_
+    )
+    if not added and not removed and _known(found.installation, state):
+        return ()
+    chunks = [added[at : at + CHUNK] for at in range(0, len(added), CHUNK)] or [[]]
+    return tuple(
+        _changed(found.installation, tuple(chunk), removed if at == 0 else ())
+        for at, chunk in enumerate(chunks)
+    )
+
+
+def after_scan(state: State) -> list[InstallationChanged]:
+    """Remove what a scan made up in place of installations, with the repositories that the App did not take over.
+
+    Of those that a text only named, public ones stay, since the App can read them too.
+    """
+
+    def goes(known: Repository, installation: InstallationId) -> bool:
+        hidden = known.installation is None and known.snapshot.visibility is not Visibility.PUBLIC
+        return hidden or known.installation == installation
+
+    return [
+        InstallationChanged(
+            Source(DeliveryId("survey"), id_, None, NOBODY),
+            id_,
+            Actor(account.id, account.login),
+            InstallationChange.DELETED,
+            removed=tuple(
+                sorted(repo for repo, one in state.repositories.items() if goes(one, id_))
+            ),
+        )
+        for id_, account in sorted(state.installations.items())
+        if is_scan(id_)
+    ]
+
+
+def _known(installation: InstallationRead, state: State) -> bool:
+    """Whether the state knows the installation and its suspension, or something newer than the list."""
+    known = state.installations.get(installation.id)
+    if known is None or known.login != installation.account.login:
+        return False
+    return known.suspended == installation.suspended or installation.at < known.at
+
+
+def _same(known: RepositorySnapshot, seen: RepositorySnapshot) -> bool:
+    """Compares without the enterprise, which lists do not contain."""
+    return (
+        known.name == seen.name
+        and known.visibility is seen.visibility
+        and known.archived == seen.archived
+    )
+
+
+def _changed(
+    installation: InstallationRead,
+    added: tuple[RepositorySnapshot, ...],
+    removed: tuple[RepoId, ...],
+) -> InstallationChanged:
+    source = Source(DeliveryId("survey"), installation.id, None, NOBODY)
+    change = InstallationChange.REPOSITORIES
+    return InstallationChanged(
+        source,
+        installation.id,
+        installation.account,
+        change,
+        added,
+        removed,
+        installation.suspended,
+        installation.at,
+    )

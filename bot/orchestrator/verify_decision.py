@@ -1,0 +1,150 @@
+"""Checks a decision that another replica proposes, by making it again: with its time and its salts, and nothing else.
+
+This replica asks GitHub itself, so an invented right or item is noticed as well as an invented fact.
+"""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import replace as changed
+from itertools import takewhile
+
+from bot.errors import Outage
+from bot.frozen import dataclass, replace
+from bot.github.port import Call, Outcome
+from bot.orchestrator.decide.decision_worker import (
+    DECIDING,
+    GATHERING,
+    OUTAGE,
+    TOO_LARGE,
+    decision_on,
+    fewer_targets,
+    lane_for,
+)
+from bot.orchestrator.decide.gather import GatherDependencies, gather
+from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
+from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.situation import Look, Looked
+from bot.orchestrator.inputs.text_limits import FEWEST_TARGETS
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import broken
+from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.sync.survey_worker import is_undecided_survey
+from bot.record import codec
+from bot.record.entry import ENTRY_LIMIT, Proposal
+from bot.record.inbound import InstallationChanged
+from bot.record.payload import Decided, Parked
+from bot.record.text import SALT_BYTES
+from bot.state import evolve
+from bot.state.clock import CLOCKS_DIFFER
+from bot.vocabulary import Instant
+
+OUTDATED = "it is based on a state that has changed"
+DIFFERENT = "deciding it again gives another result"
+UNCHECKED = "it cannot be checked"
+LONGEST_REASON = 500
+
+Send = Callable[[tuple[Call, ...]], Awaitable[tuple[Outcome, ...]]]
+
+
+def salts_of(proposal: Proposal) -> Callable[[], bytes]:
+    """Returns the salts of its texts in turn, so that the same texts get the same ids."""
+    salts = (one.salt for one in proposal.texts if len(one.salt) == SALT_BYTES)
+    return lambda: next(salts, bytes(SALT_BYTES))
+
+
+@dataclass(frozen=True, slots=True)
+class Recheck:
+    """Implements ``Asking``. ``send`` needs no pacer: the proposer's calls were paced, and these are the same."""
+
+    context: Context
+    around: GatherDependencies
+    send: Send
+
+    async def refusal(self, proposal: Proposal, said: Decided | Parked) -> str | None:
+        """Why ``proposal``, which contains ``said``, is wrong; ``None`` if this replica gets the same."""
+        now, proposal = self.context.now, replace(proposal, term=None)
+        if self._is_outdated(said):
+            return OUTDATED
+        at = said.observed.at if isinstance(said, Decided) else now
+        if abs(at - now) > CLOCKS_DIFFER:
+            return "its time differs from this replica's clock by more than a minute"
+        if self._overtakes(said.cause):
+            return "an earlier event of the same item is not decided yet"
+        if self._precedes_survey(said.cause):
+            return OUTDATED
+        try:
+            own = await self._again(said.cause, proposal, at)
+        except Outage as outage:
+            return None if self._may_give_up(proposal, said) else f"{UNCHECKED}: {outage}"
+        if own is None or self._is_outdated(said):  # it may have been decided meanwhile
+            return OUTDATED
+        return None if own == proposal else DIFFERENT
+
+    async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
+        return await self.send(calls)
+
+    async def look(self, look: Look) -> Looked:
+        return await self.context.read(look)
+
+    def _overtakes(self, cause: str) -> bool:
+        inbounds, waiting = self.context.inbounds, self.context.state.waiting
+        lane = lane_for(inbounds[cause], cause)
+        for other, inbound in inbounds.items():
+            if other == cause:
+                break
+            if waiting[other].parked is None and lane_for(inbound, other) == lane:
+                return True
+        return False
+
+    def _precedes_survey(self, cause: str) -> bool:
+        """Whether ``Primary`` would still wait for a survey, which may change what a name means."""
+        context, state = self.context, self.context.state
+        inbound = context.inbounds[cause]
+        if (source := source_of(inbound)) is None or isinstance(inbound, InstallationChanged):
+            return False
+        if source.installation is not None and source.installation not in state.installations:
+            received = recorded_at(context.history, state.waiting[cause].received)
+            if context.now < received + context.limits.renamed:
+                return True
+        earlier = takewhile(cause.__ne__, context.inbounds)
+        return any(is_undecided_survey(one, state) for one in earlier)
+
+    async def _again(self, cause: str, proposal: Proposal, at: Instant) -> Proposal | None:
+        """What ``DecisionWorker`` would propose; ``None`` if it would gather again. Raises Outage."""
+        inbound, targets = self.context.inbounds[cause], TARGET_LIMIT
+        while targets >= FEWEST_TARGETS:
+            around = changed(self.around, salt=salts_of(proposal))
+            try:
+                gathered = await gather(inbound, around, self, targets)
+            except Outage:
+                raise
+            except Exception as error:  # noqa: BLE001 as in DecisionWorker
+                return codec.encode(Parked(cause, broken(error, GATHERING)), cause)
+            self.around.app, state = around.app, self.context.state
+            try:
+                if (decided := decision_on(cause, inbound, gathered, state, at)) is None:
+                    return None
+                evolve.writes(state, decided)
+                own = codec.encode(decided, cause, gathered.texts)
+            except Exception as error:  # noqa: BLE001 as in DecisionWorker
+                return codec.encode(Parked(cause, broken(error, DECIDING)), cause)
+            if len(own.payload) <= ENTRY_LIMIT:
+                return own
+            targets = fewer_targets(inbound, targets, gathered, len(own.payload))
+        return codec.encode(Parked(cause, TOO_LARGE), cause)
+
+    def _may_give_up(self, proposal: Proposal, said: Decided | Parked) -> bool:
+        """GitHub does not answer this replica either. Whether the cause has waited long enough to be parked."""
+        context, waiting = self.context, self.context.state.waiting.get(said.cause)
+        if waiting is None or not isinstance(said, Parked) or len(said.reason) > LONGEST_REASON:
+            return False
+        waited = context.now - recorded_at(context.history, waiting.received)
+        plain = proposal == codec.encode(said, said.cause) and said.reason.isprintable()
+        return plain and said.reason.startswith(OUTAGE) and waited >= context.limits.outage
+
+    def _is_outdated(self, said: Decided | Parked) -> bool:
+        """Such a decision would have no effect, but other parts of ecos read it too."""
+        state = self.context.state
+        waiting = state.waiting.get(said.cause)
+        if waiting is None or waiting.parked is not None:
+            return True
+        return isinstance(said, Decided) and not evolve.holds(state, said)

@@ -1,0 +1,138 @@
+"""Describes facts, the ends of writes, and features' own inbounds in words. Features add their own sentences."""
+
+from collections.abc import Callable
+from functools import cache
+from typing import Any
+
+from bot.orchestrator.say.log_text import LogText, Sentence, when, who
+from bot.record.detail import CheckKept, Ended
+from bot.record.fact import (
+    GONE,
+    BodySeen,
+    CommandsHandled,
+    EntriesRead,
+    EvidenceStated,
+    Fact,
+    HeadObserved,
+    Imported,
+    InstallationObserved,
+    InstallationRemoved,
+    ItemObserved,
+    ItemRemoved,
+    OperatorAnswered,
+    ReplyWithheld,
+    RepositoryObserved,
+    RepositoryRemoved,
+)
+from bot.record.features import with_features
+from bot.record.inbound import FeatureInbound, LookDue
+from bot.record.link import (
+    LinkDeclared,
+    LinkDeclined,
+    LinkRestored,
+    LinkVouched,
+)
+
+
+def sentence(noun: Fact | Ended | FeatureInbound, say: LogText) -> str:
+    return _sentences()[type(noun)](noun, say)
+
+
+@cache
+def _sentences() -> dict[type[Fact | Ended | FeatureInbound], Callable[[Any, LogText], str]]:
+    return {row.fact: row.text for row in with_features(SENTENCES, "sentences")}
+
+
+def _installed(fact: InstallationObserved, say: LogText) -> str:
+    state = ", and suspended" if fact.suspended else ""
+    return f"installation {fact.installation} belongs to {fact.login}{state}"
+
+
+def _observed(fact: RepositoryObserved, say: LogText) -> str:
+    known = fact.repository
+    reach = "installed" if fact.installation else "not installed"
+    return f"{known.name} is {known.visibility.value}, ecos is {reach} there"
+
+
+def _seen(fact: BodySeen, say: LogText) -> str:
+    writer = "ecos" if fact.ours else "a person"
+    return f"{writer} wrote the body of {say.item(fact.item)}, {when(fact.at)}"
+
+
+def _gone(fact: ItemRemoved, say: LogText) -> str:
+    where = f" to {say.item(fact.moved_to)}" if fact.moved_to else ""
+    return f"{say.item(fact.item)} is gone{where}"
+
+
+def _stated(fact: EvidenceStated, say: LogText) -> str:
+    place = say.place(fact.origin)
+    if not fact.evidence:
+        return f"{place} no longer states a link"
+    at = "" if fact.at == GONE else f", {when(fact.at)}"
+    proofs = "; ".join(
+        f"{say.link(one.link)}, with {say.words(one.words)}" for one in fact.evidence
+    )
+    return f"{place} by {who(fact.provenance)}{at} states {proofs}"
+
+
+def _vouched(fact: LinkVouched, say: LogText) -> str:
+    texts = f"as {len(fact.texts)} text(s) say it"
+    return f"{who(fact.provenance)} confirmed, {texts}: {say.link(fact.link)}"
+
+
+def _withheld(fact: ReplyWithheld, say: LogText) -> str:
+    why = "it is muted" if fact.muted else "the thread reached its hourly reply limit"
+    return f"no reply in {say.item(fact.item)}: {why}"
+
+
+SENTENCES: tuple[Sentence[Any], ...] = (
+    Sentence(InstallationObserved, _installed),
+    Sentence(InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"),
+    Sentence(RepositoryObserved, _observed),
+    Sentence(
+        RepositoryRemoved,
+        lambda fact, say: (
+            f"{say.repository(fact.repo)} is {'out of reach' if fact.returns else 'gone'}"
+        ),
+    ),
+    Sentence(LookDue, lambda due, say: f"ecos asks GitHub about {say.item(due.item)} again"),
+    Sentence(Imported, lambda fact, say: f"{say.repository(fact.repo)} is imported"),
+    Sentence(
+        ItemObserved,
+        lambda fact, say: (
+            f"{say.item(fact.item.id)} {say.text(fact.item.title)} is {fact.item.state.value}"
+        ),
+    ),
+    Sentence(
+        HeadObserved,
+        lambda fact, say: f"the newest commit of {say.item(fact.item)} is {fact.commit[:7]}",
+    ),
+    Sentence(CheckKept, lambda ended, _: f"check run {ended.run} on {ended.commit[:7]}"),
+    Sentence(BodySeen, _seen),
+    Sentence(ItemRemoved, _gone),
+    Sentence(EvidenceStated, _stated),
+    Sentence(
+        EntriesRead,
+        lambda fact, say: (
+            f"entries of work in the lists of {say.item(fact.item)}: {len(fact.entries)}"
+        ),
+    ),
+    Sentence(
+        LinkDeclared, lambda fact, say: f"{who(fact.provenance)} linked: {say.link(fact.link)}"
+    ),
+    Sentence(
+        LinkDeclined, lambda fact, say: f"{who(fact.provenance)} unlinked: {say.link(fact.link)}"
+    ),
+    Sentence(LinkVouched, _vouched),
+    Sentence(LinkRestored, lambda fact, say: f"both ends are known again: {say.link(fact.link)}"),
+    Sentence(
+        CommandsHandled,
+        lambda fact, say: (
+            f"{len(fact.digests)} command(s) in {say.place(fact.origin)} answered"
+            if fact.digests
+            else f"mistakes in {say.place(fact.origin)} corrected"
+        ),
+    ),
+    Sentence(OperatorAnswered, lambda *_: "the terminal was answered"),
+    Sentence(ReplyWithheld, _withheld),
+)
