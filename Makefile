@@ -129,7 +129,7 @@ test-faults: setup ## groups of processes under kills, freezes, bad disks and cu
 	ECOS_LONG=1 $(PYTEST) tests/faults
 
 test-sessions: setup clients ## Yjs clients edit a session while replicas are cut off and killed (needs npm); SEED=2 for other faults
-	ECOS_LONG=1 $(PYTEST) tests/sessions/test_under_faults.py
+	ECOS_LONG=1 $(PYTEST) tests/features/sessions/test_under_faults.py
 
 test-browser: setup $(CLIENTS)/browser/.installed ## the demo and its dashboard in Chromium (needs npm); PICTURES=docs writes the pictures
 	ECOS_LONG=1 CHROMIUM="$${CHROMIUM:-chromium}" $(BIN)/pytest -q tests/dashboard/test_browser.py
@@ -188,7 +188,7 @@ links: setup ## how many links of labelled texts are found: TEXTS=FILE for anoth
 	@$(if $(TEXTS),,$(BIN)/python -m tests.text.recorded)
 
 references: setup ## how well labelled references are checked, with stand-ins for arXiv and Crossref
-	@$(BIN)/python -m tests.research.judge
+	@$(BIN)/python -m tests.features.drafts.research.judge
 
 fuzz: setup $(FUZZ)/atheris/.installed ## fuzz each reader with atheris: SECONDS=600 for each; READERS=links for one
 	@set -e; for reader in $(READERS); do \

@@ -15,7 +15,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from benchmarks.report import percentile, spread
-from bot.insight.bootstrap import TRIALS, WINDOW, Days, days_until, pace_at
+from bot.dashboard.bootstrap import TRIALS, WINDOW, Days, days_until, pace_at
 
 SIZES = (5, 10, 20, 50, 100)
 STARTS = 25

@@ -10,9 +10,9 @@ from typing import Any
 from benchmarks import fold, history
 from benchmarks.report import Rows
 from benchmarks.size import Size
-from bot.agents.performance.report import WORK, report
-from bot.agents.performance.samples import Samples
 from bot.features.claims.facts import ClaimEnded, End, ItemClaimed
+from bot.features.claims.performance.report import WORK, report
+from bot.features.claims.performance.samples import Samples
 from bot.frozen import replace
 from bot.log.reader import LedgerReader
 from bot.record.fact import Fact, RepositoryObserved

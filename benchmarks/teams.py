@@ -11,12 +11,12 @@ from typing import Any
 from benchmarks.report import Measures, Rows
 from benchmarks.size import TINY, Size
 from bot.config.crews import crew_python
-from bot.crews.planner import Planner
 from bot.crews.settings import CrewSettings
-from bot.crews.solver_process import SolverProcess
-from bot.teams.fit import FULL, fits
-from bot.teams.formation import form_team
-from bot.teams.model import Algorithm, Task, Wanted, Worker
+from bot.features.claims.teams.fit import FULL, fits
+from bot.features.claims.teams.formation import form_team
+from bot.features.claims.teams.model import Algorithm, Task, Wanted, Worker
+from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.solver_process import SolverProcess
 
 SKILLS = [f"skill-{n}" for n in range(12)]
 REPOSITORIES = [f"repo-{n}" for n in range(22)]

@@ -39,12 +39,15 @@ from bot.config.folder import replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.salts import salt
 from bot.config.settings import Settings
-from bot.crews.planner import Planner
 from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
-from bot.crews.solver_process import SolverProcess
 from bot.crews.title_matcher import TitleMatcher
 from bot.errors import Misconfigured
+from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.solver_process import SolverProcess
+from bot.features.drafts.research.shell import Services
+from bot.features.sessions.yjs.service import Sessions
+from bot.features.sessions.yjs.store import Store
 from bot.github.app_auth import AppAuth, load_key
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits as GitHubLimits
@@ -70,9 +73,6 @@ from bot.orchestrator.runtime.recovery import refuse_newer, snapshot_of
 from bot.record import codec
 from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS, App, Duty, Replica
-from bot.research.shell import Services
-from bot.sessions.service import Sessions
-from bot.sessions.store import Store
 from bot.state.model import State
 from bot.system.checked_clock import CheckedClock
 from bot.system.clock import steady_clock, wall_clock

@@ -39,7 +39,7 @@ LIMIT_IN_SECONDS = (
     r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|bot\.tasks import .*wait_for|\btimeout=[\d.]"
 )
 LIMITS_IN_SECONDS = {
-    "tests/research/test_services.py": "its server never answers, so the limit always ends the request",
+    "tests/features/drafts/research/test_services.py": "its server never answers, so the limit always ends the request",
     "tests/github/test_client.py": "a time-out of the client, against servers that never answer",
 }
 GENERATED_OR_FOREIGN = {

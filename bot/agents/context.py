@@ -10,13 +10,13 @@ from bot.agents.caller import Caller
 from bot.agents.fitting import Entry, fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
+from bot.features.sessions.yjs.service import Sessions
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
 from bot.github.port import Call
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
 from bot.record.session import TASK_KINDS, Note, NoteKind
-from bot.sessions.service import Sessions
 from bot.state.sessions import SESSIONS, board, sessions_at
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached

@@ -23,6 +23,7 @@ from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.texts import refusal
+from bot.features.sessions.yjs.service import Sessions
 from bot.frozen import replace
 from bot.messaging.access import Access
 from bot.messaging.events.feed import Feed
@@ -30,7 +31,6 @@ from bot.messaging.events.inbox import unread
 from bot.messaging.group import BRIEFLY, Group
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
-from bot.sessions.service import Sessions
 from bot.state.claims import TERMINAL, Claim, deciding_pull
 from bot.system.tasks import wait_for
 from bot.vocabulary import Duration, Index, IssueId

@@ -16,13 +16,13 @@ from bot.agents.tools import Result
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
+from bot.features.sessions.yjs.service import Sessions
+from bot.features.sessions.yjs.warnings import CLOSED, MISSING, warnings
 from bot.frozen import replace
 from bot.messaging.events.formats import timestamp
 from bot.messaging.group import Group
 from bot.record.session import TASK_KINDS, NoteKind, SessionId, Strategy
 from bot.record.text import Span
-from bot.sessions.service import Sessions
-from bot.sessions.warnings import CLOSED, MISSING, warnings
 from bot.state.sessions import (
     SESSIONS,
     Logged,

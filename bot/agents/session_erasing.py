@@ -5,9 +5,9 @@ from bot.agents.calls import Calls
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.sessions.inbounds import SessionCalled
+from bot.features.sessions.yjs.service import Sessions
 from bot.frozen import replace
 from bot.record.session import TASK_KINDS, Note, SessionId
-from bot.sessions.service import Sessions
 from bot.state.claims import TERMINAL
 from bot.state.sessions import Session, sessions_at, task_name
 from bot.vocabulary import Permission

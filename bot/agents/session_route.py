@@ -15,14 +15,14 @@ from bot.agents.calls import Calls
 from bot.api.http import ADVICE
 from bot.errors import Outage, UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
+from bot.features.sessions.yjs.binary import Malformed
+from bot.features.sessions.yjs.editor import Editor, notice, unowned
+from bot.features.sessions.yjs.service import Sessions
+from bot.features.sessions.yjs.warnings import CLOSED
 from bot.messaging.access import Access
 from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
 from bot.record.session import SessionId, Strategy
-from bot.sessions.binary import Malformed
-from bot.sessions.editor import Editor, notice, unowned
-from bot.sessions.service import Sessions
-from bot.sessions.warnings import CLOSED
 from bot.state.sessions import SESSIONS, Session
 from bot.webhooks.request_body import Refused
 

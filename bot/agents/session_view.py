@@ -5,9 +5,9 @@ from collections.abc import Iterable
 
 from bot.agents.caller import Caller
 from bot.agents.fitting import Entry
+from bot.features.sessions.yjs.service import Sessions, is_heard
 from bot.messaging.events.formats import timestamp
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
-from bot.sessions.service import Sessions, is_heard
 from bot.state.sessions import Contents, Session, board, task_name
 from bot.vocabulary import Instant
 

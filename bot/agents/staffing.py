@@ -12,7 +12,6 @@ from bot.agents.roster import Roster
 from bot.agents.team_input import TeamInput, overbooked
 from bot.agents.tools import Result
 from bot.api.rpc.server import Handler
-from bot.crews.planner import Planner
 from bot.errors import Outage, UserMistake
 from bot.features.claims.offers import (
     ALL_WORK,
@@ -25,6 +24,9 @@ from bot.features.claims.offers import (
     StaffingChanged,
     ended,
 )
+from bot.features.claims.teams.fit import MOST_SKILLS
+from bot.features.claims.teams.model import Algorithm, Assignment, Wanted
+from bot.features.claims.teams.planner import Planner
 from bot.github import reader
 from bot.messaging.events.formats import timestamp
 from bot.messaging.jsonrpc import Method
@@ -32,8 +34,6 @@ from bot.record import codec
 from bot.record.clients import Grant
 from bot.state.agents import all_agents, profiles, user_of
 from bot.state.model import State
-from bot.teams.fit import MOST_SKILLS
-from bot.teams.model import Algorithm, Assignment, Wanted
 from bot.text.skills import digest, skill_in
 from bot.vocabulary import DAY, Instant, IssueId, IssueRef
 

@@ -1,4 +1,4 @@
-"""Turns the state into what ``bot/teams`` computes with: workers, tasks and the graph of repositories."""
+"""Turns the state into what ``bot/features/claims/teams`` computes with: workers, tasks and the graph of repositories."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
@@ -7,14 +7,14 @@ from functools import cache
 from itertools import groupby
 
 from bot.features.claims.offers import ALL_WORK, OFFERS, offered_to
+from bot.features.claims.teams.fit import MOST_TASKS
+from bot.features.claims.teams.model import Distances, Task, Worker
 from bot.record.policy import TOP_LEVEL, Profile
 from bot.state.agents import PROFILES, profiles
 from bot.state.claims import CLAIMS, MARKS, deciding_pull, marked
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.state.visibility import may_know
-from bot.teams.fit import MOST_TASKS
-from bot.teams.model import Distances, Task, Worker
 from bot.text.skills import digest
 from bot.vocabulary import IssueId, RepoId
 from bot.work.order import Ranked, open_items, sort_out

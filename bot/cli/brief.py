@@ -8,8 +8,8 @@ from bot.cli.formatting import read_since, show, show_json
 from bot.cli.opened import opened
 from bot.cli.output import show_table
 from bot.cli.terminal import pass_environment
-from bot.insight.awareness import brief, sentence, signals, silenced, silencing
-from bot.insight.signal import FIGURES, Line
+from bot.features.awareness.ranking import brief, sentence, signals, silenced, silencing
+from bot.features.awareness.signal import FIGURES, Line
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day, minute
 from bot.state.views import ref_of

@@ -15,6 +15,7 @@ from bot.cli.remote import as_operator, patient
 from bot.commands.parser import parse_line
 from bot.config.messaging import CREWS
 from bot.errors import Outage
+from bot.features.drafts.research.bibliography import TEXTS
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs import name_lookup
@@ -24,7 +25,6 @@ from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
 from bot.record.research import SyncOutcome
-from bot.research.bibliography import TEXTS
 from bot.text.section import section_in
 from bot.vocabulary import Language
 

@@ -5,7 +5,11 @@ from typing import Any
 
 import click
 
-from bot.agents.performance.report import (
+from bot.cli.formatting import UNITS, read_since, show, show_json
+from bot.cli.opened import Opened, opened_ledger
+from bot.cli.output import on_terminal
+from bot.errors import UserMistake
+from bot.features.claims.performance.report import (
     AIM,
     CREWS,
     ENOUGH,
@@ -15,11 +19,7 @@ from bot.agents.performance.report import (
     figures_named,
     report,
 )
-from bot.agents.performance.samples import Samples
-from bot.cli.formatting import UNITS, read_since, show, show_json
-from bot.cli.opened import Opened, opened_ledger
-from bot.cli.output import on_terminal
-from bot.errors import UserMistake
+from bot.features.claims.performance.samples import Samples
 from bot.orchestrator.say.log_text import when
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import Instant, IssueId

@@ -10,8 +10,8 @@ from bot.cli.formatting import bare, show, unmarked
 from bot.cli.opened import opened, opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.errors import Outage, UserMistake
+from bot.features.drafts.research.references import references, unread
 from bot.record.research import PapersChecked
-from bot.research.references import references, unread
 from bot.state.repo_settings import masters_in_order
 from bot.state.views import ref_of
 from bot.text.section import without_sections

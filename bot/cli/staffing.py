@@ -13,7 +13,7 @@ from bot.cli.formatting import columns, counted, minute, one_line, show, show_js
 from bot.cli.output import show_table
 from bot.cli.remote import as_operator, patient
 from bot.cli.team import NOBODY, skill_words
-from bot.teams.model import Algorithm, Mix, Reason, Wanted, Weights
+from bot.features.claims.teams.model import Algorithm, Mix, Reason, Wanted, Weights
 
 ROWS, TITLE = 10, 50
 """Items that are listed for each reason, and characters of a title."""

@@ -9,10 +9,10 @@ from typing import Any
 import click
 
 from bot.cli.checkup.architecture import Described, describe
+from bot.cli.checkup.design.checks import THEORY, scope, validate
+from bot.cli.checkup.design.model import SOURCES, Level
 from bot.cli.formatting import counted, show, show_json
 from bot.cli.terminal import pass_settings
-from bot.insight.architecture.checks import THEORY, scope, validate
-from bot.insight.architecture.model import SOURCES, Level
 
 _ORDER = (*Level, "accepted")
 _MARGIN = " " * 11

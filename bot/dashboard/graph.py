@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from bot.dashboard.layout import HEIGHT, WIDTH, lay_out
 from bot.dashboard.page import Data
 from bot.dashboard.plan import STATUSES, Plan
-from bot.insight.awareness import critical_path
+from bot.features.awareness.ranking import critical_path
 from bot.vocabulary import IssueId
 
 NODES = 60

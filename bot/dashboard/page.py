@@ -9,12 +9,12 @@ from bot.agents.calls import Calls
 from bot.cluster.group.service import GroupService
 from bot.cluster.untrusted.service import PbftService
 from bot.errors import UserMistake
+from bot.features.sessions.yjs.service import Sessions
 from bot.log.history import Reading
 from bot.messaging.events.feed import Feed
 from bot.messaging.service import Messaging
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
-from bot.sessions.service import Sessions
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, Permission, RepoId
 

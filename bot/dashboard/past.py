@@ -13,8 +13,8 @@ from pathlib import Path
 from bot.dashboard import replay
 from bot.dashboard.page import Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
+from bot.dashboard.view import seen_by
 from bot.errors import Outage, UserMistake
-from bot.insight.view import seen_by
 from bot.log.reader import LedgerReader
 from bot.orchestrator.scan_view import counting_unknown
 from bot.state import snapshot

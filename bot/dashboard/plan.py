@@ -6,16 +6,16 @@ from itertools import chain
 
 from markdown_it import MarkdownIt
 
+from bot.dashboard.forecast import forecast, trend
 from bot.dashboard.page import Data, Viewer, iso
+from bot.features.awareness.ranking import sentence, silenced_in, silencing
+from bot.features.awareness.signal import Signal
 from bot.features.checks.findings import findings
 from bot.features.checks.report import report
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
 from bot.features.rollup.picture import picture
 from bot.features.rollup.runs import RUNS, failing
-from bot.insight.awareness import sentence, silenced_in, silencing
-from bot.insight.forecast import forecast, trend
-from bot.insight.signal import Signal
 from bot.state.claims import taken
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId

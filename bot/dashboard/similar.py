@@ -15,7 +15,7 @@ from functools import partial
 import apsw
 
 from bot.dashboard.threads import Jobs, in_thread
-from bot.insight.suggestions import Trial, Verdict, try_out, words_of
+from bot.features.suggestions.ranking import Trial, Verdict, try_out, words_of
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import IssueId
 

@@ -6,9 +6,9 @@ from functools import partial
 
 from bot.config.dashboard import DashboardSettings, Open
 from bot.dashboard.page import Parts, Viewer
+from bot.dashboard.view import seen_by
 from bot.errors import Outage
 from bot.github.port import Call, Outcome
-from bot.insight.view import seen_by
 from bot.messaging.access import PAUSE, Access
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor

@@ -7,7 +7,7 @@ import apsw
 
 from bot.cli.orchestrate.folder import make
 from bot.config.folder import sessions_in
-from bot.sessions.store import Store
+from bot.features.sessions.yjs.store import Store
 from tests.cli.conftest import Ecos
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from bot.cli.opened import Opened
 from tests.cli.conftest import Ecos
-from tests.insight.team import Team
-from tests.insight.test_digest import stalled
+from tests.features.awareness.team import Team
+from tests.features.awareness.test_digest import stalled
 
 
 def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:

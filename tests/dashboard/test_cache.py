@@ -8,9 +8,9 @@ import pytest
 from bot.dashboard import cache
 from bot.dashboard.page import Data, Viewer
 from bot.dashboard.pages import masters
-from tests.agents.office import Office
 from tests.dashboard.test_masters import PAGE
 from tests.dashboard.visitor import Visitor, dashboard_of
+from tests.features.claims.office import Office
 
 
 @pytest.fixture(scope="module")

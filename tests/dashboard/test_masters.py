@@ -7,11 +7,11 @@ import xml.etree.ElementTree as ET
 import pytest
 
 from bot.dashboard import cache
-from bot.insight.view import seen_by
+from bot.dashboard.view import seen_by
 from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
-from tests.agents.office import Office
 from tests.dashboard.visitor import Visitor
+from tests.features.claims.office import Office
 from tests.replica.village import place
 
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"

@@ -16,8 +16,8 @@ from bot.record.inbound import SweepDue
 from bot.record.payload import Parked, Received, Refused
 from bot.state import refusals
 from bot.vocabulary import CommentId, Term
-from tests.agents.office import Office
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
+from tests.features.claims.office import Office
 from tests.replica.village import place
 
 

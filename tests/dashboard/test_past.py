@@ -11,8 +11,8 @@ from bot.dashboard.replay import replayed
 from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
 from bot.vocabulary import IssueId
-from tests.agents.office import Office
 from tests.dashboard.visitor import parts_of
+from tests.features.claims.office import Office
 
 
 @pytest.mark.long

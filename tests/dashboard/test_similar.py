@@ -10,8 +10,8 @@ import pytest
 from bot import vocabulary as v
 from bot.dashboard import similar
 from bot.dashboard.similar import Trials, trial_of
-from bot.insight.suggestions import Trial, Verdict, lower_bound, record_of, try_out
-from bot.insight.view import seen_by
+from bot.dashboard.view import seen_by
+from bot.features.suggestions.ranking import Trial, Verdict, lower_bound, record_of, try_out
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, Provenance
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot

@@ -4,15 +4,15 @@ import pytest
 
 from bot.dashboard import similar
 from bot.dashboard.pages.suggestions import _trials
+from bot.features.suggestions import ranking
 from bot.features.suggestions.verdicts import SuggestionAnswered
-from bot.insight import suggestions
 from bot.lab.sandbox import acts
 from bot.record.link import Link
 from bot.record.payload import Erased, Received
 from bot.vocabulary import Relation, RepoName
-from tests.agents.office import Office
 from tests.dashboard.test_similar import alike
 from tests.dashboard.visitor import Visitor
+from tests.features.claims.office import Office
 
 PAGE = "/suggestions"
 PAIR = "gerivdb/FLUENCE/21 gerivdb/ECOYSTEM/237"
@@ -21,8 +21,8 @@ TITLE = "Login <script> forgets passwords"
 
 @pytest.fixture
 def office(monkeypatch: pytest.MonkeyPatch) -> Office:
-    monkeypatch.setattr(suggestions, "FEWEST", 2)
-    monkeypatch.setattr(suggestions, "PRECISION", 0.1)
+    monkeypatch.setattr(ranking, "FEWEST", 2)
+    monkeypatch.setattr(ranking, "PRECISION", 0.1)
     monkeypatch.setattr(similar, "REST", 1e9)
     office = Office()
     for first, second in alike(4):
@@ -48,7 +48,7 @@ def test_the_page_says_why_it_suggests_nothing(
 ) -> None:
     assert "Login &lt;script&gt;" in Visitor(office).html(PAGE)
     for name, value, why in (("PRECISION", 0.9, "lower bound of 34.2"), ("FEWEST", 50, "too few")):
-        monkeypatch.setattr(suggestions, name, value)
+        monkeypatch.setattr(ranking, name, value)
         assert why in Visitor(office).html(PAGE)
         assert Visitor(office).json(PAGE)["suggestions"] == []
         assert answer(office, "anna", "related") == 400

@@ -20,8 +20,8 @@ from bot.errors import Outage, UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shell import create_sandbox
 from bot.vocabulary import Permission
-from tests.agents.office import MINUTE, Office
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, parts_of
+from tests.features.claims.office import MINUTE, Office
 from tests.replica.village import place
 
 ERRORS = {"400": UserMistake("<b>"), "503": Outage("Vault"), "500": KeyError("Vault")}

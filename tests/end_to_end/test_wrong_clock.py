@@ -15,7 +15,7 @@ from bot.state.sessions import SESSIONS
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, HOUR, Instant
 from tests.cli.living import PATIENT, Life, sandbox, settled
-from tests.sessions.served import Served, serving, story
+from tests.features.sessions.served import Served, serving, story
 
 pytestmark = pytest.mark.anyio
 

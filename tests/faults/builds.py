@@ -11,6 +11,7 @@ from bot.cluster.group.member import Member
 from bot.cluster.group.reports import Report
 from bot.cluster.raft.engine import Raft
 from bot.features.claims import acts
+from bot.features.sessions.yjs.editor import Editor
 from bot.frozen import dataclass
 from bot.github import reply
 from bot.github.own_comments import Found
@@ -19,7 +20,6 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
 from bot.replica import Replica
-from bot.sessions.editor import Editor
 from bot.state.facts import Fold
 
 Real = Callable[..., Any]

@@ -8,9 +8,9 @@ import yaml
 
 from bot.commands.catalogue import catalogue
 from bot.config.variables import VARIABLES
-from bot.sessions.binary import pack
+from bot.features.sessions.yjs.binary import pack
 from bot.text.section import with_section
-from tests.sessions.writers import Writer
+from tests.features.sessions.writers import Writer
 
 TESTS = Path(__file__).parents[1]
 

@@ -17,16 +17,16 @@ from bot.config.repository_file import config_file
 from bot.config.saved import read_saved
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured, UserMistake
+from bot.features.drafts.research.matcher import nearest
+from bot.features.drafts.research.references import references, unread
+from bot.features.sessions.yjs.authorship import check
+from bot.features.sessions.yjs.binary import Reader
+from bot.features.sessions.yjs.document import Document
+from bot.features.sessions.yjs.edit import pieces
+from bot.features.sessions.yjs.update import decode, encode, units
+from bot.orchestrator.runtime.papers import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
-from bot.research.matcher import nearest
-from bot.research.papers import Paper
-from bot.research.references import references, unread
-from bot.sessions.authorship import check
-from bot.sessions.binary import Reader
-from bot.sessions.document import Document
-from bot.sessions.edit import pieces
-from bot.sessions.update import decode, encode, units
 from bot.text.inline import Kind
 from bot.text.links import EVIDENCE_LIMIT, in_pull_request, read_links
 from bot.text.outline import EntryKind, outline
@@ -38,7 +38,7 @@ from bot.text.section import Unplaceable, section_in, with_section, without_sect
 from bot.text.skills import marks_from
 from bot.text.words import keys
 from bot.vocabulary import RepoName
-from tests.sessions.writers import NOW
+from tests.features.sessions.writers import NOW
 
 GRAMMAR = grammar(aliases=("wazaa", "fluence"))
 _CONTROLS = dict.fromkeys(range(3), "\ufffd")

@@ -28,7 +28,7 @@ from bot.state.sessions import (
     logged_notes,
 )
 from bot.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
-from tests.agents.office import Office
+from tests.features.claims.office import Office
 from tests.messaging.heard import events_in, sent
 from tests.replica.village import place
 from tests.replica.virtual import Course

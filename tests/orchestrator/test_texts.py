@@ -8,12 +8,12 @@ from typing import Any, get_type_hints
 import pytest
 from jinja2 import Environment, nodes
 
+from bot.features.drafts.research.matcher import Verdict
 from bot.lab.sandbox.markup import render
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
 from bot.record.message import Message
 from bot.record.mistake import MistakeKind
-from bot.research.matcher import Verdict
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, Language
 from tests.record.nouns import nouns_of

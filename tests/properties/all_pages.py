@@ -13,10 +13,10 @@ from bot.dashboard import similar
 from bot.dashboard.page import Page
 from bot.dashboard.registry import all_pages
 from bot.features.claims.offers import OFFERS
-from bot.insight import suggestions
+from bot.features.suggestions import ranking
 from bot.lab.sandbox import acts
-from tests.agents.office import Office
 from tests.dashboard.test_similar import alike
+from tests.features.claims.office import Office
 from tests.replica.village import place
 
 PLAN, CHORE, OTHER, PULL = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
@@ -27,8 +27,8 @@ Values = Mapping[str, object]
 
 def show_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
     """Four links are then enough, and no result is kept."""
-    monkeypatch.setattr(suggestions, "FEWEST", 2)
-    monkeypatch.setattr(suggestions, "PRECISION", 0.1)
+    monkeypatch.setattr(ranking, "FEWEST", 2)
+    monkeypatch.setattr(ranking, "PRECISION", 0.1)
     monkeypatch.setattr(similar, "REST", -1)
 
 

@@ -19,8 +19,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
 from bot.replica import Replica
 from bot.state.claims import CLAIMS
-from tests.agents.office import MINUTE, Office
 from tests.conftest import LONG
+from tests.features.claims.office import MINUTE, Office
 from tests.properties.claim_model import Call, Deed, Issue, later, outcomes
 from tests.replica.village import place
 from tests.replica.virtual import Course

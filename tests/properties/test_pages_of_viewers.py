@@ -18,19 +18,19 @@ import pytest
 
 from bot.agents import session_tools, tools
 from bot.dashboard import plan, viewers
+from bot.dashboard.forecast import forecast
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.pages import activity, agents, deliveries, masters
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
-from bot.insight.forecast import forecast
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.refusal import Refusal
 from bot.messaging.events.record import Record
 from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission
-from tests.agents.office import MINUTE, Office
 from tests.conftest import LONG
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
+from tests.features.claims.office import MINUTE, Office
 from tests.properties.all_pages import (
     CHORE,
     OTHER,
@@ -203,7 +203,7 @@ def parted(seed: int) -> tuple[World, World]:
 def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
     show_suggestions(monkeypatch)
     monkeypatch.setattr(activity, "LISTED", 15)
-    monkeypatch.setattr("bot.sessions.service.PRESENT", DAY)  # by the real clock
+    monkeypatch.setattr("bot.features.sessions.yjs.service.PRESENT", DAY)  # by the real clock
 
 
 @pytest.mark.parametrize("seed", range(8 if LONG else 1))

@@ -30,8 +30,8 @@ from bot.state import claims
 from bot.vocabulary import DAY, Permission, Visibility
 from bot.work.board import Board
 from bot.work.status import for_readers
-from tests.agents.office import MINUTE, OPEN, Office
 from tests.conftest import LONG
+from tests.features.claims.office import MINUTE, OPEN, Office
 from tests.replica.village import place, policy
 from tests.replica.virtual import Course
 

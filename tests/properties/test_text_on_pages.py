@@ -9,14 +9,14 @@ from pycrdt import Doc, Text
 
 from bot.dashboard import render
 from bot.dashboard.registry import all_pages
+from bot.features.sessions.yjs.update import decode
 from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.session import NoteKind, SessionId
-from bot.sessions.update import decode
 from bot.state.claims import CLAIMS, Holder
-from tests.agents.office import Office
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
+from tests.features.claims.office import Office
 from tests.properties.all_pages import (
     CHORE,
     PLAN,

@@ -5,7 +5,7 @@ import pytest
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
 from bot.state.snapshot import load, save
-from tests.insight.team import PLAN, Team
+from tests.features.awareness.team import PLAN, Team
 from tests.replica.village import policy
 
 ALL, NOTHING = (1, ["blocked"], 1), (0, list[str](), 0)

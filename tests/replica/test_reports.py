@@ -7,7 +7,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.text.skills import marks_from
 from bot.work.status import is_dropped
-from tests.agents.office import Office
+from tests.features.claims.office import Office
 from tests.replica.test_updates import HERE, THERE, approved, close, linked, say, work
 from tests.replica.village import Village, place
 

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.drafts.table import OPEN
 from bot.text.section import names_in
-from tests.insight.team import PLAN, Team
+from tests.features.awareness.team import PLAN, Team
 from tests.replica.village import policy
 
 SUMMARY, THEORY = "docs --summary", "docs --link-theory"

@@ -6,7 +6,7 @@ from typing import Any
 from bot.github.check_run import DEPENDENCIES
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
-from tests.agents.office import AGENTS, Office
+from tests.features.claims.office import AGENTS, Office
 from tests.replica.village import VILLAGE, policy, village_store
 
 STORY = VILLAGE.replace(

@@ -20,9 +20,9 @@ from bot.vocabulary import RepoName
 from bot.work import board
 from bot.work.order import open_items, sort_out
 from bot.work.status import Status, Work, for_readers
-from tests.agents.office import Office
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
+from tests.features.claims.office import Office
 from tests.messaging.heard import as_user, heard
 from tests.replica.village import place, policy
 

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from bot.agents import tools
-from bot.insight.awareness import sentence, signals
+from bot.features.awareness.ranking import sentence, signals
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility
 from bot.work.texts import as_data
-from tests.agents.office import AGENTS, Office
+from tests.features.claims.office import AGENTS, Office
 from tests.messaging.heard import as_user, heard
 from tests.replica.village import place, policy
 

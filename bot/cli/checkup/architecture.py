@@ -9,6 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from bot.api.admin import LIST_JOBS
+from bot.cli.checkup.design.model import Finding, Group, Queues, Setup, unchecked
+from bot.cli.checkup.design.plans import divergent
 from bot.cli.opened import opened_or_empty
 from bot.cli.remote import as_operator
 from bot.cli.running_demo import is_demo
@@ -26,8 +28,6 @@ from bot.config.policy import read_policy
 from bot.config.settings import misspelt
 from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.insight.architecture.model import Finding, Group, Queues, Setup, unchecked
-from bot.insight.architecture.plans import divergent
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.messaging.bus.queue import JobState

@@ -3,9 +3,9 @@
 from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
+from bot.features.awareness.ranking import brief, sentence, signals
 from bot.features.claims.texts import why
 from bot.features.rollup.picture import picture
-from bot.insight.awareness import brief, sentence, signals
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.record.link import Link

@@ -11,7 +11,7 @@ from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
 from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan, drafts, signal_row
 from bot.errors import UserMistake
-from bot.insight.awareness import brief, signals, signals_of
+from bot.features.awareness.ranking import brief, signals, signals_of
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.wording import day
 from bot.state.repo_settings import masters, masters_in_order

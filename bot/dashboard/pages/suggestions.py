@@ -8,9 +8,9 @@ from bot.dashboard.page import Data, Forbidden, Page, Parts, Request, Viewer
 from bot.dashboard.similar import Trials, trial_of
 from bot.dashboard.threads import in_thread
 from bot.errors import Outage, UserMistake
+from bot.features.suggestions import ranking
+from bot.features.suggestions.ranking import Match, Trial, may_link, record_of, still_open, words_of
 from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
-from bot.insight import suggestions
-from bot.insight.suggestions import Match, Trial, may_link, record_of, still_open, words_of
 from bot.record.link import Link
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, Relation
@@ -56,9 +56,9 @@ def _described(trial: Trial, viewer: Viewer) -> Data:
             "answered": trial.answered,
             "right": trial.right,
             **asdict(record),
-            "days": suggestions.VERDICT_DAYS,
-            "answers_needed": suggestions.FEWEST,
-            "bound_needed": suggestions.PRECISION,
+            "days": ranking.VERDICT_DAYS,
+            "answers_needed": ranking.FEWEST,
+            "bound_needed": ranking.PRECISION,
         },
         "suggestions": [*islice(_rows(trial.matches, viewer), SHOWN)] if record.passed else [],
     }

@@ -3,8 +3,8 @@
 from bot.features.awareness.commands import MEANINGS, ROWS
 from bot.features.awareness.digest import DigestWriter, digested
 from bot.features.awareness.facts import FOLDS
+from bot.features.awareness.signal import QUIET
 from bot.features.awareness.texts import SENTENCES, WORDINGS
-from bot.insight.signal import QUIET
 from bot.orchestrator.feature import Feature
 from bot.state.activity import IDLE
 from bot.state.plans import DIGESTS

@@ -9,9 +9,9 @@ from bot.commands.command import Command, Mistake
 from bot.commands.row import Group, Row
 from bot.features.awareness.digest import next_digest
 from bot.features.awareness.facts import DigestPlanned, RuleSilenced
+from bot.features.awareness.signal import QUIET, Concern
 from bot.features.awareness.texts import DigestConfirmed, SilenceConfirmed, SilencesShown
 from bot.frozen import dataclass
-from bot.insight.signal import QUIET, Concern
 from bot.orchestrator.inputs.command_answer import (
     Answer,
     Meaning,

@@ -2,12 +2,12 @@
 
 from functools import partial
 
+from bot.features.awareness.concerns import WEEK
 from bot.features.awareness.facts import DigestDue, DigestPlanned
+from bot.features.awareness.ranking import NAMED, brief, signals
+from bot.features.awareness.signal import Line
 from bot.features.awareness.texts import DigestShown
 from bot.frozen import replace
-from bot.insight.awareness import NAMED, brief, signals
-from bot.insight.concerns import WEEK
-from bot.insight.signal import Line
 from bot.orchestrator.inputs.adoption import adopted
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation

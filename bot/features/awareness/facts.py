@@ -1,7 +1,7 @@
 """What the log says about silenced rules and digests."""
 
+from bot.features.awareness.signal import QUIET, Concern, Line, Quiet
 from bot.frozen import dataclass
-from bot.insight.signal import QUIET, Concern, Line, Quiet
 from bot.record.fact import IdleObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind

@@ -1,9 +1,9 @@
 """The replies, the digest, and the sentences of `ecos why`."""
 
 from bot.features.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
+from bot.features.awareness.ranking import sentence, silenced, silencing
+from bot.features.awareness.signal import Concern, Line
 from bot.frozen import dataclass
-from bot.insight.awareness import sentence, silenced, silencing
-from bot.insight.signal import Concern, Line
 from bot.orchestrator.inputs.adoption import adopted
 from bot.orchestrator.say.audience import Audience, Wording
 from bot.orchestrator.say.log_text import LogText, Sentence, when, who

@@ -6,6 +6,7 @@ An offer blocks nobody: it only changes what a worker is shown first.
 from collections.abc import Iterator
 from enum import StrEnum
 
+from bot.features.claims.teams.model import Algorithm
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -20,7 +21,6 @@ from bot.state.facts import Fold
 from bot.state.model import State
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable
-from bot.teams.model import Algorithm
 from bot.vocabulary import Index, Instant, IssueId, RepoId
 from bot.work.status import TAKEN, Status, Why, for_readers, is_workable
 

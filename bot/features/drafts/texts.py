@@ -15,10 +15,10 @@ from bot.features.drafts.messages import (
     SectionRemoved,
 )
 from bot.features.drafts.quoting import is_outdated
+from bot.features.drafts.research import bibliography
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, is_theirs
 from bot.orchestrator.say.audience import Audience, Wording
 from bot.record.draft import Purpose
-from bot.research import bibliography
 from bot.text.section import with_section
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import DraftId, IssueId

@@ -1,7 +1,7 @@
 """Sessions: what the people and agents who work on one issue share.
 
 ``acts`` decides what goes through the log, for ``commands`` in comments and for the calls of agents (``bot/agents``).
-``age`` closes and deletes old sessions. Their documents are in ``bot/sessions``.
+``age`` closes and deletes old sessions. Their documents are in ``bot/features/sessions/yjs``.
 """
 
 from bot.features.sessions import acts, age

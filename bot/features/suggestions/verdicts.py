@@ -1,7 +1,7 @@
 """A person's answer to a suggestion, from the form to the state."""
 
+from bot.features.suggestions.ranking import Verdict, may_link
 from bot.frozen import dataclass, replace
-from bot.insight.suggestions import Verdict, may_link
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation

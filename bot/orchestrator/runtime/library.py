@@ -6,7 +6,7 @@ from enum import StrEnum
 from bot.config.research import ResearchSettings
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.research.papers import Paper
+from bot.orchestrator.runtime.papers import Paper
 
 PAGE = 20
 

@@ -1,0 +1,247 @@
+"""When the work of a master issue will be done, and how it went so far. Pure.
+
+An item belongs to the scope from the day when it was opened. The date of its link would not do: an imported link has
+that of the last change to its text, and people who begin with ecos link many old items in one day.
+"""
+
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import lru_cache, partial
+from graphlib import CycleError, TopologicalSorter
+from typing import NamedTuple
+
+from bot.dashboard.bootstrap import (
+    HORIZON,
+    IDLE_WEEKS,
+    LEAST_ITEMS,
+    LEAST_WEEKS,
+    WINDOW,
+    Days,
+    Pace,
+    Refusal,
+    days_until,
+    pace_at,
+)
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import day
+from bot.vocabulary import DAY, Instant, IssueId
+from bot.work.graph import reached
+from bot.work.plan import progress
+from bot.work.status import is_dropped
+
+Waits = dict[IssueId, dict[IssueId, bool]]
+"""For each item, the open ones that it waits for: true for a blocker, false for a part."""
+_SUNDAY = 3
+"""The first one of 1970."""
+
+
+@dataclass(frozen=True, slots=True)
+class Forecast:
+    """``p50`` and ``p85`` are both days or both absent. ``held`` of ``past`` earlier forecasts met their P85.
+
+    Plain text: ``summary`` has the dates, or why there are none; ``record`` belongs beside it, and is empty without
+    dates; ``details`` say what both rest on.
+    """
+
+    summary: str
+    p50: Instant | None = None
+    p85: Instant | None = None
+    record: str = ""
+    details: tuple[str, ...] = ()
+    past: int = 0
+    held: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Week:
+    """How many items were done at ``end``, and how many there were."""
+
+    end: Instant
+    done: int
+    total: int
+
+
+class History(NamedTuple):
+    """Ascending days on which items were opened, finished, and dropped. ``kept``: opened, and not dropped since."""
+
+    opened: tuple[int, ...]
+    finished: tuple[int, ...]
+    dropped: tuple[int, ...]
+    kept: tuple[int, ...]
+
+    def at(self, end: int) -> tuple[int, int]:
+        """Done and total at the end of a day, as a roll-up counts them."""
+        total = bisect_right(self.opened, end) - bisect_right(self.dropped, end)
+        return bisect_right(self.finished, end), total
+
+
+class Past(NamedTuple):
+    """A forecast from the day ``made``, that ``size`` more items would be finished by the day ``due``."""
+
+    made: int
+    size: int
+    due: int
+    held: bool
+
+
+def forecast(master: IssueId, audience: Audience) -> Forecast:
+    """The forecast on the day of ``audience.now``, from the items that the audience may see."""
+    if not audience.open(master):
+        return Forecast("No forecast: the issue is not open.")
+    found = progress(master, audience.work)
+    direct, tasks = found.items, found.tasks
+    work = {*reached(master, partial(_below, master, audience))}
+    left, unticked = set(filter(audience.open, work)), sum(not task.ticked for task in tasks)
+    if not left and not unticked:
+        return Forecast("No forecast: no work is open.")
+    waits = _waits(left, audience)
+    try:
+        chain = _longest_chain(waits)
+    except CycleError:
+        return Forecast("No forecast: items wait for one another in a cycle.")
+    today = (audience.now or audience.state.recorded_at) // DAY
+    counts = len(left), unticked, len(waits.keys() - left - {master})
+    said = _forecast(_history(zip(work), audience), today, counts, chain)
+    if not (below := work - direct):
+        return said
+    more = f"{len(below & left):,} open, {len(below - left):,} closed"
+    note = f"Unlike the progress bar, this counts parts of parts: {more}."
+    return replace(said, details=(said.details[0], note, *said.details[1:]))
+
+
+def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Week]:
+    """The last ``weeks`` weeks, oldest first; the last one ends now. Checklists have no dates, and count as today."""
+    found = progress(master, audience.work)
+    pieces, tasks = (one.items for one in found.pieces if one.items), found.tasks
+    history, ticked = _history(pieces, audience), sum(bool(task.ticked) for task in tasks)
+    now = audience.now or audience.state.recorded_at
+    ends = (Instant(now - 7 * DAY * back) for back in reversed(range(weeks)))
+    counts = ((end, *history.at(end // DAY)) for end in ends)
+    return [Week(end, done + ticked, total + len(tasks)) for end, done, total in counts]
+
+
+def past_forecasts(history: History, today: int) -> Iterator[Past]:
+    """One for each Sunday of the window: when four weeks' worth of the items then open would be finished.
+
+    Only those whose P85 has passed: counting early successes before the failures are known would flatter the record.
+    """
+    last = today - (today - _SUNDAY) % 7
+    for made in range(last - 7 * WINDOW, last, 7):
+        done, (closed, total) = bisect_right(history.finished, made), history.at(made)
+        if not done or closed >= total:
+            continue
+        pace = pace_at(made, history.finished)
+        recent = pace.done[-WINDOW:]
+        size = min(total - closed, max(1, 4 * sum(recent) // len(recent)))
+        said = days_until(size, pace)
+        if isinstance(said, Days) and (due := made + said.p85) < today:
+            yield Past(made, size, due, bisect_right(history.finished, due) >= done + size)
+
+
+def _history(pieces: Iterable[Sequence[IssueId]], audience: Audience) -> History:
+    """Each of ``pieces`` begins with its first item, and ends with its last."""
+    state = audience.state
+    opened, finished, dropped, kept = lists = [list[int]() for _ in History._fields]
+    for items in pieces:
+        opened.append(min(state.items[one].created_at for one in items) // DAY)
+        ended = max(state.since.get(one, state.items[one].updated_at) for one in items) // DAY
+        if all(is_dropped(one, state) for one in items):
+            dropped.append(ended)
+            continue
+        if not any(map(audience.open, items)):
+            finished.append(ended)
+        kept.append(opened[-1])
+    return History(*(tuple(sorted(days)) for days in lists))
+
+
+def _below(master: IssueId, audience: Audience, item: IssueId) -> set[IssueId]:
+    """The work of ``item``, open or not. Other master issues may coordinate each other."""
+    work = audience.work
+    found = progress(item, work).items if work.work_of(item) else set()
+    peers = (
+        work.masters - work.parts(item).keys() if item != master and item in work.masters else ()
+    )
+    return found.difference(peers)
+
+
+def _waits(left: set[IssueId], audience: Audience) -> Waits:
+    """For the items of ``left``, and for what they wait for in turn."""
+    waits: Waits = {}
+    unseen, work = list(left), audience.work
+    while unseen:
+        item = unseen.pop()
+        if item not in waits:
+            blockers = {one.item for one in work.blockers(item)}
+            waits[item] = {one: one in blockers for one in work.awaited(item)}
+            unseen += waits[item]
+    return waits
+
+
+def _longest_chain(waits: Waits) -> int:
+    """An item can end together with its last part. Raises CycleError."""
+    lengths: dict[IssueId, int] = {}
+    for one in TopologicalSorter({one: on for one, on in waits.items() if on}).static_order():
+        lengths[one] = max((lengths[on] + blocks for on, blocks in waits[one].items()), default=1)
+    return max(lengths.values(), default=1)
+
+
+@lru_cache(maxsize=1024)
+def _forecast(history: History, today: int, counts: tuple[int, int, int], chain: int) -> Forecast:
+    """``counts``: open items, unticked tasks, and blockers outside the work."""
+    pace = pace_at(today, history.finished, history.kept)
+    said, details = days_until(sum(counts), pace, chain), tuple(_basis(pace, counts, chain))
+    if isinstance(said, Refusal):
+        return Forecast(f"No forecast: {_REASONS[said]}.", details=details)
+    p50, p85 = (Instant((today + days) * DAY) for days in said)
+    summary = f"Done by {day(p50)} with a chance of 50 %, by {day(p85)} with 85 %."
+    past = list(past_forecasts(history, today))
+    if not past:
+        return Forecast(summary, p50, p85, "No past forecast can be checked yet.", details)
+    held = sum(one.held for one in past)
+    share = f" ({round(100 * held / len(past))} %)" if len(past) >= 10 else ""
+    record = (
+        f"Of {_count(len(past), 'past forecast')} for the next items, {held} held"
+        f"{share}, over {_count(_apart(past), 'separate period')}."
+    )
+    return Forecast(summary, p50, p85, record, (*details, _ABOUT_RECORD), len(past), held)
+
+
+_REASONS = {
+    Refusal.IDLE: f"no item was finished in the last {IDLE_WEEKS} weeks",
+    Refusal.LITTLE_HISTORY: (
+        f"too little history. It needs {LEAST_ITEMS} items finished in {LEAST_WEEKS} different weeks"
+        f" of the last {WINDOW}"
+    ),
+    Refusal.OUTGROWN: "work is added at least as fast as it is finished",
+    Refusal.TOO_FAR: f"at this pace the work may take more than {HORIZON // 52} years",
+}
+_ABOUT_RECORD = (
+    "Past forecasts are computed again for each Sunday, from what had happened by then to the items that are linked"
+    " today. Each gave an 85 % date for up to four weeks' worth of items, not for the whole issue, and without growth"
+    " or blocking. Those that overlap tend to hold or fail together, so few separate periods prove little."
+)
+
+
+def _basis(pace: Pace, counts: tuple[int, int, int], chain: int) -> Iterator[str]:
+    nouns = ("open item", "unticked task", "outside blocker")
+    left = (_count(count, noun) for count, noun in zip(counts, nouns, strict=True) if count)
+    yield f"Left: {', '.join(left)}."
+    if done := pace.done[-WINDOW:]:
+        weeks, added = _count(len(done), "week"), sum(pace.added[-WINDOW:])
+        yield f"In the last {weeks}: {sum(done)} finished, {added} added."
+    if chain > 1:
+        yield f"{chain} items must be finished one after another."
+
+
+def _apart(past: list[Past]) -> int:
+    """The most forecasts whose periods do not overlap."""
+    count = free = 0
+    for one in sorted(past, key=lambda one: one.due):
+        if one.made >= free:
+            count, free = count + 1, one.due
+    return count
+
+
+def _count(count: int, noun: str) -> str:
+    return f"{count:,} {noun}{'' if count == 1 else 's'}"

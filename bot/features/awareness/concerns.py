@@ -1,0 +1,163 @@
+"""The awareness rules. docs/plans.md#see-what-needs-a-person gives their conditions."""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator
+from functools import cache
+from itertools import pairwise
+
+from bot.features.awareness.open_work import OpenWork
+from bot.features.awareness.signal import Concern, Signal
+from bot.orchestrator.say.audience import other_end
+from bot.record.link import Link
+from bot.record.snapshots import USUAL_PRIORITY
+from bot.state.circles import circle_through, components
+from bot.state.claims import LAPSES, MOST_LAPSES, Stage, marked
+from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
+from bot.work.plan import can_be_closed, progress
+from bot.work.status import Status, is_dropped
+
+GRACE = 3 * DAY
+"""Longer than a weekend."""
+WEEK = 7 * DAY
+ECHO = HOUR
+"""An update so soon after a dependency ended is taken for ecos's own, such as the removal of its label."""
+STALE_DAYS = 14
+SCOPE_DAYS, SCOPE_ITEMS, SCOPE_SHARE = 28, 3, 0.2
+
+
+def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
+    """One signal for all of the items that wait for one another, as blockers or as parts."""
+    steps = cache(work.model.awaited)
+    for group in components(filter(steps, items), steps, {}):
+        if len(group) == 1 or not any(one in items for one in group):
+            continue
+        members, first = {*group}, min(group, key=lambda one: (one.repo not in work.watched, one))
+        within = {item: [one for one in steps(item) if one in members] for item in group}
+        path = circle_through(
+            Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__
+        )
+        assert path is not None, "all members reach one another"
+        links = [work.link(one, other) for one, other in pairwise(path)]
+        since = max(work.state.links[link].since for link in links)
+        of_parts = all(other in work.model.parts(one) for one, other in pairwise(path))
+        others = (path[::-1] if of_parts else path)[1:-1]
+        yield Signal(Concern.CIRCLE, first, since, others, (len(others), int(of_parts)), len(group))
+
+
+def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
+    if work.audience.open(parent):
+        return None
+    links = work.model.parts(parent)
+    if not (parts := sorted(filter(work.audience.open, links))):
+        return None
+    linked = min(work.state.links[links[one]].since for one in parts)
+    since = max(work.since(parent), linked)
+    return Signal(Concern.CLOSED_PARENT, parent, since, (*parts,), (len(parts),), len(parts))
+
+
+def dropped(item: IssueId, work: OpenWork) -> Signal | None:
+    """Only at the item that states the dependency: its parts wait with it."""
+    own = (one.item for one in work.model.blockers(item) if one.of == item)
+    if not (gone := tuple(one for one in own if is_dropped(one, work.state))):
+        return None
+    since = min(max(work.since(one), work.linked(item, one)) for one in gone)
+    weight = 1 + len(work.around(item).dependents)
+    return Signal(Concern.DROPPED, item, since, gone, (len(gone),), weight)
+
+
+def closable(master: IssueId, work: OpenWork) -> Signal | None:
+    if not can_be_closed(master, work.model):
+        return None
+    since = max(map(work.since, (master, *work.of_master(master))))
+    return Signal(Concern.CLOSABLE, master, since, (), (progress(master, work.model).total,))
+
+
+def _is_held(item: IssueId, work: OpenWork) -> bool:
+    return work.model.status(item) is Status.ON_HOLD
+
+
+def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
+    path = work.critical_path(master)
+    if not path or work.around(first := path[0]).blockers:
+        return None
+    if has_worker := work.has_worker(first):
+        since = Instant(max(work.moved(first), work.ready(first)) + WEEK)
+    else:
+        since = max(work.ready(first), work.linked(path[1], first))
+    figures = len(path) - 1, int(has_worker)
+    return Signal(Concern.CRITICAL_PATH, first, since, (master, *path[1:]), figures, len(path))
+
+
+def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
+    around = work.around(item)
+    if around.blockers or not around.ended or _is_held(item, work):
+        return None
+    last = max(around.ended, key=work.since)
+    ended = work.since(last)
+    if work.moved(item) > ended + ECHO:
+        return None
+    if work.linked(item, last) > ended + ECHO:
+        return None  # it never waited
+    days, weight = (work.now - ended) // DAY, 1 + len(around.dependents)
+    return Signal(Concern.UNBLOCKED, item, Instant(ended + GRACE), (last,), (days,), weight)
+
+
+def unowned(item: IssueId, work: OpenWork) -> Signal | None:
+    around = work.around(item)
+    reasons = work.model.standing(item).reasons
+    if any(one.taken is None or one.taken.stage is not Stage.STUCK for one in reasons):
+        return None
+    waiting, lapses = around.dependents, LAPSES.of(work.state).get(item, 0)
+    urgent = marked(item, work.state).marks.priority < USUAL_PRIORITY
+    if not waiting and not urgent and lapses < MOST_LAPSES:
+        return None
+    wanted = min((work.linked(one, item) for one in waiting), default=0)
+    since = Instant(max(work.ready(item), 0 if urgent else wanted) + GRACE)
+    figures = len(waiting), int(urgent)
+    return Signal(Concern.UNOWNED, item, since, waiting, figures, 1 + len(waiting))
+
+
+def stale(item: IssueId, work: OpenWork) -> Signal | None:
+    around = work.around(item)
+    if around.blockers or around.parts or _is_held(item, work):
+        return None
+    moved = max(work.moved(item), work.ready(item))
+    days = (work.now - moved) // DAY
+    if days < STALE_DAYS or (habit := work.habit(item)) is None:
+        return None
+    since = Instant(moved + max(habit, STALE_DAYS) * DAY)
+    return Signal(Concern.STALE, item, since, (), (days, habit), 1 + len(around.dependents))
+
+
+def scope(master: IssueId, work: OpenWork) -> Signal | None:
+    start, joined = work.now - SCOPE_DAYS * DAY, dict.fromkeys(work.of_master(master), FOREVER)
+    for link in work.state.links_of.get(master, ()):
+        if (one := other_end(link, master)) in joined and work.state.links[link].confirmed:
+            joined[one] = min(joined[one], work.state.links[link].since)
+    added = sorted((at, one) for one, at in joined.items() if at > start)
+    before = len(joined) - len(added)
+    ends = (max(work.since(one), at) for one, at in joined.items() if not work.audience.open(one))
+    closed = [at for at in ends if at > start]
+    enough, growth, since = max(SCOPE_ITEMS, before * SCOPE_SHARE), 0, None
+    for at, change in sorted([(at, 1) for at, _ in added] + [(at, -1) for at in closed]):
+        growth += change
+        since = (since or at) if growth >= enough else None
+    if since is None or not before:
+        return None
+    newest = tuple(one for _, one in reversed(added))
+    return Signal(Concern.SCOPE, master, since, newest, (len(added), len(closed)), growth)
+
+
+def orphans(
+    items: Iterable[IssueId], planned: Collection[IssueId], work: OpenWork
+) -> Iterator[Signal]:
+    known = work.state.items
+    issues = [one for one in items if known[one].kind is ItemKind.ISSUE and one not in work.masters]
+    total = Counter(one.repo for one in issues)
+    placed = Counter(one.repo for one in issues if one in planned)
+    for item in issues:
+        figures = placed[item.repo], total[item.repo]
+        usual = 4 * figures[0] >= 3 * figures[1]
+        if usual and item not in planned and not work.around(item).parents:
+            since, weight = Instant(work.since(item) + WEEK), 1 + len(work.around(item).parts)
+            yield Signal(Concern.ORPHAN, item, since, (), figures, weight)

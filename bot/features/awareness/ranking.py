@@ -1,0 +1,137 @@
+"""What needs a person: the signals of all rules, ranked, and put into words. The time is ``audience.now``."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+
+from bot.features.awareness import concerns
+from bot.features.awareness.open_work import OpenWork
+from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
+from bot.orchestrator.say.audience import Audience
+from bot.text.templates import Markdown, Texts
+from bot.vocabulary import Instant, IssueId, ItemState
+
+TEXTS = Texts(__file__)
+LINES, LINES_OF_A_RULE = 7, 3
+NAMED = 3
+"""Items of a list that a sentence names."""
+
+_RANK = {rule: rank for rank, rule in enumerate(Concern)}
+_IDLE = {Concern.CRITICAL_PATH, Concern.UNBLOCKED, Concern.UNOWNED, Concern.STALE}
+"""All of these say that an item does not advance, so it gets only the first."""
+
+
+def signals(audience: Audience) -> list[Signal]:
+    """All that are not silenced, the most urgent first. It reads every item: call it off the event loop."""
+    work = OpenWork(audience)
+    known = audience.state.items.values()
+    items = {one.id for one in known if one.state is ItemState.OPEN and one.id.repo in work.seen}
+    planned = work.under(work.masters & items)
+    linked = {one for one in items if one in audience.state.links_of}
+    parents = {one for item in linked for one in work.around(item).parents}
+    found = _found(linked, planned, parents, work)
+    return _ranked((*found, *concerns.orphans(items, planned, work)), work)
+
+
+def signals_of(master: IssueId, audience: Audience) -> list[Signal]:
+    """Those about ``master`` and its work."""
+    if not audience.readable(master) or master not in audience.state.items:
+        return []
+    work = OpenWork(audience)
+    items = work.under([master]) if audience.open(master) else set()
+    return _ranked(_found(items, items, {master, *_closed_parts(items, work)}, work), work)
+
+
+def _closed_parts(items: Iterable[IssueId], work: OpenWork) -> Iterator[IssueId]:
+    for item in items:
+        yield from work.of_master(item) if item in work.masters else work.around(item).closed_parts
+
+
+def _found(
+    items: set[IssueId], planned: set[IssueId], parents: set[IssueId], work: OpenWork
+) -> Iterator[Signal | None]:
+    yield from concerns.circles(items, work)
+    yield from (concerns.closed_parent(one, work) for one in parents)
+    for item in items:
+        yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
+    for item in planned:
+        if item in work.masters:
+            yield from (concerns.stalled_path(item, work), concerns.scope(item, work))
+            yield concerns.closable(item, work)
+        else:
+            yield from (concerns.unowned(item, work), concerns.stale(item, work))
+
+
+def _ranked(found: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
+    """Silenced signals are dropped last, so that the next rule does not say the same in their place."""
+    due = [one for one in found if one and one.since <= work.now and one.item.repo in work.watched]
+    due.sort(key=lambda one: (_RANK[one.rule], -one.weight, -one.since, one.item, one.evidence))
+    first: dict[tuple[IssueId, Concern | None], Signal] = {}
+    for one in due:
+        first.setdefault((one.item, None if one.rule in _IDLE else one.rule), one)
+    quiet: dict[Concern, set[IssueId]] = {rule: set() for rule in Concern}
+    for item, said in silenced(work.audience):
+        quiet[said.rule].add(item)
+    for items in quiet.values():
+        below = work.under(items & work.masters)
+        items.update(below, {*_closed_parts(below, work)} - work.masters)
+    return [one for one in first.values() if one.item not in quiet[one.rule]]
+
+
+def silenced(audience: Audience) -> list[tuple[IssueId, Quiet]]:
+    """What is silenced now."""
+    table, now = QUIET.of(audience.state), audience.now or audience.state.recorded_at
+    items = sorted(filter(audience.readable, table))
+    return [(item, one) for item in items for one in table[item] if one.until > now]
+
+
+def silenced_in(master: IssueId, audience: Audience) -> list[tuple[IssueId, Quiet]]:
+    """The silences that cover ``master`` or some of its work, also from another master issue."""
+    if not (found := silenced(audience)):
+        return []
+    work = OpenWork(audience)
+
+    def covered(item: IssueId) -> set[IssueId]:
+        below = work.under({item} & work.masters)
+        return {item, *below} | ({*_closed_parts(below, work)} - work.masters)
+
+    here = covered(master)
+    return [(item, one) for item, one in found if here & covered(item)]
+
+
+def brief(found: Sequence[Signal], since: Instant = Instant(0)) -> list[Line]:
+    """At most seven lines for ranked signals. Each rule gets one before any gets a second."""
+    total, best = Counter[Concern](), list[tuple[int, int]]()
+    for place, one in enumerate(found):
+        if one.since >= since:
+            total[one.rule] += 1
+            if total[one.rule] <= LINES_OF_A_RULE:
+                best.append((total[one.rule], place))
+    chosen = [found[place] for place in sorted(place for _, place in sorted(best)[:LINES])]
+    total.subtract(one.rule for one in chosen)
+    last = {one.rule: one for one in chosen}
+    return [Line(one, total[one.rule] if one is last[one.rule] else 0) for one in chosen]
+
+
+def critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ...]:
+    """The longest chain of open work that waits for one another, from what comes first; empty if nothing waits."""
+    return OpenWork(audience).critical_path(master) if audience.readable(master) else ()
+
+
+def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
+    """Plain text, or Markdown for a thread. ``more``: as in ``Line``."""
+    say, evidence = TEXTS[audience.language], signal.evidence
+    values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
+    if signal.rule is Concern.CRITICAL_PATH:
+        values["master"], evidence = audience.name(evidence[0]), evidence[1:]
+    if signal.rule not in (Concern.STALE, Concern.ORPHAN, Concern.CLOSABLE):
+        names = Markdown(", ").join(map(audience.name, evidence[:NAMED]))
+        rest = signal.figures[0] - NAMED if len(evidence) >= NAMED else 0
+        values["names"] = say.some(names=names, rest=rest)
+    item = audience.name(signal.item) + audience.title(signal.item)
+    text = getattr(say, signal.rule.name.lower())(item=item, **values)
+    return str(say.with_more(text=text, more=more))
+
+
+def silencing(signal: Signal, audience: Audience) -> str:
+    """The command that silences it for two weeks."""
+    return f"/ecos silence {signal.rule} {audience.short(signal.item)} for 14d"

@@ -1,0 +1,162 @@
+"""The figures with their definitions, and their values for each worker, each team and all."""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from statistics import median
+from typing import Literal
+
+from bot.errors import UserMistake
+from bot.features.claims.performance.samples import Sample, Samples
+from bot.frozen import dataclass
+from bot.state.repo_settings import masters
+from bot.vocabulary import HOUR, IssueId
+from bot.work.graph import reached
+from bot.work.status import for_readers
+
+AIM = 0.8
+"""The share of time on unblocked work should be higher."""
+ENOUGH = HOUR
+"""Less work gets no verdict on the aim."""
+
+Measured = Mapping[str, Sequence[int]]
+Values = dict[str, float | None]
+"""By the names of figures. ``None``: no data."""
+
+
+@dataclass(frozen=True, slots=True)
+class Figure:
+    name: str
+    definition: str
+    unit: Literal["count", "ms", "share"]
+    value: Callable[[Measured], float | None]
+
+
+def _count(
+    name: str, definition: str, among: str | None = None, how: Callable[[Sequence[int]], int] = sum
+) -> Figure:
+    """It has no value if there was nothing to count it ``among``."""
+
+    def value(found: Measured) -> int | None:
+        return how(found[name]) if among is None or found[among] or found[name] else None
+
+    return Figure(name, definition, "count", value)
+
+
+def _distinct(values: Sequence[int]) -> int:
+    return len({*values})
+
+
+def _time(name: str, definition: str, of: str, how: Callable[[Sequence[int]], float]) -> Figure:
+    return Figure(
+        name, definition, "ms", lambda found: round(how(found[of])) if found[of] else None
+    )
+
+
+def _share(found: Measured) -> float | None:
+    return sum(found["unblocked"]) / sum(found["worked"]) if any(found["worked"]) else None
+
+
+WORK = (
+    _count(
+        "claims",
+        "issues taken, by a claim or an assignment on GitHub; each counts once",
+        how=_distinct,
+    ),
+    _count(
+        "finished", "issues that were closed as completed or merged while held", "worked", _distinct
+    ),
+    _time("wait", "median time from when an issue last became ready to its claim", "wait", median),
+    _time("max-wait", "longest time from ready to claimed", "wait", max),
+    _count("lapsed", "claims that expired", "worked"),
+    _count(
+        "avoided",
+        "double work avoided: asked for what another held; once per claim and asker",
+        "worked",
+    ),
+    _count(
+        "rework",
+        "claims whose pull request was closed unmerged, and finished issues that were reopened",
+        "worked",
+    ),
+    _time("worked", "time for which issues were held, until done or in review", "worked", sum),
+    Figure(
+        "unblocked",
+        f"share of the time worked without an open blocker or part; the aim is over {AIM:.0%}",
+        "share",
+        _share,
+    ),
+)
+CREWS = (
+    _count("drafts", "drafts begun, automatic updates included; they count for whoever asked"),
+    _count("runs", "drafts that a crew worked on", "drafts"),
+    _count("tokens", "tokens in and out, of the steps that crews finished", "runs"),
+    _count(
+        "approved",
+        "drafts that a person approved; they count for whoever asked, not who approved",
+        "drafts",
+    ),
+    _count("rejected", "drafts that a person rejected; they count for whoever asked", "drafts"),
+)
+METRICS = {
+    "coordination-efficiency": (*WORK, *CREWS),
+    "work": WORK,
+    "crews": CREWS,
+    **{one.name: (one,) for one in (*WORK, *CREWS)},
+}
+
+
+def figures_named(words: str) -> list[Figure]:
+    """Raises UserMistake."""
+    names = [one.strip().lower().replace("_", "-") for one in words.split(",")]
+    for name in names:
+        if name not in METRICS:
+            raise UserMistake(f"--metrics: {name!r} is no metric; choose from {', '.join(METRICS)}")
+    return [one for one in (*WORK, *CREWS) if any(one in METRICS[name] for name in names)]
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """``members``: those who held an issue of each team. ``worked``: in all, whichever figures were chosen."""
+
+    workers: dict[str, Values]
+    teams: dict[IssueId, Values]
+    members: dict[IssueId, list[str]]
+    total: Values
+    worked: int
+
+
+def report(samples: Samples, figures: Sequence[Figure], issue: IssueId | None = None) -> Report:
+    """A team's work is what its master issue waits or waited for, by the links at the end of the log."""
+    state = samples.state
+    work, found = for_readers(state, None), defaultdict[IssueId, list[Sample]](list)
+
+    def before(item: IssueId) -> Iterable[IssueId]:
+        return *work.work_of(item), *work.needs(item)
+
+    for item, some in samples.found.items():
+        found[state.moved.get(item, item)] += some
+    teams = {
+        plan: [one for item in (plan, *reached(plan, before)) for one in found[item]]
+        for plan in ([issue] if issue else sorted(masters(state)))
+    }
+    every = teams[issue] if issue else [one for some in found.values() for one in some]
+    workers = defaultdict[str, list[Sample]](list)
+    for one in every:
+        workers[one[0]].append(one)
+    return Report(
+        {name: _values(workers[name], figures) for name in sorted(workers)},
+        {plan: _values(some, figures) for plan, some in teams.items()},
+        {
+            plan: sorted({by for by, what, _ in some if what == "worked"})
+            for plan, some in teams.items()
+        },
+        _values(every, figures),
+        sum(value for _, what, value in every if what == "worked"),
+    )
+
+
+def _values(samples: Iterable[Sample], figures: Sequence[Figure]) -> Values:
+    found = defaultdict[str, list[int]](list)
+    for _, what, value in samples:
+        found[what].append(value)
+    return {one.name: one.value(found) for one in figures}

@@ -1,0 +1,77 @@
+"""Asks arXiv and Crossref: one request at a time for each, in a thread, within their rate limits, with a cache."""
+
+import asyncio
+import time
+from collections.abc import Awaitable, Callable
+from concurrent.futures import Future
+from threading import Thread
+
+from bot.config.research import ResearchSettings
+from bot.orchestrator.runtime.library import INTERVALS, Away, Query, Service
+from bot.orchestrator.runtime.papers import Paper
+from bot.system.tasks import wait_for
+
+CACHED, DAY = 500, 86_400
+"""How many answers are kept, and for how many seconds."""
+TRIES = 3
+PATIENCE = 30
+"""Seconds of Retry-After that a query waits. A service that asks for more is away until then."""
+
+
+class Services:
+    def __init__(
+        self,
+        settings: ResearchSettings,
+        now: Callable[[], float] = time.monotonic,
+        sleep: Callable[[float], Awaitable[None]] = asyncio.sleep,
+    ) -> None:
+        self._settings, self._now, self._sleep = settings, now, sleep
+        self._cache: dict[Query, tuple[float, tuple[Paper, ...]]] = {}
+        self._turns = {service: asyncio.Lock() for service in Service}
+        self._next = dict.fromkeys(Service, 0.0)
+
+    async def ask(self, query: Query) -> tuple[Paper, ...]:
+        """Raises Away. Failures are not cached."""
+        async with self._turns[query.service]:
+            now = self._now()
+            self._cache = {key: kept for key, kept in self._cache.items() if kept[0] > now}
+            if query not in self._cache:
+                papers = await self._tried(query)
+                if len(self._cache) >= CACHED:
+                    del self._cache[next(iter(self._cache))]
+                self._cache[query] = (now + DAY, papers)
+            return self._cache[query][1]
+
+    async def _tried(self, query: Query) -> tuple[Paper, ...]:
+        service, why = query.service, ""
+        for attempt in range(TRIES):
+            wait, pause = self._next[service] - self._now(), INTERVALS[service]
+            if wait > PATIENCE:
+                raise Away(f"it asks to wait {wait:.0f} s")
+            await self._sleep(max(0, wait))
+            try:
+                return await self._fetched(query)
+            except Away as away:
+                why, pause = str(away), max(min(away.wait, DAY), pause * 2**attempt)
+            finally:
+                self._next[service] = self._now() + pause
+        raise Away(why)
+
+    async def _fetched(self, query: Query) -> tuple[Paper, ...]:
+        """In a daemon thread: one of a pool would delay the end of the process."""
+        answer: Future[tuple[Paper, ...]] = Future()
+        answer.set_running_or_notify_cancel()
+
+        def work() -> None:
+            try:
+                from bot.features.drafts.research.clients import fetch  # noqa: PLC0415 most replicas never need it
+
+                answer.set_result(fetch(query, self._settings))
+            except Exception as error:  # noqa: BLE001 raised where it is awaited
+                answer.set_exception(error)
+
+        Thread(target=work, name="research", daemon=True).start()
+        try:  # the clients' timeouts do not end an answer that comes byte by byte
+            return await wait_for(asyncio.wrap_future(answer), 2 * self._settings.timeout)
+        except TimeoutError:
+            raise Away("no answer in time") from None

@@ -1,0 +1,78 @@
+"""Which requests a check of references makes."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.features.drafts.research.matcher import (
+    Checked,
+    Verdict,
+    compared,
+    is_title,
+    nearest,
+    spelling,
+)
+from bot.features.drafts.research.references import Reference
+from bot.orchestrator.runtime.library import PAGE, Ask, Away, Query, Service
+from bot.orchestrator.runtime.papers import DOI, Paper, keywords
+
+REFERENCE_LIMIT, SUGGESTED, PAGES = 30, 5, 2
+
+
+class Survey:
+    """One run. ``away``: the services that failed, and why; they are not asked again."""
+
+    def __init__(self, ask: Ask) -> None:
+        self._ask = ask
+        self.away: dict[Service, str] = {}
+
+    async def check(self, reference: Reference) -> Checked:
+        """A search says "not found" or "differs" only if both services answered: either may have the very paper."""
+        unchecked = Checked(reference, Verdict.NOT_CHECKED)
+        if reference.id:
+            service = Service.CROSSREF if DOI.fullmatch(reference.id) else Service.ARXIV
+            if named := await self._papers(Query(service, id=reference.id)):
+                return compared(reference, named[0])
+            if service in self.away:
+                return unchecked
+            if not reference.title:
+                return Checked(reference, Verdict.NOT_FOUND)
+        papers: list[Paper] = []
+        for service in Service:
+            papers += await self._papers(Query(service, "", reference.title, reference.authors[:3]))
+            if (best := nearest(reference, papers)).verdict is Verdict.FOUND:
+                break
+        if self.away and best.verdict is not Verdict.FOUND:
+            return unchecked
+        if reference.id and best.paper and best.paper.id != reference.id:
+            return replace(best, verdict=Verdict.DIFFERS, differs=(*best.differs, "id"))
+        return best
+
+    async def suggest(self, domain: str, cited: Sequence[Checked]) -> list[Paper]:
+        """The newest among the most relevant papers. The newest of all would be others each day."""
+        known = [one.paper or one.reference for one in cited]
+        ids, titles = {one.id for one in known}, {spelling(one.title) for one in known}
+        unsure = [one.reference.title for one in cited[:REFERENCE_LIMIT] if not one.paper]
+        terms = [spelling(word).removesuffix("s") for word in keywords(domain)]
+        new: dict[str, Paper] = {}
+        for service in Service:
+            for page in range(PAGES):
+                papers = await self._papers(Query(service, domain=domain, page=page))
+                for one in papers:
+                    title = spelling(one.title)
+                    fits = service is Service.ARXIV or all(term in title for term in terms)
+                    if one.id in ids or any(is_title(short, one) for short in unsure):
+                        titles.add(title)
+                    elif fits and title and one.link and one.authors and one.years:
+                        new.setdefault(title, one)
+                if len(papers) < PAGE:
+                    break
+        uncited = (one for title, one in new.items() if title not in titles)
+        return sorted(uncited, key=lambda one: (-one.years[0], one.id))[:SUGGESTED]
+
+    async def _papers(self, query: Query) -> tuple[Paper, ...]:
+        if query.service not in self.away:
+            try:
+                return await self._ask(query)
+            except Away as away:
+                self.away[query.service] = str(away)
+        return ()

@@ -1,1 +1,0 @@
-"""What needs attention, and when a plan will be done. Pure; it explains itself and never acts."""

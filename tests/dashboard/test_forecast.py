@@ -1,0 +1,224 @@
+"""Forecasts: what moves the dates, when there are none, and what the record may know."""
+
+import subprocess
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from benchmarks import forecast as backtest
+from bot.dashboard.bootstrap import Days, days_until, pace_at
+from bot.dashboard.forecast import Forecast, History, forecast, past_forecasts, trend
+from bot.dashboard.view import seen_by
+from bot.errors import Misconfigured, UserMistake
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from bot.record.fact import ItemObserved
+from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
+from tests.features.awareness.team import Team
+from tests.orchestrator.test_rollup import PLAN, Scene
+from tests.replica.village import VILLAGE, Village, place, village_store
+
+TODAY = 20_000
+"""2024-10-04."""
+
+
+class Plan(Scene):
+    """``weeks`` weeks with two items finished on one day of each, and ten open items; all linked today."""
+
+    def __init__(self, weeks: int = 20) -> None:
+        super().__init__()
+        self.item(1)
+        self.done = [self.part(closed=7 * (nth // 2)) for nth in range(2 * weeks)]
+        self.left = [self.part() for _ in range(10)]
+
+    def part(self, opened: int = 300, closed: int | None = None, of: IssueId = PLAN) -> IssueId:
+        """Both in days before today."""
+        one = self.item(len(self.state.items) + 1, at=Instant((TODAY - opened) * DAY))
+        if closed is not None:
+            ended = replace(self.state.items[one], state=ItemState.CLOSED)
+            self.tell(ItemObserved(ended, Instant((TODAY - closed) * DAY)))
+        self.link(one, Relation.PART_OF, of, TODAY * DAY)
+        return one
+
+    def said(self) -> Forecast:
+        return forecast(PLAN, Audience(self.state, self.titles.get, "", now=Instant(TODAY * DAY)))
+
+    def weeks(self) -> int:
+        p50 = self.said().p50
+        assert p50 is not None
+        return round((p50 // DAY - TODAY) / 7)
+
+    def refusal(self) -> str:
+        said = self.said()
+        assert (said.p50, said.p85, said.record) == (None, None, "")
+        return said.summary
+
+
+def test_a_steady_pace_gives_dates_and_a_record() -> None:
+    said = Plan().said()
+    assert said.summary == "Done by 2024-11-09 with a chance of 50 %, by 2024-11-19 with 85 %."
+    assert said.record == (
+        "Of 11 past forecasts for the next items, 11 held (100 %), over 2 separate periods."
+    )
+    assert Plan().said() is said, "the same inputs are not computed again"
+    assert " held, over" in Plan(14).said().record, "too few for a percentage"
+
+
+def test_a_pace_that_drifted_widens_the_forecast() -> None:
+    def p85(weekly: list[int]) -> int:
+        days = [7 * week for week, count in enumerate(weekly) for _ in range(count)]
+        said = days_until(30, pace_at(days[-1], days))
+        assert isinstance(said, Days)
+        return said.p85
+
+    assert p85(([1] * 6 + [9] * 6) * 2) > p85([1, 9] * 12) + 14
+
+
+def test_growth_delays_and_then_forbids_a_date() -> None:
+    plan = Plan()
+    for nth, one in enumerate(plan.done[::2]):
+        opened = Instant((TODAY - 7 * nth) * DAY)
+        plan.tell(ItemObserved(replace(plan.state.items[one], created_at=opened)))
+    assert plan.weeks() == 10
+    for _ in range(21):
+        plan.part(opened=3)
+    assert "added at least as fast" in plan.refusal()
+
+
+def test_blockers_outside_count_and_chains_take_turns() -> None:
+    plan = Plan()
+    plan.link(plan.left[0], Relation.DEPENDS_ON, near := plan.item(900))
+    plan.link(near, Relation.DEPENDS_ON, far := plan.item(901))
+    assert plan.weeks() == 6
+    for nth in range(9):
+        plan.link(plan.left[nth + 1], Relation.DEPENDS_ON, plan.left[nth])
+    assert plan.weeks() == 12
+    plan.link(far, Relation.DEPENDS_ON, plan.left[9])
+    assert "cycle" in plan.refusal()
+
+
+def test_without_a_basis_there_is_no_date() -> None:
+    assert "too little history" in Plan(0).refusal()
+    assert "too little history" in Plan(3).refusal()
+    plan = Plan(4)
+    assert plan.said().record == "No past forecast can be checked yet."
+    for _ in range(200):
+        plan.part()
+    assert "more than 2 years" in plan.refusal()
+    for one in plan.done:  # closed, and not merged
+        plan.tell(ItemObserved(replace(plan.state.items[one], kind=ItemKind.PULL_REQUEST)))
+    assert "too little history" in plan.refusal()
+    plan.item(1, state=ItemState.CLOSED)
+    assert "not open" in plan.refusal()
+
+
+def test_past_forecasts_know_nothing_later_and_fail_when_work_stops() -> None:
+    opened, steady = (0,) * 500, tuple(range(1, 100, 2))
+    stopped, rushed = (
+        [one for one in past_forecasts(History(opened, days, (), opened), 180) if one.made < 100]
+        for days in (steady, steady + (100,) * 300)
+    )
+    assert [one[:3] for one in stopped] == [one[:3] for one in rushed]
+    assert (stopped[0].held, stopped[-1].held, rushed[-1].held) == (True, False, True)
+
+
+def with_past(*dates: str) -> str:
+    rows = (
+        f'{{number: {nth}, by: anna, title: Old, body: "Part-Of: WAZAA#29", {one}}}'
+        for nth, one in enumerate(dates, 1)
+    )
+    return VILLAGE.replace("[{number: 20,", f"[{', '.join(rows)}, {{number: 20,")
+
+
+def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
+    opened = "opened: 2026-01-05T09:00:00Z"
+    closed = [f"{opened}, closed: 2026-02-{day:02}T09:00:00Z" for day in (3, 4, 11, 18, 25)]
+    village = Village(store=village_store(with_past(opened, opened, *closed)))
+    village.say("anna", "FLUENCE#3", "This changes it long after it was closed.")
+    village.flow()
+    village.act(acts.CloseIssue("anna", place("FLUENCE#1").repo, 1, completed=False))
+    village.rewrite("anna", "WAZAA#29", "- [ ] Announce it")
+    village.flow()
+    master, audience = village.id("WAZAA#29"), Audience(village.state, village.history.text, "")
+
+    said = forecast(master, audience)
+    assert said.p85 is not None
+    assert said.details == (
+        "Left: 1 open item, 1 unticked task.",
+        "In the last 4 weeks: 5 finished, 0 added.",
+    )
+    weeks = [(week.done, week.total) for week in trend(master, audience, 5)]
+    assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (5, 7)]
+    outsider = replace(audience, state=seen_by(village.state, {master.repo}))
+    assert forecast(master, outsider).details == ("Left: 1 unticked task.",)
+
+
+def test_a_story_with_impossible_dates_is_refused() -> None:
+    with pytest.raises(Misconfigured, match="needs an earlier date"):
+        village_store(with_past("closed: 2026-01-05T09:00:00Z"))
+    with pytest.raises(UserMistake, match="before the first act"):
+        village_store(with_past("opened: 2027-01-05T09:00:00Z"))
+
+
+def test_the_backtest_judges_only_what_is_due_and_counts_unfinished_work_as_late() -> None:
+    outcomes = ((5, 30), (20, 30), (21, 30), (None, 30), (5, 19))
+    score = backtest.score([backtest.Case(5, Days(10, 20), *one) for one in outcomes])
+    assert (score["judged"], score["p50 held"], score["p85 held"]) == (4, 0.25, 0.5)
+
+
+@pytest.mark.long
+def test_the_backtest_reads_merges_of_people_from_git(tmp_path: Path) -> None:
+    subjects = ("Mend (#1)", "Merge pull request #2", "Mend", "Merge #3 from dependabot")
+    commits = "".join(
+        f"commit refs/heads/main\ncommitter A <a@b> {day * 86_400} +0000\ndata <<.\n{subjects[day % 4]}\n.\n"
+        for day in range(400)
+    )
+    with pytest.raises(SystemExit, match="cannot read"):
+        backtest.merge_days(tmp_path)
+    for words in (("init", "--bare", "-b", "main"), ("fast-import",)):
+        subprocess.run(["git", *words], cwd=tmp_path, input=commits, text=True, check=True)
+    assert backtest.merge_days(tmp_path) == [day for day in range(400) if day % 4 < 2]
+    assert backtest.main([str(tmp_path)]) == 0
+
+
+def test_parts_of_parts_count_like_parts() -> None:
+    flat, nested = Plan(), Plan()
+    parent = nested.left[0]
+    for closed in (None, 3, None):
+        flat.part(closed=closed)
+        parent = nested.part(closed=closed, of=parent)
+    assert nested.said().summary == flat.said().summary != Plan().said().summary
+    assert {*nested.said().details} ^ {*flat.said().details} == {
+        "Unlike the progress bar, this counts parts of parts: 2 open, 1 closed."
+    }
+
+
+def test_hidden_parts_and_what_is_below_them_do_not_count() -> None:
+    team = Team()
+    hidden = team.add("B", f"Part of {team.add('A')}", "Vault")
+    team.add("C", f"Part of {hidden}", "Vault")
+    master, audience = team.id("WAZAA#29"), team.audience()
+    assert forecast(master, audience).details[0] == "Left: 3 open items."
+    outsider = replace(audience, state=seen_by(team.state, {master.repo}))
+    assert forecast(master, outsider).details == ("Left: 1 open item.",)
+
+
+@pytest.mark.parametrize("nested", [False, True])
+def test_a_cycle_forbids_a_date_but_a_part_that_depends_on_its_parent_is_none(nested: bool) -> None:
+    plan = Plan(4)
+    parent = plan.left[0] if nested else PLAN
+    plan.link(part := plan.part(of=parent), Relation.DEPENDS_ON, parent)
+    assert plan.said().p50
+    plan.link(part, Relation.DEPENDS_ON, plan.left[1])
+    plan.link(plan.left[1], Relation.DEPENDS_ON, part)
+    assert "cycle" in plan.refusal()
+
+
+def test_idle_work_has_no_date_until_it_resumes() -> None:
+    plan = Plan(0)
+    for closed in range(56, 112, 2):
+        plan.part(closed=closed)
+    assert plan.refusal() == "No forecast: no item was finished in the last 8 weeks."
+    plan.part(closed=55)
+    assert plan.said().p85

@@ -1,0 +1,137 @@
+"""Silencing a rule, and the weekly digest."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from bot.features.awareness.facts import DigestDue
+from bot.features.awareness.signal import Concern, Line, Signal
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.markup import render
+from bot.record.inbound import OperatorSpoke
+from bot.record.payload import Received
+from bot.state.plans import DIGESTS
+from bot.state.snapshot import load, save
+from bot.vocabulary import HOUR
+from tests.features.awareness.team import PLAN, Team
+from tests.orchestrator.test_texts import HOSTILE
+from tests.replica.village import place, policy
+
+THREAD, RULE = "WAZAA#30", "critical-path"
+
+
+def stalled(team: Team, title: str = "A", repo: str = "WAZAA") -> str:
+    first = team.add(title, repo=repo)
+    team.add("B", f"Part of {PLAN}\nDepends on {first}", repo)
+    return first
+
+
+def digests(team: Team, where: str = THREAD) -> list[str]:
+    return [one for one in team.said(where) if one.startswith("**")]
+
+
+def test_a_rule_is_silenced_for_a_time_or_for_good_until_it_is_undone() -> None:
+    item = stalled(team := Team())
+    team.ask(f"silence {RULE} for 5d", item, "tom")
+    assert not team.hears(RULE, 4) + team.hears("unowned", 4)
+    assert team.hears(RULE, 6)
+    team.propose(Received(OperatorSpoke("root", ("silence", RULE, PLAN))), "terminal")
+    team.flow().die()
+    assert load(save(team.state)).tables == team.state.tables
+    assert not team.hears(RULE, 999), "a master issue stands for its work"
+    assert re.search("`root` for good\n.*`tom` until", team.ask("silenced"))
+    team.ask(f"unsilence {RULE} {PLAN}\n/ecos unsilence {RULE} {item}")
+    assert team.hears(RULE)
+    assert team.ask("silenced") == "No rule is silenced."
+
+
+def test_mistakes_and_missing_rights_silence_nothing() -> None:
+    team = Team()
+    team.ask("silence stale", "Vault#7")
+    for by, command, answer in (
+        ("rita", "silence stale", "needs triage rights"),
+        ("tom", "silence stale FLUENCE#20", "triage rights in the repository of that issue"),
+        ("tom", "digest", "needs maintain rights"),
+        ("tom", "silence stael", "Did you mean `stale`?"),
+        ("tom", "silence", "circle|dropped|critical-path"),
+        ("tom", "unsilence stale", "Nothing to do"),
+        ("anna", "silenced", "No rule is silenced."),
+    ):
+        assert answer in team.ask(command, by=by)
+
+
+def test_a_digest_comes_weekly_if_wished_and_if_there_is_something_to_say() -> None:
+    stalled(team := Team())
+    for command, count in (
+        ("silenced", 0),
+        ("digest", 1),
+        ("mute", 1),
+        ("unmute", 2),
+        (f"silence {RULE} {PLAN} for 8d", 2),
+        ("silenced", 3),
+        ("digest --stop", 3),
+    ):
+        team.ask(command)
+        team.skip(7)
+        assert len(digests(team)) == count, command
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("nth", range(14))
+def test_a_digest_comes_once_after_missed_weeks_and_crashes(nth: int) -> None:
+    stalled(team := Team())
+    team.ask("digest")
+    team.course = replace(team.course, crashes=frozenset({len(team.effects) + nth}))
+    team.skip(21)
+    for _ in range(2):
+        team.wait(HOUR // 5).flow().die()
+    assert team.crashes == 3
+    assert len(digests(team)) == 1
+
+
+def test_a_silence_and_a_digest_follow_a_transferred_issue() -> None:
+    team = Team()
+    item = team.add("Moves")
+    team.ask("digest\n/ecos silence stale", item)
+    here, to = place(item), place("FLUENCE#20").repo
+    number = team.act(acts.TransferIssue("anna", here.repo, here.number, to)).number
+    team.flow()
+    stalled(team)
+    team.skip(8)
+
+    assert len(digests(team, f"FLUENCE#{number}")) == 1
+    assert "stale" in team.ask("silenced", f"FLUENCE#{number}")
+
+
+def test_a_digest_knows_only_what_its_readers_may() -> None:
+    stalled(team := Team(), "Secret", "Vault")
+    team.ask("digest")
+    team.ask("digest", "Vault#7")
+    team.skip(7)
+    assert not digests(team)
+    assert "`Secret`" in digests(team, "Vault#7")[0]
+
+
+def test_a_title_stays_text_and_the_digest_states_no_link() -> None:
+    stalled(team := Team(policy=policy(language="fr")), HOSTILE)
+    team.ask("digest")
+    links, asked = team.links(confirmed=False), list[object]()
+    team.skip(7)
+    page = str(render(digests(team)[0], lambda *named: asked.append(named)))
+    assert "chemin critique" in page
+    assert "@anna" in page
+    assert not re.search("@|evil|<b>", re.sub("<code>.*?</code>", "", page))
+    assert (asked, team.links(confirmed=False)) == ([], links)
+
+
+@pytest.mark.parametrize("others", [0, 1])
+def test_lines_that_were_hidden_before_the_decision_are_dropped(others: int) -> None:
+    team = Team()
+    team.ask("digest")
+    thread, shown, hidden = map(team.id, (THREAD, PLAN, "Vault#7"))
+    pairs = [(hidden, shown), (shown, hidden)] + [(shown, thread)] * others
+    lines = (Line(Signal(Concern.UNBLOCKED, one, team.now, (on,), (4,))) for one, on in pairs)
+    team.propose(Received(DigestDue(thread, DIGESTS.of(team.state)[thread], (*lines,))), "digest")
+    team.flow()
+    assert [one.count("has not moved") for one in team.said(THREAD)[1:]] == [1] * others

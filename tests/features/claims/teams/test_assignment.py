@@ -1,0 +1,151 @@
+"""Assignments through the real solver equal a brute force; without the solver they are greedy and say so."""
+
+import asyncio
+import sys
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from itertools import product
+from pathlib import Path
+from random import Random
+
+import pytest
+import uvloop
+
+from bot.crews.settings import CrewSettings
+from bot.features.claims.teams.assignment import Problem
+from bot.features.claims.teams.model import Algorithm, Assignment, Reason, Task, Worker
+from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.solver_process import SolverProcess
+from tests.crews.conftest import python as python
+from tests.features.claims.teams.cases import SEEDS, case, fit
+
+Assign = Callable[[list[Worker], list[Task]], Assignment]
+ONE = [Worker("ada")], [Task("t", "P")]
+
+
+@contextmanager
+def solving(python: Path, deadline: float = 600) -> Iterator[Assign]:
+    planner = Planner(SolverProcess(CrewSettings(python), deadline))
+    with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
+        try:
+            yield lambda *given: runner.run(planner.assign(given[0], given[1], Algorithm.HUNGARIAN))
+        finally:
+            runner.run(planner.close())
+
+
+@pytest.fixture(scope="module")
+def hungarian(python: Path) -> Iterator[Assign]:
+    with solving(python) as assign:
+        yield assign
+
+
+def greedy(workers: list[Worker], tasks: list[Task]) -> Assignment:
+    return Problem(workers, tasks).greedy()
+
+
+def pairs(result: Assignment) -> dict[str, str]:
+    return {match.task: match.worker for match in result.matches}
+
+
+def merit(workers: list[Worker], tasks: list[Task], to: Sequence[Worker | None]) -> tuple[int, ...]:
+    """Empty if the assignment is not allowed."""
+    made = [(worker, task) for worker, task in zip(to, tasks, strict=True) if worker]
+    taken = Counter(worker.name for worker, _ in made)
+    if any(taken[w.name] > w.capacity for w in workers) or not all(fit(*pair) for pair in made):
+        return ()
+    return (
+        *(sum(task.rank == rank for _, task in made) for rank in range(4)),
+        sum(fit(*pair) for pair in made),
+        sum(task.offered == worker.name for worker, task in made),
+        -sum((w.load + taken[w.name]) ** 2 for w in workers),
+    )
+
+
+@pytest.mark.parametrize("seeds", SEEDS)
+def test_assignments_equal_a_brute_force(hungarian: Assign, seeds: range) -> None:
+    for seed in seeds:
+        dice = Random(seed)
+        workers, tasks = case(dice, dice.randint(2, 4), dice.randint(3, 6))
+        choices = [[None, *(w for w in workers if w.capacity and fit(w, t))] for t in tasks]
+        best = max(merit(workers, tasks, to) for to in product(*choices))
+        named = {worker.name: worker for worker in workers}
+        for assign in (hungarian, greedy):
+            result = assign(workers, tasks)
+
+            to = pairs(result)
+            reached = merit(workers, tasks, [named.get(to.get(task.name, "")) for task in tasks])
+            assert result.trouble is None
+            assert reached == best if assign is hungarian else () < reached <= best, seed
+            assert len(to) + len(result.unassigned) == len(tasks), seed
+            assert assign(workers[::-1], dice.sample(tasks, len(tasks))) == result, seed
+            offered = [replace(task, offered=to.get(task.name)) for task in tasks]
+            assert assign(workers, offered) == result, seed
+
+
+def test_ties_keep_offers_and_spread_load(hungarian: Assign) -> None:
+    two = [Task("new", "P"), Task("old", "P", rank=1, offered="ada")]
+    roomy = [Worker("ada", capacity=9, load=2), Worker("bo", capacity=10**30)]
+    for assign in (hungarian, greedy):
+        assert pairs(assign([Worker("ada"), Worker("bo", load=5)], two))["old"] == "ada"
+        assert pairs(assign([Worker("ada")], two)) == {"new": "ada"}
+        spread = pairs(assign(roomy, [Task(name, "P") for name in "uvwxyz"]))
+        assert Counter(spread.values()) == {"ada": 2, "bo": 4}
+
+
+def test_a_worker_gets_far_more_than_greedy_gives_it(hungarian: Assign) -> None:
+    workers = [Worker("ada", {"a": 1, "b": 1}, 20), Worker("bo", {"a": 0.5}, 99)]
+    workers += [Worker(f"idle{n}") for n in range(20)]
+    tasks = [Task(f"{skill}{n}", "P", frozenset(skill)) for skill in "ab" for n in range(20)]
+
+    assert Counter(pairs(greedy(workers, tasks)).values()) == {"ada": 20}
+    assert Counter(pairs(hungarian(workers, tasks)).values()) == {"ada": 20, "bo": 20}
+
+
+def test_each_task_that_is_left_has_its_reason(hungarian: Assign) -> None:
+    tasks = [
+        Task("no-access", "Q"),
+        Task("no-skill", "P", frozenset("a")),
+        Task("barred", "P", barred=frozenset({"ada"})),
+        Task("no-capacity", "P"),
+    ]
+
+    result = hungarian([Worker("ada", {"a": 0}, 0, frozenset("P"))], tasks)
+
+    assert [one.reason for one in result.unassigned] == sorted(task.name for task in tasks)
+    assert {one.reason for one in hungarian([], tasks).unassigned} == {Reason.NO_WORKERS}
+    assert hungarian([], []) == Assignment((), (), Algorithm.HUNGARIAN)
+
+
+def interpreter(folder: Path, script: str) -> Path:
+    if script:
+        (folder / "python").write_text(f"#!/bin/sh\n{script}\n")
+        (folder / "python").chmod(0o755)
+    return folder / "python"
+
+
+@pytest.mark.parametrize(
+    ("script", "said"),
+    [
+        ("", "no interpreter for crews"),
+        (f'exec "{sys.executable}" -S "$@"', "install the extra"),
+        ("exit 1", "without an answer"),
+        ("echo hello; echo '[[0, 0]]'", "invalid"),
+        ("echo '[[0, 7]]'", "invalid"),
+        ("read a; read b", "took more than"),
+    ],
+    ids=range(6),
+)
+def test_without_the_solver_greedy_is_used(tmp_path: Path, script: str, said: str) -> None:
+    with solving(interpreter(tmp_path, script), 0.1 if "took" in said else 600) as assign:
+        result = assign(*ONE)
+        assert assign(*ONE) == result
+
+    assert (result.algorithm, pairs(result)) == (Algorithm.GREEDY, {"t": "ada"})
+    assert said in str(result.trouble)
+
+
+def test_a_solver_that_has_ended_is_started_again(tmp_path: Path) -> None:
+    with solving(interpreter(tmp_path, "read a; echo '[[0, 0]]'")) as assign:
+        assert [assign(*ONE).trouble for _ in range(5)] == [None] * 5

@@ -1,0 +1,112 @@
+"""Teams equal those of a brute force that shares no code with the search, and the bounds hold."""
+
+import math
+from itertools import combinations, product
+from random import Random
+from statistics import fmean
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.features.claims.teams import formation
+from bot.features.claims.teams.formation import form_team
+from bot.features.claims.teams.model import Mix, Task, Team, Wanted, Weights, Worker
+from tests.features.claims.teams.cases import SEEDS, case, fit
+
+LINKS = {("P", "Q"): 1, ("R", "Q"): 2}
+COSTS = {"PQ": 1 / 2, "QR": 2 / 3, "PR": 3 / 4, "PP": 0, "QQ": 0, "RR": 0, "SS": 0}
+
+
+def terms(team: tuple[Worker, ...], tasks: list[Task]) -> tuple[int, float, float, float]:
+    own = [[task for task in tasks if fit(worker, task)] for worker in team]
+    mass = {skill: 0.0 for task in tasks for skill in task.skills}
+    for worker, its in zip(team, own, strict=True):
+        for skill in {skill for task in its for skill in task.skills}:
+            mass[skill] += worker.skills.get(skill, 0)
+    shares = [one / sum(mass.values()) for one in mass.values() if one]
+    costs = [
+        fmean(min(COSTS.get(min(x + y, y + x), 1) for y in b) for x in a)
+        for a, b in product([{task.repository for task in its} for its in own], repeat=2)
+        if a is not b
+    ]
+    return (
+        len(shares),
+        -sum(p * math.log(p, len(mass)) for p in shares if p < 1),
+        fmean(costs or [0]),
+        fmean(max(fit(worker, task) for worker in team) for task in tasks) / 1000,
+    )
+
+
+def brute_force(
+    workers: list[Worker], tasks: list[Task], wanted: Wanted
+) -> tuple[tuple[str, ...], tuple[float, ...]]:
+    able = [one for one in workers if one.capacity and any(fit(one, task) for task in tasks)]
+    found, w = [], wanted.weights
+    for size in range(1, len(able) + 1):
+        for team in combinations(able, size) if size == min(wanted.size or size, len(able)) else ():
+            covered, diversity, cost, fits = figures = terms(team, tasks)
+            score = w.fit * fits - w.communication * cost - w.size * size
+            score += w.diversity * diversity * (wanted.mix != "specialised")
+            order = (-covered, size * (wanted.mix == "covering"), -round(score, 9), size)
+            found.append((order, tuple(one.name for one in team), (*figures, score)))
+    return min(found)[1:] if found else ((), (0, 0, 0, 0, 0))
+
+
+@pytest.mark.parametrize("seeds", SEEDS)
+def test_teams_equal_a_brute_force(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
+    for seed in seeds:
+        dice = Random(seed)
+        workers, tasks = case(dice, dice.randint(3, 8), dice.randint(2, 8))
+        weights = dice.choice([Weights(), Weights(*(dice.randrange(4) / 4 for _ in range(4)))])
+        wanted = Wanted(dice.choice(list(Mix)), dice.choice([None, dice.randint(1, 4)]), weights)
+        members, figures = brute_force(workers, tasks, wanted)
+        monkeypatch.setattr(formation, "SEARCH", dice.choice([-1, 10**6]))  # -1: a poor first team
+        rough = form_team(workers, tasks, LINKS, wanted, proof=0)
+        dice.shuffle(workers)
+        dice.shuffle(tasks)
+
+        team = form_team(workers, tasks, LINKS, wanted)
+
+        assert (team.members, team.exact, team.bound) == (members, True, team.score), seed
+        told = (len(team.covered), team.diversity, team.communication, team.fit, team.score)
+        assert told == pytest.approx(figures, abs=1e-8), seed
+        assert rough == form_team(workers, tasks, LINKS, wanted, proof=0), seed
+        assert rough.bound >= team.score, seed
+        assert rough.most_covered >= len(team.covered), seed
+        assert rough.fewest <= len(members), seed
+        assert wanted.size or not rough.uncovered, seed
+
+
+def test_optimal_takes_nobody_who_adds_little_and_skills_are_named() -> None:
+    workers = [Worker("ada", {"a": 1}), Worker("bo", {"b": 0.9}), Worker("cy", {"b": 0.8})]
+    tasks = [Task(skill, "P", frozenset(skill)) for skill in "abc"]
+
+    one = form_team(workers, tasks, {}, Wanted(size=1))
+
+    assert (one.covered, one.uncovered, one.missing) == (("a",), ("b",), ("c",))
+    assert form_team(workers, tasks, {}, Wanted()).members == ("ada", "bo")
+    assert form_team([], tasks, {}, Wanted()) == Team(missing=("a", "b", "c"))
+    assert form_team(workers, [], {}, Wanted()) == form_team([], [], {}, Wanted()) == Team()
+
+
+@pytest.mark.long
+def test_the_largest_roster_gets_a_team_and_a_bound() -> None:
+    team = form_team(*case(Random(1), 200, 2000), LINKS, Wanted(size=80))
+
+    assert (len(team.members), team.exact) == (80, False)
+    assert team.score <= team.bound
+
+
+@pytest.mark.parametrize(
+    ("workers", "wanted", "said"),
+    [
+        ([Worker(str(n)) for n in range(201)], Wanted(), "at most 200"),
+        ([Worker("ada")] * 2, Wanted(), "called ada"),
+        ([Worker("ada", {"a": math.nan})], Wanted(), "levels from 0 to 1"),
+        ([], Wanted(size=0), "size of 1 or more"),
+        ([], Wanted(weights=Weights(fit=-1)), "weights from 0"),
+    ],
+)
+def test_bad_input_is_refused(workers: list[Worker], wanted: Wanted, said: str) -> None:
+    with pytest.raises(UserMistake, match=said):
+        form_team(workers, [], {}, wanted)

@@ -1,0 +1,186 @@
+"""The report's figures on virtual time, against those reckoned here."""
+
+import random
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.agents.tools import Claim, Done, Release
+from bot.cli.performance import _lines
+from bot.features.claims.performance.progress import Progress
+from bot.features.claims.performance.report import WORK, Report, Values, report
+from bot.features.claims.performance.samples import Samples
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.refusal import Refusal
+from bot.record import codec
+from bot.vocabulary import Instant
+from bot.work.order import open_items, sort_out
+from bot.work.status import for_readers
+from tests.features.claims.office import MINUTE, Office
+from tests.replica.village import place
+
+PLAN, CHORE, A, B, C = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33", "WAZAA#34"
+Story = tuple[Office, Instant]
+
+
+@pytest.fixture(scope="module")
+def story() -> Story:
+    office = Office()
+    start = office.now
+
+    def at(minute: int) -> Office:
+        office.wait(start + minute * MINUTE - office.now)
+        return office
+
+    for body in ("Part of #29", "Part of #29\n\nDepends on #32", "Of no plan"):
+        office.open("tom", "WAZAA", "Work", body)
+    at(10).call("ada", Claim(A, "20m"))  # expires at 30
+    for who in ("bob", "bob", "ada"):
+        assert not office.call(who, Claim(A))["ok"]
+    at(15).says("anna", A, "/ecos claim")
+    at(20).says("tom", B, "/ecos claim")  # blocked until 70
+    at(34).call("bob", Claim(A))
+    at(44).act(acts.OpenPull("tom", place(A).repo, "A try", "Closes #32"))
+    at(50).does(acts.CloseIssue, "anna", "WAZAA#35")
+    at(52).call("ada", Claim(A))
+    office.call("bob", Claim(A))
+    at(70).does(acts.CloseIssue, "anna", A)
+    at(80).says("tom", B, "/ecos done")
+    at(88).does(acts.Assign, "anna", C, "anna")
+    at(90).does(acts.ReopenIssue, "anna", A)
+    at(100).says("rita", PLAN, "The last entry.")
+    return office, start
+
+
+def reported(office: Office, since: int = 0, issue: str | None = None) -> Report:
+    samples = Samples(office.history.read(), Instant(since))
+    return report(samples, WORK, office.id(issue) if issue else None)
+
+
+def row(values: Values) -> Any:
+    """Times in minutes."""
+    found = ((values[one.name], one.unit) for one in WORK)
+    minutes = [round(one / MINUTE) if one and unit == "ms" else one for one, unit in found]
+    return pytest.approx(minutes, abs=0.005)
+
+
+def test_each_figure(story: Story) -> None:
+    office, _ = story
+    found, plan = reported(office), office.id(PLAN)
+
+    assert {name: row(one) for name, one in found.workers.items()} == {
+        # claims, finished, wait, max-wait, lapsed, avoided, rework, worked, unblocked
+        "ada": [1, 1, (10 + 2) / 2, 10, 1, 0, 1, 20 + 18, 1],
+        "bob": [1, 0, 4, 4, 0, 2, 1, 10, 1],
+        "@tom": [1, 1, None, None, 0, 0, 0, 60, 10 / 60],
+        "@anna": [1, 0, 88, 88, 0, 1, 0, 12, 1],
+    }
+    assert row(found.teams[plan]) == [2, 2, 4, 10, 1, 3, 2, 108, 58 / 108]
+    assert row(found.total) == [3, 2, (4 + 10) / 2, 88, 1, 3, 2, 120, 70 / 120]
+    assert found.members == {plan: ["@tom", "ada", "bob"]}
+    assert reported(office, issue=PLAN).total == found.teams[plan]
+
+
+def test_since_cuts_the_time_worked_but_no_wait(story: Story) -> None:
+    office, start = story
+    total = reported(office, start + 60 * MINUTE).total
+
+    assert row(total) == [1, 2, 88, 88, 0, 0, 1, 10 + 20 + 12, 32 / 42]
+    assert row(reported(office, start + 200 * MINUTE).total) == [0, *[None] * 8]
+
+
+def test_asking_again_adds_nothing_to_the_log() -> None:
+    office = Office()
+    token = office.call("ada", Claim(CHORE))["token"]
+    for _ in range(2):
+        for task in [office.begin("bob", Claim(CHORE)) for _ in range(5)]:
+            assert office.result(task)["reason"] == "taken"
+    office.call("ada", Release(CHORE, token))
+    office.call("ada", Done(CHORE, token))
+
+    assert sum(b"claim-refused" in one.entry.payload for one in office.history.read()) == 1
+
+
+def test_an_issue_counts_once_and_is_not_finished_if_not_planned() -> None:
+    office = Office()
+    office.does(acts.Assign, "anna", CHORE, "anna")
+    for completed in (False, True, True, False):
+        office.does(acts.CloseIssue, "anna", CHORE, completed)
+        total = reported(office).total
+        assert (total["claims"], total["finished"]) == (1, completed)
+        office.does(acts.ReopenIssue, "anna", CHORE)
+
+
+def test_a_verdict_needs_an_hour_of_work(story: Story) -> None:
+    office, start = story
+    for minute, said in ((0, "is not met"), (60, "too little to judge")):
+        found = reported(office, start + minute * MINUTE)
+        result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": found.total}
+        assert said in "".join(_lines(result, WORK, found.worked, claimed=True))
+
+
+def test_a_lost_race_counts_once() -> None:
+    office = Office()
+    for task in [office.begin(who, Claim(CHORE)) for who in ("ada", "bob") * 2]:
+        office.result(task)
+    assert reported(office).total["avoided"] == 1
+    office.call("bob", Claim(CHORE))
+    assert reported(office).total["avoided"] == 1
+
+
+def test_a_superseded_decision_does_not_count(story: Story) -> None:
+    entries = [*story[0].history.read()]
+    nth = next(nth for nth, one in enumerate(entries) if b'"expired"' in one.entry.payload)
+    lapse = entries[nth]
+    decided: Any = codec.decode(lapse.entry)
+    stale = replace(decided, based_on=tuple(replace(one, version=0) for one in decided.based_on))
+    entry = replace(lapse.entry, payload=codec.encode(stale, lapse.entry.key).payload)
+
+    for last, lapsed in ((lapse, 1), (replace(lapse, entry=entry), 0)):
+        assert report(Samples([*entries[:nth], last]), WORK).total["lapsed"] == lapsed
+
+
+@pytest.mark.parametrize(
+    "seed", [1, *(pytest.param(one, marks=pytest.mark.long) for one in range(2, 31))]
+)
+def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
+    office, dice, progress = Office(), random.Random(seed), Progress()
+    items = (PLAN, CHORE, "WAZAA#30", "FLUENCE#20", "Vault#7", "DevTools#162")
+    for _ in range(40):
+        here, other = map(place, dice.sample(items, 2))
+        at = "anna", here.repo, here.number
+        texts = (
+            f"{one} {other}"
+            for one in (
+                "Depends on",
+                "Part of",
+                "Closes",
+                "/ecos unlink",
+                "/ecos claim",
+                "/ecos release",
+            )
+        )
+        often = [
+            *(acts.Comment(*at, one) for one in texts),
+            acts.CloseIssue(*at),
+            acts.ReopenIssue(*at),
+        ]
+        rare = [
+            acts.Assign(*at, "anna"),
+            acts.MergePull(*at),
+            acts.DeleteIssue(*at),
+            acts.TransferIssue(*at, other.repo),
+            acts.ArchiveRepository(*at[:2]),
+        ]
+        act: Any = dice.choice([*often * 3, *rare])
+        with suppress(Refusal):
+            office.act(act)
+        office.settle()
+    for one in office.history.read():
+        [*progress.fold(one, codec.decode(one.entry) if one.first else None)]
+        state, status = progress.state, progress.status
+        work = for_readers(state, None)
+        ready = {each.item for each in sort_out(open_items(work), work).ready}
+        assert {item for item in status if status[item].ready} == ready

@@ -1,0 +1,34 @@
+"""The real clients and the stand-ins on loopback. Both share a clock that only the clients' pauses advance."""
+
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import replace
+
+from bot.config.research import stand_ins_at
+from bot.features.drafts.research.shell import DAY, Services
+from bot.lab.sandbox import shell
+from bot.lab.sandbox.papers.catalogue import Work
+from bot.lab.sandbox.papers.stand_ins import StandIns
+from bot.lab.sandbox.world import World
+from bot.orchestrator.runtime.library import Library
+from bot.vocabulary import Instant
+from tests.replica.village import village_store
+
+
+class Served:
+    now = 0.0
+    library: Library
+    stand_ins: StandIns
+
+    async def sleep(self, seconds: float) -> None:
+        self.now += seconds
+
+
+@asynccontextmanager
+async def served(catalogue: Sequence[Work] | None = None) -> AsyncIterator[Served]:
+    it, world = Served(), World(village_store())
+    async with shell.running(world, None, None, lambda: Instant(int(it.now * 1000))) as box:
+        settings = replace(stand_ins_at(box.url), mailto="ops@example.org", timeout=DAY)
+        it.library = Library(Services(settings, lambda: it.now, it.sleep).ask, settings)
+        it.stand_ins, box.papers.catalogue = box.papers, catalogue
+        yield it

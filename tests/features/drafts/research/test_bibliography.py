@@ -1,0 +1,121 @@
+"""From `/ecos research` to the section, on virtual time, and from the terminal."""
+
+from pathlib import Path
+
+import pytest
+
+from bot.config.research import ResearchSettings
+from bot.features.drafts.research.bibliography import bibliography
+from bot.orchestrator.runtime.library import Away, Library, Query
+from bot.orchestrator.runtime.papers import Paper
+from bot.text.section import section_in
+from bot.vocabulary import Language
+from tests.cli.living import STORY, lived_in, sandbox, settled
+from tests.end_to_end.process import ecos
+from tests.features.drafts.research.test_references import CITING
+from tests.replica.test_drafts import proposals
+from tests.replica.test_findings import APPROVE, HERE, say
+from tests.replica.village import Village
+from tests.replica.virtual import Course
+
+SYNC = "/ecos research --papers-sync --domain swarms"
+
+
+class Citing(Village):
+    def __init__(self, *, private: bool = False) -> None:
+        self.queries: list[Query] = []
+        self.unreachable = False
+        super().__init__(
+            Course(library=Library(self.papers, ResearchSettings("", "", "", private)))
+        )
+        self.rewrite("anna", HERE, CITING)
+        self.flow()
+
+    async def papers(self, query: Query) -> tuple[Paper, ...]:
+        self.queries.append(query)
+        if self.unreachable:
+            raise Away("HTTP 503")
+        return (Paper("10.5555/1", "Swarms", ("Ann Lee",), (2020,)),)
+
+    def reply_to(self, *comments: str) -> str:
+        say(self, *comments)
+        return self.said(HERE)[-1]
+
+
+def test_only_changes_are_proposed() -> None:
+    village = Citing()
+    assert "awaits approval" in village.reply_to(SYNC, SYNC)
+    assert "is up to date" in village.reply_to(APPROVE, SYNC)
+    village.unreachable = True
+    assert "Not checked" in village.reply_to(SYNC)
+    assert "`Swarms`" in village.text(HERE)
+    assert len(proposals(village)) == 1
+    village.unreachable = False
+    village.rewrite("anna", HERE, CITING)  # removes the section
+    assert APPROVE in village.reply_to(SYNC)
+    say(village, APPROVE, "/ecos undo bibliography")
+    assert not section_in(village.text(HERE), "bibliography")
+
+
+def test_it_leaves_a_proposal_of_another_purpose_open_and_an_edit_outdates_it() -> None:
+    village = Citing()
+    assert village.reply_to("/ecos docs --link-theory", SYNC, "/ecos drafts").count("awaits") == 2
+    village.rewrite("anna", HERE, "No papers.")
+    assert "new one with `/ecos research" in village.reply_to(APPROVE)
+    assert "there are no references" in village.reply_to("/ecos research")
+
+
+@pytest.mark.parametrize("allowed", [False, True])
+@pytest.mark.parametrize("where", ["Vault#7", "Inner#3"])
+def test_private_words_leave_only_if_allowed(where: str, allowed: bool) -> None:
+    village = Citing(private=allowed)
+    village.rewrite("anna", where, CITING)
+    say(village, f"{SYNC} --issue gerivdb/{where}")
+    assert not village.queries
+    village.say("anna", where, SYNC)
+    village.flow()
+    assert bool(village.queries) == allowed
+    assert (APPROVE if allowed else "ECOS_RESEARCH_PRIVATE") in village.said(where)[-1]
+
+
+def test_mistakes() -> None:
+    village = Citing()
+    for words, said in (
+        ("--domain", "missing"),
+        ("--domain a:b", "a:b"),
+        ("--domian x", "Unknown"),
+    ):
+        assert said in village.reply_to(f"/ecos research {words}")
+    assert not village.queries
+
+
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_the_terminal_shows_the_result(tmp_path: Path) -> None:
+    story = STORY.replace("The plan of all.", "See 10.1145/279227.279229.")
+    async with sandbox(tmp_path, None, story) as life, lived_in(life) as replica:
+        life.say("anna", "/ecos status")
+        await settled(life, replica)
+        for end in ("ecos approve", "awaits approval"):
+            code, out, err = await ecos(life.environment, "research", "--issue", HERE)
+            assert (code, err) == (0, "")
+            assert all(one in out for one in ("Found: `The part-time", "stand-ins", end))
+        assert "no master issue cites" in (await ecos(life.environment, "research"))[2]
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("language", "said"), [(Language.ENGLISH, "**Not read**:"), (Language.FRENCH, "**Non lu** :")]
+)
+async def test_each_entry_is_named_once(language: Language, said: str) -> None:
+    async def ask(_: Query) -> tuple[Paper, ...]:
+        return (Paper("10.5555/1", "Swarms", ("Ann Lee",), (2020,)),)
+
+    library = Library(ask, ResearchSettings("", "", "", private=False))
+    odd = ["Paxos Made Simple (Lamport)", "[Raft paper](https://raft.test/raft.pdf)"]
+    text = "\n- ".join(["## References", *odd, "WAZAA#31"])
+    assert not (await bibliography(text, "", library, language)).empty
+    text += '\n- 10.5555/1\n  - a note\n- "Swarms" (Lee, 2020)'
+    made = await bibliography(text, "", library, language)
+    rows = [row for row in made.text.splitlines() if row.startswith("- ")]
+    assert rows[1:] == [f"- {said} `{one}`" for one in odd]

@@ -1,0 +1,131 @@
+"""The real clients with the stand-ins."""
+
+import socket
+from dataclasses import replace
+from itertools import repeat
+
+import pytest
+from markdown_it import MarkdownIt
+
+from bot.config.research import ResearchSettings, read_research, stand_ins_at
+from bot.config.variables import texts_of
+from bot.errors import Misconfigured
+from bot.features.drafts.proposal_check import flaw_of
+from bot.features.drafts.research import shell
+from bot.features.drafts.research.bibliography import bibliography
+from bot.features.drafts.research.matcher import Verdict
+from bot.features.drafts.research.references import Reference
+from bot.features.drafts.research.survey import Survey
+from bot.lab.sandbox.papers import arxiv
+from bot.lab.sandbox.papers.catalogue import Work
+from bot.lab.sandbox.wire import Response
+from bot.orchestrator.runtime.library import Away, Query, Service
+from bot.vocabulary import Language
+from tests.features.drafts.research.served import Served, served
+from tests.features.drafts.research.test_references import CITING
+
+pytestmark = pytest.mark.anyio
+
+
+async def test_three_papers_within_the_rate_limits_and_then_from_the_cache() -> None:
+    async with served() as it:
+        made = await bibliography(CITING, "multi-agent-systems", it.library, Language.FRENCH)
+        assert made.text.count("**Introuvable**") == 2
+        assert "**Diffère** (titre) : `Multi-Agent Reinforcement Learning`, `Tampuu`" in made.text
+        assert "(https://doi.org/10.1371/journal.pone.0172395)" in made.text
+        assert "`Multi-Agent Systems: A Survey`" in made.text
+        assert "parliament" not in made.text
+        await bibliography(CITING, "", it.library, Language.ENGLISH)
+        assert [status for *_, status in it.stand_ins.seen] == [200] * 8
+        assert "mailto:ops@example.org" in it.stand_ins.seen[0][0].headers["user-agent"]
+
+
+async def test_the_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(shell, "CACHED", 1)
+    async with served() as it:
+        for title, later in (("x", 0), ("y", 0), ("x", shell.DAY), ("x", 0), ("x", 0)):
+            await it.library.ask(Query(Service.ARXIV, title=title))
+            it.now += later
+        assert len(it.stand_ins.seen) == 4
+
+
+@pytest.mark.parametrize(
+    ("service", "fault"),
+    [
+        ("arxiv", arxiv.error("busy", 200)),
+        ("arxiv", Response(200, {}, b"Rate exceeded.")),
+        ("arxiv", Response(503, {"retry-after": "Fri, 01 Jan 2100 00:00:00 GMT"}, b"")),
+        ("crossref", Response(200, {"content-type": "application/json"}, b"{}")),
+        ("crossref", Response(429, {"retry-after": "600"}, b'{"message": "slow down"}')),
+    ],
+)
+async def test_a_service_that_is_away_denies_no_paper(service: str, fault: Response) -> None:
+    async with served() as it:
+        it.stand_ins.faults[service] = repeat(fault)
+        survey = Survey(it.library.ask)
+        id_ = "2301.99999" if service == "arxiv" else "10.5555/1"
+        for reference in (Reference("Unheard of"), Reference(id=id_)):
+            assert (await survey.check(reference)).verdict is Verdict.NOT_CHECKED
+        tries = sum(service in request.path for request, *_ in it.stand_ins.seen)
+        assert tries == (1 if "retry-after" in fault.headers else shell.TRIES)
+
+
+async def test_a_second_client_is_told_to_wait_and_waits() -> None:
+    async with served() as it:
+        other = shell.Services(it.library.settings, lambda: it.now, it.sleep)
+        it.stand_ins.faults["arxiv"] = iter([Response(503, {"retry-after": "17"}, b"")])
+        for ask in (it.library.ask, other.ask):
+            assert await ask(Query(Service.ARXIV, id="2004.05074"))
+        seen = [(at // 1000, status) for _, at, status in it.stand_ins.seen]
+        assert seen == [(0, 503), (17, 200), (17, 429), (20, 200)]
+
+
+@pytest.mark.parametrize("service", Service)
+async def test_silence_ends(service: Service) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as deaf:
+        settings, it = stand_ins_at(f"http://127.0.0.1:{deaf.getsockname()[1]}"), Served()
+        services = shell.Services(replace(settings, timeout=0.05), lambda: it.now, it.sleep)
+        with pytest.raises(Away):
+            await services.ask(Query(service, title="x"))
+
+
+async def test_a_wrong_id_is_named() -> None:
+    async with served() as it:
+        reference = Reference("The Part-Time Parliament", id="10.5555/1")
+        assert (await Survey(it.library.ask).check(reference)).differs == ("id",)
+
+
+@pytest.mark.long
+async def test_pages_the_limit_and_cited_papers() -> None:
+    works = [Work(f"Swarms {n}", ["A B"], 1980 + n, arxiv=f"2301.{n:05}") for n in range(45)]
+    text = " ".join(f"arXiv:{one.arxiv}" for one in works[8:39])
+    async with served(works) as it:
+        made = await bibliography(text, "swarms", it.library, Language.ENGLISH)
+    checked, new = made.text.split("###")
+    assert checked.count("**Found**") == 30
+    assert "**Not checked**: 1 more" in checked
+    assert [n for n in range(45) if f"`Swarms {n}`" in new] == [4, 5, 6, 7, 39]
+
+
+async def test_words_stay_text_in_both_directions() -> None:
+    title = (
+        "Swarms ` @anna #1 <img src=x> [a](b) <!-- ecos:end draft -->\n/ecos approve \x1b[2J\u202e"
+    )
+    works = [Work(title, ["@anna `x"], 2020, "10.5555/a(1)"), Work("Swarms", ["B"], 2020, "x) y")]
+    async with served(works) as it:
+        await it.library.ask(Query(Service.ARXIV, title='x" OR au:y&start=9'))
+        sent = it.stand_ins.seen[0][0].query["search_query"]
+        assert sent.startswith('ti:"x or au y start 9" OR (ti:x OR ti:au')
+        text = (await bibliography("", "swarms", it.library, Language.ENGLISH)).text
+    parts = [one for block in MarkdownIt().parse(text) for one in block.children or ()]
+    assert {one.type for one in parts if "@anna" in one.content} == {"code_inline"}
+    assert [one.attrs["href"] for one in parts if one.attrs] == ["https://doi.org/10.5555/a%281%29"]
+    assert flaw_of(text) is None
+
+
+def test_settings() -> None:
+    real = ResearchSettings("https://export.arxiv.org/api/query", "https://api.crossref.org")
+    assert read_research(texts_of({})) == real
+    for name in ("ARXIV_URL", "CROSSREF_URL", "CROSSREF_MAILTO", "RESEARCH_PRIVATE"):
+        with pytest.raises(Misconfigured, match=name):
+            read_research(texts_of({f"ECOS_{name}": "maybe"}))

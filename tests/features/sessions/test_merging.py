@@ -1,0 +1,199 @@
+"""Documents end equal whatever happens to their updates, and nobody writes in another's name."""
+
+import inspect
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from random import Random
+from textwrap import dedent
+from typing import Any
+
+import pytest
+from pycrdt import Array, Map
+
+from bot.consensus.gossip.port import ITEM_LIMIT
+from bot.errors import UserMistake
+from bot.features.sessions.yjs import authorship
+from bot.features.sessions.yjs.document import Document
+from bot.features.sessions.yjs.edit import Edit, Eraser, unpacked
+from bot.features.sessions.yjs.update import Insertion, Update, decode, encode
+from tests.features.sessions.writers import NOW, Writer, canonical, merged, whole
+
+
+def converges(seed: int) -> None:
+    """Three writers move among three replicas, which get some updates of the others, late and twice."""
+    dice, replicas, updates = Random(seed), [Document() for _ in range(3)], list[bytes]()
+    writers = [Writer(name, dice.getrandbits(31)) for name in ("ada", "bob", "cy")]
+    for _ in range(40):
+        writer, replica = dice.choice(writers), dice.choice(replicas)
+        for _ in range(dice.randrange(4)):
+            writer.edit(dice)
+        updates += writer.send(replica)
+        writer.load(replica)
+        for one in dice.sample(updates, min(2, len(updates))):
+            dice.choice(replicas).add(one)
+    alone = Writer("nobody", 1)
+    for writer in writers:
+        alone.doc.apply_update(writer.doc.get_update())
+        updates += writer.send(merged(updates))
+    for replica, writer in zip(replicas, writers, strict=True):
+        for one in dice.sample(updates, len(updates)):
+            replica.add(one)
+        writer.load(replica)
+        assert whole(replica) == whole(merged(updates))
+        assert whole(replica)[:2] == (canonical(alone.doc.get_update()), str(alone.pad))
+        assert whole(replica)[:2] == (canonical(writer.doc.get_update()), str(writer.pad))
+        assert len(replica.notes) == sum(one.count for one in writers)
+
+
+def nobody_forges(seed: int) -> None:
+    dice, document, ada = Random(seed), Document(), Writer("ada", 1)
+    for nth in range(12):
+        ada.edit(dice)
+        ada.note("hers")
+        ada.send(document)
+        eve = Writer("eve", dice.choice((1, 100 + nth, 100 + nth)))
+        eve.load(document)
+        eve.client, hers = 100 + nth, f"ada/{ada.count}"
+        match dice.randrange(6):
+            case 0:
+                eve.note("forged", f"eve/{nth}", by="ada")
+            case 1:
+                eve.note("forged", f"ada/{ada.count + 1}")
+            case 2:
+                eve.note("forged", hers)
+            case 3:
+                del eve.notes[hers]
+            case 4:
+                eve.pad.insert(0, "mine")
+            case _:
+                over = Insertion(eve.client, 0, 1, "x", left=(1, document.clocks[1] - 1))
+                with suppress(UserMistake):
+                    checked = authorship.check(Update((over,)), document, "eve", {eve.client}, NOW)
+                    document.add(encode(checked.accepted))
+        clock = document.clocks[1]
+        with suppress(UserMistake):
+            eve.send(document)
+        (reader := Writer("reader", 2)).load(document)
+        assert (reader.notes.to_py(), document.clocks[1]) == (ada.notes.to_py(), clock)
+
+
+def erasing_keeps_the_rest(seed: int) -> None:
+    """Bob is offline meanwhile, and has the words."""
+    dice, old, ada, bob = Random(seed), Document(), Writer("ada", 1), Writer("bob", 2)
+    for _ in range(10):
+        ada.edit(dice)
+    ada.note("secret")
+    ada.pad += "secret"
+    updates = ada.send(old)
+    bob.load(old)
+    bob.pad += "B"
+    erase = Eraser(old.erasures([one for one in old.notes if one.text == "secret"], pad=True))
+    ada.pad += "A"
+    updates += ada.send(Document())  # to a replica that was cut off
+    updates = [unpacked(erase(Edit(NOW, "ada", one).packed())).update for one in updates]
+    updates += bob.send(new := merged(dice.sample(updates, len(updates))))
+    bob.load(new)
+    assert b"secret" not in b"".join((*updates, bob.doc.get_update()))
+    assert (new.pad, str(bob.pad), len(bob.notes)) == ("AB", "AB", ada.count - 1)
+
+
+def damaged_updates_do_no_harm(seed: int) -> None:
+    """Not the pad's order: Yjs defines none for an insertion between two characters that never were neighbours."""
+    dice, ada = Random(seed), Writer("ada", 1)
+    for _ in range(12):
+        ada.edit(dice)
+    for _ in range(30):
+        data, document = bytearray(encode(decode(ada.doc.get_update()))), Document()
+        data[dice.randrange(len(data))] = dice.choice((dice.randrange(256), dice.randrange(12)))
+        with suppress(UserMistake):
+            document.add(
+                encode(authorship.check(decode(bytes(data)), document, "ada", {1}, NOW).accepted)
+            )
+        (reader := Writer("reader", 2)).load(document)
+        assert sorted(str(reader.pad)) == sorted(document.pad)
+        assert reader.doc.get_state() == document.state()
+
+
+@pytest.mark.parametrize("seeds", [10, pytest.param(1_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "holds", [converges, nobody_forges, erasing_keeps_the_rest, damaged_updates_do_no_harm]
+)
+def test_it_holds(holds: Callable[[int], None], seeds: int) -> None:
+    for seed in range(seeds):
+        print("seed", seed)
+        holds(seed)
+
+
+def plant(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str) -> None:
+    source, made = dedent(inspect.getsource(function)), dict[str, Any]()
+    assert old in source
+    exec(source.replace(old, new), vars(sys.modules[function.__module__]), made)
+    monkeypatch.setattr(function, "__code__", made[function.__name__].__code__)
+
+
+@pytest.mark.parametrize(
+    ("holds", "function", "old", "new"),
+    [
+        (converges, Document.add, "due.append(heappop(waiting)[1])", "heappop(waiting)"),
+        (converges, Insertion.part, "(self.client, start - 1)", "self.left"),
+        (converges, authorship.check, "tuple(in_pad)", "()"),
+        (nobody_forges, authorship.check, " if one.client in clients", ""),
+        (nobody_forges, authorship.check, "tuple(in_pad)", "tuple(known)"),
+        (nobody_forges, authorship.check, "near in document.keyed or ", ""),
+        (nobody_forges, authorship._check_note, "owner != name or ", ""),
+        (nobody_forges, authorship._check_note, " or (note and note.by != name)", ""),
+        (erasing_keeps_the_rest, Eraser._erased, "if erased", "if erased or not one.key"),
+        (erasing_keeps_the_rest, Eraser._erased, "if erased", "if erased and one.key"),
+    ],
+)
+def test_a_planted_bug_is_found_within_ten_seeds(
+    monkeypatch: pytest.MonkeyPatch, holds: Callable[[int], None], function: Any, old: str, new: str
+) -> None:
+    plant(monkeypatch, function, old, new)
+    with pytest.raises(AssertionError):
+        test_it_holds(holds, 10)
+
+
+@pytest.mark.parametrize(
+    ("write", "said"),
+    [
+        (lambda ada: ada.note("x", kind="idea"), "kind is one of"),
+        (lambda ada: ada.note("x", more=1), "a note is"),
+        (lambda ada: ada.note("x", at=float("nan")), "a note is"),
+        (lambda ada: ada.note("x", at=NOW * 2), "check your clock"),
+        (lambda ada: ada.note("x" * 4_001), "4,000 characters"),
+        (lambda ada: ada.note("x", "ada/a b"), "a key is"),
+        (lambda ada: ada.notes.update({"ada/1": Map()}), "nested types"),
+        (lambda ada: ada.pad.insert(0, "x", {"bold": True}), "without formats"),
+        (lambda ada: ada.doc.get("notes2", type=Array).append(1), "Y.Map `notes`"),
+    ],
+)
+def test_what_does_not_belong_in_a_session_is_refused(write: Any, said: str) -> None:
+    write(ada := Writer("ada", 1))
+    with pytest.raises(UserMistake, match=said):
+        ada.check(Document())
+
+
+def test_a_large_update_is_split_for_gossip() -> None:
+    ada = Writer("ada", 2**52)
+    ada.pad += "a" + "😀" * 100_000
+    for _ in range(20):
+        ada.note("😀" * 4_000)
+    updates = ada.send(Document())
+    assert max(map(len, updates)) < ITEM_LIMIT - 100
+    assert (merged(updates[::-1]).pad, len(merged(updates).notes)) == (str(ada.pad), 20)
+
+
+@pytest.mark.parametrize(
+    "update",
+    [
+        Update((), ((1, 1, 2),)),
+        Update((), ((1, 4, 5),)),
+        Update((Insertion(2, 0, 1, "x", None, (1, 1), (1, 2)),)),
+    ],
+)
+def test_an_edit_inside_of_an_emoji_is_refused(update: Update) -> None:
+    document = merged([encode(Update((Insertion(1, 0, 6, "a😀😀b"),)))])
+    with pytest.raises(UserMistake, match="whole characters"):
+        authorship.check(update, document, "bob", {2}, NOW)

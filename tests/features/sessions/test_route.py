@@ -1,0 +1,244 @@
+"""``/sessions/{id}`` of one replica. Each test also shows that no error and no token is logged."""
+
+import asyncio
+from collections.abc import Callable, Coroutine, Iterator
+from contextlib import AsyncExitStack
+from typing import Any
+
+import pytest
+from pycrdt import create_update_message
+from websockets.exceptions import InvalidStatus
+
+from bot.agents import session_route
+from bot.api.server import MESSAGE_SIZE
+from bot.features.sessions.yjs import service
+from bot.features.sessions.yjs.binary import pack
+from bot.lab.sandbox import acts
+from bot.system.clock import wall_clock
+from bot.vocabulary import Visibility
+from tests.cli.living import WAZAA, lived_in, sandbox, settled
+from tests.clients.with_pycrdt import Client, socket_to
+from tests.features.sessions.served import Served, serving, story
+
+Replica = tuple[asyncio.Runner, Served]
+
+
+@pytest.fixture(scope="module")
+def replica(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Replica]:
+    async def start() -> Served:
+        box = sandbox(tmp_path_factory.mktemp("route"), story=story(20))
+        life = await stack.enter_async_context(box)
+        await settled(life, run := await stack.enter_async_context(lived_in(life)))
+        served = await stack.enter_async_context(serving(life, {"a": run}))
+        await served.add("reader", "FLUENCE")
+        return served
+
+    with asyncio.Runner() as runner:
+        stack = AsyncExitStack()
+        yield runner, runner.run(start())
+        runner.run(stack.aclose())
+
+
+def in_a_session(play: Callable[[Served], Coroutine[Any, Any, None]]) -> Callable[..., None]:
+    def test(
+        replica: Replica, caplog: pytest.LogCaptureFixture, capfd: pytest.CaptureFixture[str]
+    ) -> None:
+        runner, ecos = replica
+        caplog.set_level("INFO")
+        runner.run(ecos.create())
+        try:
+            runner.run(play(ecos))
+        finally:
+            runner.run(ecos.leave())
+        said = caplog.text + "".join(capfd.readouterr())
+        assert not [one for one in ("ERROR", *ecos.tokens.values()) if one in said]
+
+    return test
+
+
+async def status(url: str, token: str = "") -> int:
+    try:
+        async with socket_to(url, token):
+            return 101
+    except InvalidStatus as refused:
+        return refused.response.status_code
+
+
+@in_a_session
+async def test_the_token_comes_as_header_subprotocol_or_query(ecos: Served) -> None:
+    url, token = ecos.url(), ecos.tokens["ada"]
+    for way, chosen in (
+        (socket_to(url, token), None),
+        (socket_to(url, subprotocols=["ecos", token]), "ecos"),
+        (socket_to(f"{url}?token={token}"), None),
+    ):
+        async with way as socket:
+            assert (await socket.recv(), socket.subprotocol) == (pack(0, 0, b"\0"), chosen)
+    for wrong in ("", f"?token={token}x", "?token=%ff%C3%A9"):
+        assert await status(url + wrong) == 401
+
+
+@in_a_session
+async def test_a_revoked_agent_gets_and_writes_nothing_more(ecos: Served) -> None:
+    await ecos.add("gone")
+    reading, writing = await ecos.editor("gone"), await ecos.editor("gone")
+    await ecos.up["a"].bot.messaging.tokens.revoke("gone")
+    writing.note("late")
+    assert "revoked" in await writing.refusal()
+    await ecos.tool("note", text="news")
+    assert "revoked" in await reading.refusal()
+    assert (reading.texts, await ecos.texts()) == ([], ["news"])
+    assert await status(ecos.url(), reading.token) == 401
+
+
+@in_a_session
+async def test_a_hidden_session_is_like_an_unknown_one(ecos: Served) -> None:
+    hidden = (
+        await ecos.create("FLUENCE#20"),
+        await ecos.create("FLUENCE#21", sync_strategy="strong"),
+    )
+    answers = set()
+    for ecos.session in (*hidden, "00000000"):
+        ada = await ecos.editor("ada")
+        answers.add((*ada.closes, *ada.told))
+    ((code, words),) = answers
+    assert code == 4403
+    assert "no session that you can see" in str(words)
+
+
+@in_a_session
+async def test_reading_ends_when_the_repository_becomes_private(ecos: Served) -> None:
+    async def make(to: Visibility) -> None:
+        ecos.life.world.act(acts.ChangeVisibility("anna", WAZAA, to), wall_clock())
+        ecos.life.box.touched()
+        await settled(ecos.life, ecos.up["a"])
+
+    reader = await ecos.editor("reader")
+    assert reader.synced
+    await make(Visibility.PRIVATE)
+    await ecos.tool("note", text="private")
+    await reader.until(lambda: reader.refused or reader.texts)
+    assert not reader.texts
+    await make(Visibility.PUBLIC)
+
+
+@in_a_session
+async def test_an_agent_without_triage_rights_only_reads(ecos: Served) -> None:
+    ada, adding, deleting = [await ecos.editor(one) for one in ("ada", "reader", "reader")]
+    ada.type("plan")
+    await deleting.until(lambda: str(deleting.pad))
+    adding.note("mine")
+    with deleting.editing():
+        deleting.pad.clear()
+    for one in (adding, deleting):
+        assert "triage" in await one.refusal()
+    assert (await ecos.texts(), (await ecos.tool("show"))["pad"]) == ([], "plan")
+
+
+@in_a_session
+async def test_a_closed_session_is_only_read_and_a_strong_one_not_at_all(ecos: Served) -> None:
+    ada, bob = await ecos.editor("ada"), await ecos.editor("bob")
+    ada.note("early")
+    await bob.until(lambda: bob.texts)
+    await ecos.tool("close")
+    ada.note("late")
+    assert "closed" in await ada.refusal()
+    assert (await ecos.editor("bob")).texts == ["early"]
+    await ecos.create(sync_strategy="strong")
+    assert "strong" in await (await ecos.editor("ada")).refusal()
+
+
+@in_a_session
+async def test_nobody_writes_under_the_name_or_client_id_of_another(ecos: Served) -> None:
+    ada, bob = await ecos.editor("ada", client=7), await ecos.editor("bob")
+    ada.show({"line": 1})
+    await bob.until(lambda: bob.states)
+    bob.note("forged", by="ada")
+    assert "your own name" in await bob.refusal()
+    twin = await ecos.editor("bob", client=7)
+    twin.show({"line": 2})
+    twin.show({"line": 3})
+    twin.type("forged")
+    await twin.hears("client id of another")
+    assert twin.states == {7: {"line": 1, "by": "ada"}}
+    assert (await ecos.texts(), (await ecos.tool("show"))["pad"]) == ([], "")
+
+
+@in_a_session
+async def test_notes_of_tools_and_comments_reach_editors(ecos: Served) -> None:
+    await ecos.create("WAZAA#29")
+    ada = await ecos.editor("ada")
+    await ecos.tool("note", "bob", text="by tool")
+    ecos.life.say("anna", "/ecos session note by comment")
+    await ada.until(lambda: len(ada.notes) == 2)
+    assert {one["by"]: one["text"] for one in ada.notes.values()} == {
+        "bob": "by tool",
+        "@anna": "by comment",
+    }
+
+
+@in_a_session
+async def test_a_new_client_may_write_and_leave_at_once(ecos: Served) -> None:
+    ada = Client("ada", ecos.tokens["ada"])
+    async with socket_to(ecos.url(), ada.token, max_queue=None) as socket:
+        await socket.recv()
+        for nth in range(30):
+            before = ada.doc.get_state()
+            ada.note(str(nth))
+            await socket.send(create_update_message(ada.doc.get_update(before)))
+    await ecos.present()
+    assert await ecos.texts() == ada.texts
+
+
+@in_a_session
+async def test_an_editor_is_warned_before_the_session_is_full(ecos: Served) -> None:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(service, "SIZE", 10_000)
+        ada = await ecos.editor("ada")
+        for _ in range(9):
+            ada.note("x" * 1_000)
+        assert "nothing was stored" in await ada.refusal()
+    assert "% of its size" in ada.told[0]
+    assert len(await ecos.texts()) == 8
+
+
+@in_a_session
+async def test_a_large_update_is_stored_whole_or_refused(ecos: Served) -> None:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(service, "SIZE", 150_000)
+        ada, bob = await ecos.editor("ada"), await ecos.editor("bob")
+        ada.type(text := "words 😀" * 10_000)
+        await bob.until(lambda: str(bob.pad) == text)
+        ada.type(text)
+        assert "nothing was stored" in await ada.refusal()
+    assert str((await ecos.editor("bob")).pad) == text
+
+
+@in_a_session
+async def test_a_malformed_message_ends_only_its_connection(ecos: Served) -> None:
+    bob = await ecos.editor("bob")
+    states = [pack(1, pack(1, 5, 1, one)) for one in ("{", "[]", '{"a":NaN}', "[" * 9_000)]
+    syncs = [pack(0, step, b"\5") for step in range(4)]
+    messages: list[str | bytes] = ["text", b"", b"\x09", b"\xff" * 20, *states, *syncs]
+    for message in messages:
+        (ada := await ecos.editor("ada")).send(message)
+        assert "no message of y-websocket" in await ada.refusal()
+    (ada := await ecos.editor("ada")).send(bytes(MESSAGE_SIZE + 1))
+    await ada.until(lambda: ada.closes)
+    ada.note("still there")
+    await bob.until(lambda: bob.texts)
+    assert not bob.closes
+
+
+@in_a_session
+async def test_connections_are_limited_for_each_agent_and_in_all(ecos: Served) -> None:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(session_route, "MOST", 3)
+        patch.setattr(session_route, "MOST_OF_ONE", 2)
+        for name, times in (("ada", 2), ("bob", 1)):
+            for _ in range(times):
+                await ecos.editor(name)
+            assert await status(ecos.url(), ecos.tokens[name]) == 429
+        await ecos.leave()
+        await ecos.present()
+        assert await status(ecos.url(), ecos.tokens["ada"]) == 101
