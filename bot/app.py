@@ -39,9 +39,9 @@ from bot.config.folder import replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.salts import salt
 from bot.config.settings import Settings
+from bot.crews.matching import TitleMatcher
 from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
-from bot.crews.title_matcher import TitleMatcher
 from bot.errors import Misconfigured
 from bot.features.claims.teams.planner import Planner
 from bot.features.claims.teams.solver_process import SolverProcess

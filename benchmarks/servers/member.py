@@ -15,7 +15,6 @@ import structlog
 import uvloop
 
 from benchmarks.servers.proposer import PAYLOAD, Proposer
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.etcd.founding import upload
 from bot.cluster.mesh.certificates import Credentials
@@ -24,6 +23,7 @@ from bot.cluster.pbft.engine import Pbft
 from bot.cluster.pbft.requests import replica_of as pbft_replica
 from bot.cluster.raft.engine import Membership, Pace, Raft
 from bot.cluster.raft.journal import node_of, replica_of
+from bot.config.group import EtcdAddress
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519, public_key
 from bot.consensus.quorum import Joint, Majority, NodeId

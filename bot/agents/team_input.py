@@ -1,4 +1,5 @@
-"""Turns the state into what ``bot/features/claims/teams`` computes with: workers, tasks and the graph of repositories."""
+"""Turns the state into what ``bot/features/claims/teams`` computes with: workers, tasks and the graph of
+repositories."""
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence

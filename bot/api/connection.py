@@ -10,7 +10,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
 from time import monotonic
+from typing import Any
 
+from uvicorn.protocols.utils import ClientDisconnected
+from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 from uvicorn.server import ServerState
 
 from bot.api.shortcut import Shortcut
@@ -133,3 +136,19 @@ def _answer(status: HTTPStatus, why: str) -> bytes:
         f"HTTP/1.1 {status.value} {status.phrase}\r\ncontent-type: text/plain; charset=utf-8\r\n"
         f"content-length: {len(body)}\r\n{later}connection: close\r\n\r\n{body}"
     ).encode()
+
+
+class WebSocketConnection(WebSocketsSansIOProtocol):
+    """uvicorn's WebSocket connection, with corrections for one that is closing."""
+
+    async def send(self, message: Any) -> None:
+        """Uvicorn would log an error after each refused handshake, and for a message after it closed by itself."""
+        if self.close_sent:
+            raise ClientDisconnected
+        await super().send(message)
+        self.handshake_complete |= self.close_sent
+
+    def shutdown(self) -> None:
+        """Uvicorn would raise if the client has just closed."""
+        self.close_sent |= self.transport.is_closing()
+        super().shutdown()

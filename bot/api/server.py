@@ -7,8 +7,7 @@ from contextlib import contextmanager
 import uvicorn
 from starlette.types import ASGIApp
 
-from bot.api.connection import Connection, Connections, Limits, usual_limits
-from bot.api.websocket import WebSocketConnection
+from bot.api.connection import Connection, Connections, Limits, WebSocketConnection, usual_limits
 from bot.errors import Misconfigured
 
 BACKLOG = 2_048

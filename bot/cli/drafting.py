@@ -22,9 +22,9 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.cause_history import life_of, took_hold
 from bot.record.action import Reply
+from bot.record.draft import SyncOutcome
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
-from bot.record.research import SyncOutcome
 from bot.text.section import section_in
 from bot.vocabulary import Language
 

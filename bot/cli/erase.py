@@ -1,18 +1,19 @@
 """``ecos erase``: shows the texts that would be erased, asks, and has the running bot erase exactly these."""
 
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 import click
 
-from bot.cli import erase_sessions
 from bot.cli.formatting import show
 from bot.cli.local_bot import address
 from bot.cli.loopback import speak
 from bot.cli.opened import Opened, opened_ledger
+from bot.cli.session import accepted, call
+from bot.cli.session_text import LISTS, contents
 from bot.cli.terminal import confirm_erasure, pass_environment
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
@@ -26,6 +27,39 @@ from bot.state.model import State
 from bot.state.sessions import SESSIONS
 from bot.text.escape import quoted
 from bot.vocabulary import TextId
+
+# The part of `ecos erase` for sessions: their documents are not in the ledger.
+
+_HERE = {"ECOS_URL": "", "ECOS_TOKEN": ""}
+"""Like the texts, they are erased by the operator at the bot of the data folder."""
+
+
+def preview(environment: Mapping[str, str], sessions: Iterable[str], most: int) -> None:
+    for name in sessions:
+        try:
+            seen = accepted(call({**environment, **_HERE}, "show", session=name))
+        except (UserMistake, Outage) as error:
+            show(f"Session {name} cannot be shown: {error}")
+            continue
+        show(f"Session {name} of {seen['item']}: {contents(seen) or 'no notes'}")
+        texts = [*(one["text"] for kind in LISTS for one in seen[kind]), seen.get("pad")]
+        for text in filter(None, texts[:most]):
+            show(f"    {quoted(text)}")
+
+
+def erase(environment: Mapping[str, str], sessions: Iterable[str]) -> None:
+    """Tries all of them. Raises Outage if one is left."""
+    left = []
+    for name in sessions:
+        try:
+            result = accepted(call({**environment, **_HERE}, "erase", session=name, note="all"))
+        except (UserMistake, Outage) as error:
+            left.append(f"Session {name} is not erased: {error}")
+        else:
+            show(result["message"])
+    if left:
+        raise Outage("\n".join(left))
+
 
 _AMONG_CHANGES = "#r"
 """Comes before the number of a review comment in addresses of a pull request's changes."""
@@ -63,13 +97,13 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
             return
         show("\n".join(_preview(meant, history)))
     address(environment)  # fail before the question if no bot runs
-    erase_sessions.preview(environment, meant.sessions, SHOWN)
+    preview(environment, meant.sessions, SHOWN)
     if not yes:
         confirm_erasure()
     for start in range(0, len(meant.texts), AT_ONCE):
         speak(environment, {"erase": meant.texts[start : start + AT_ONCE], "why": why})
     show(f"{len(meant.texts)} texts erased.")
-    erase_sessions.erase(environment, meant.sessions)
+    erase(environment, meant.sessions)
 
 
 def texts_at(place: Place, state: State, history: Reading) -> tuple[TextId, ...]:

@@ -16,14 +16,13 @@ from bot.app import open_ledger
 from bot.cli.formatting import show
 from bot.cli.log import copy_ledger, copy_sessions, sessions_beside
 from bot.cli.terminal import pass_environment
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
 from bot.cluster.group.changes import check_seats
 from bot.cluster.group.founding import GroupFolder, found
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted import founding as untrusted
 from bot.config.folder import ledger_in, make_folder, refuse_emptied, sessions_in
-from bot.config.group import etcd_endpoint, host_and_port, member_name
+from bot.config.group import EtcdAddress, etcd_endpoint, host_and_port, member_name
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
 from bot.config.values import quoted
 from bot.config.variables import data_dir

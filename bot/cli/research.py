@@ -11,7 +11,7 @@ from bot.cli.opened import opened, opened_ledger
 from bot.cli.terminal import pass_environment
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.research.references import references, unread
-from bot.record.research import PapersChecked
+from bot.record.draft import PapersChecked
 from bot.state.repo_settings import masters_in_order
 from bot.state.views import ref_of
 from bot.text.section import without_sections

@@ -12,8 +12,7 @@ from bot.cli.output import show_markdown
 from bot.cli.terminal import pass_environment
 from bot.errors import UserMistake
 from bot.orchestrator.say import replies
-from bot.orchestrator.say.log_text import when
-from bot.orchestrator.say.trace import Trace
+from bot.orchestrator.say.log_text import Trace, when
 from bot.orchestrator.why.cause_history import Event, find_cause, life_of, names, touching
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.story import Story

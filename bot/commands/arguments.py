@@ -15,7 +15,7 @@ from bot.commands.command import Mistake, Remark
 from bot.commands.words import Word
 from bot.frozen import dataclass, field
 from bot.record.draft import Purpose
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.text.mentions import Mention, read_reference
 from bot.text.phrases import PHRASES
 from bot.text.relations import Grammar, RelationWord, canonical_words, folded

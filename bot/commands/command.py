@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import fields
 
 from bot.frozen import dataclass
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.text.mentions import Mention
 
 

@@ -15,7 +15,7 @@ from bot.commands.command import Command, Help, Mistake, Remark
 from bot.commands.row import Row
 from bot.commands.words import Unclosed, Word, arguments, split, unpunctuated
 from bot.frozen import dataclass
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.text.address import address, is_addressed, visible, whole_row
 from bot.text.document import Document
 from bot.text.escape import QUOTE_LIMIT

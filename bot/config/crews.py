@@ -9,9 +9,8 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bot.config.faults import Faults
 from bot.config.plain_text import unquoted
-from bot.config.values import http_address, key_file, repeated, whole_number
+from bot.config.values import Faults, http_address, key_file, repeated, whole_number
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
 from bot.record.draft import Spent

@@ -4,11 +4,30 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from bot.cluster.etcd.address import EtcdAddress
 from bot.config.document import Entry, read_document
 from bot.config.values import http_address, quoted
 from bot.errors import Misconfigured
 from bot.vocabulary import Index, ReplicaId
+
+# Where a group's log is in etcd.
+
+
+@dataclass(frozen=True, slots=True)
+class EtcdAddress:
+    """``endpoints``: client URLs of one cluster. ``ca`` signed its certificates; without it, the system's
+    authorities are trusted. ``certificate`` and ``key`` identify ecos to it.
+    """
+
+    endpoints: tuple[str, ...]
+    group: str
+    ca: Path | None = None
+    certificate: Path | None = None
+    key: Path | None = None
+
+    @property
+    def prefix(self) -> str:
+        return f"/ecos/{self.group}/"
+
 
 AUTHORITY = "authority"
 """The name of the files from which those of members are made."""

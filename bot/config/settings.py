@@ -8,7 +8,6 @@ from urllib.parse import urlsplit
 
 from bot.config.crews import read_crew_settings
 from bot.config.dashboard import DashboardSettings, read_dashboard
-from bot.config.faults import Faults
 from bot.config.folder import ledger_in
 from bot.config.given import SECRET, webhook_secrets
 from bot.config.group import GroupFile
@@ -17,7 +16,7 @@ from bot.config.messaging import QUEUES, McpSettings, local_queues, read_mcp, re
 from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
 from bot.config.research import ResearchSettings, read_research
-from bot.config.values import http_address, key_file, whole_number
+from bot.config.values import Faults, http_address, key_file, whole_number
 from bot.config.variables import GITHUB_API, KEY, KEY_PATH, VARIABLES, data_dir, texts_of
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured

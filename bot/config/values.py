@@ -1,7 +1,9 @@
 """Parses numbers, addresses and paths in the environment. The caller names the variable, for the error."""
 
 import re
+from collections.abc import Callable, Iterable
 from pathlib import Path
+from typing import ParamSpec, TypeVar, cast
 from urllib.parse import urlsplit
 
 from bot.config.plain_text import NotText, read_text
@@ -79,3 +81,32 @@ def _leads_somewhere(text: str) -> bool:
         return False
     plain = not (parts.query or parts.fragment or any(map(str.isspace, text)))
     return plain and parts.scheme in ("http", "https") and bool(parts.hostname) and port != 0
+
+
+# Collects what is wrong with the settings, so that one error names all of it.
+
+Given = ParamSpec("Given")
+Read = TypeVar("Read")
+
+
+class Faults:
+    """Call :meth:`end` before anything that was read is used."""
+
+    def __init__(self) -> None:
+        self._found: list[str] = []
+
+    def of(self, read: Callable[Given, Read], *given: Given.args, **named: Given.kwargs) -> Read:
+        """What ``read`` returns; nothing if it raises Misconfigured."""
+        try:
+            return read(*given, **named)
+        except Misconfigured as wrong:
+            self.add(str(wrong))
+            return cast(Read, None)
+
+    def add(self, fault: str) -> None:
+        self._found.append(fault)
+
+    def end(self, hints: Iterable[str] = ()) -> None:
+        """Raises Misconfigured, with a line for each fault and for each of ``hints``, if there was a fault."""
+        if self._found:
+            raise Misconfigured("\n".join([*self._found, *hints]))

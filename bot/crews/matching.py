@@ -5,11 +5,14 @@ Deterministic. A work's body must never count for more than a hint beside its ti
 
 import re
 from collections import Counter
+from collections.abc import Callable
 from collections.abc import Set as AbstractSet
 from itertools import chain
 from math import fsum, log
 
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.port import Finished, Job, Step
+from bot.record.draft import Engine
 from bot.text.words import keys, stem
 
 THRESHOLD = 0.55
@@ -106,3 +109,16 @@ def _another(item: TheoryFact, words: AbstractSet[str], title: AbstractSet[str])
     if len(words & title) > 1:
         return False
     return len(words) + len(title) > (2 if item.kind is Theory.HEADING else 3)
+
+
+# Matches by titles alone, for when no crew is set up.
+
+
+class TitleMatcher:
+    """Implements :class:`bot.crews.port.Crews` without a process or a model."""
+
+    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+        return Finished(alike(job.brief), Engine.TEMPLATE)
+
+    async def close(self) -> None:
+        pass

@@ -7,8 +7,8 @@ from immutables import Map
 
 from bot.record.link import Link
 from bot.state.model import State
+from bot.state.table import Key, Value, Window
 from bot.state.tables import FeatureTable, declared
-from bot.state.window import Key, Value, Window
 from bot.vocabulary import IssueId, RepoId
 
 _BY_ITEM = (

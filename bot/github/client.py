@@ -10,6 +10,7 @@ import json
 import ssl
 from collections.abc import AsyncGenerator, Callable, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from contextvars import ContextVar
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Any, Self, TypeGuard
@@ -22,7 +23,31 @@ from githubkit.exception import RequestError
 from bot.github.app_auth import ANONYMOUS, AppAuth, Token, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
 from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, NoToken, Outcome
-from bot.github.veto import SENDING, Vetoed, watch
+
+# Asks `Call.veto` when token and connection are there, right before the last part of the request is sent.
+#
+# githubkit passes no extensions to httpx, so the call reaches the hook in a context variable.
+
+SENDING = ContextVar[Call]("sending")
+
+
+class Vetoed(Exception):
+    """GitHub got no complete request."""
+
+
+async def watch(request: httpx.Request) -> None:
+    """A request hook of httpx."""
+    veto = SENDING.get().veto
+    if veto is None:
+        return
+    last = f"send_request_{'body' if request.content else 'headers'}.started"
+
+    async def trace(step: str, _: object) -> None:
+        if step.endswith(last) and (why := await veto()) is not None:
+            raise Vetoed(why)
+
+    request.extensions["trace"] = trace
+
 
 API_VERSION = "2022-11-28"
 NOT_MODIFIED = "x-ecos-not-modified"

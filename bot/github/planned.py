@@ -1,8 +1,12 @@
 """Writes that are one call, which has the same effect however often it is sent: the ``plan`` of their task."""
 
-from bot.github.classify import Success, ask, failure
+from typing import Any
+
+from bot.errors import Outage
+from bot.github.classify import Denied, Meaning, Success, ask, failure
+from bot.github.fields import Fields, objects
 from bot.github.own_comments import thread_path
-from bot.github.port import Call
+from bot.github.port import GRAPHQL, Call
 from bot.github.repetition import settle_at
 from bot.github.task import Performed, Result, Settled, Settlement, Task
 
@@ -32,3 +36,30 @@ async def send_planned(task: Task, *, settles: bool = False) -> Result:
 async def send_again(task: Task) -> Settlement:
     result = await send_planned(task) if task.plan else None
     return Settled() if result is None or isinstance(result, Performed) else result
+
+
+# A mutation of GitHub's GraphQL API, for what REST does not offer. It reports errors with the status 200.
+#
+# https://docs.github.com/graphql/guides/forming-calls-with-graphql
+
+_REFUSALS = {"FORBIDDEN": 403, "INSUFFICIENT_SCOPES": 403, "NOT_FOUND": 404, "UNPROCESSABLE": 422}
+"""The types of errors that GitHub would repeat, with their status in REST."""
+
+
+async def mutate(task: Task, query: str, **variables: str) -> Meaning:
+    """Any other error, such as a rate limit, is an outage."""
+    call = Call(task.installation, "POST", GRAPHQL, body={"query": query, "variables": variables})
+    meaning = await ask(task, call, _refusal)
+    if isinstance(meaning, Success) and meaning.body is not None:
+        reason = f"GraphQL refused it: {meaning.body}"
+        return Denied(_REFUSALS[meaning.body], reason, meaning.at, meaning.request_id)
+    return meaning
+
+
+def _refusal(body: Any) -> str | None:
+    if not Fields.of(body, "mutation").has("errors"):
+        return None
+    for error in objects(body["errors"], "errors"):
+        if error.has("type") and error.text("type") in _REFUSALS:
+            return error.text("type")
+    raise Outage("GraphQL answered with an error")

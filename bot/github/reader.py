@@ -281,3 +281,22 @@ def _repository_of(found: Fields) -> RepoName:
     if not owner or not name:
         raise Outage("GitHub answered something unexpected at an item.repository_url")
     return RepoName(owner, name)
+
+
+# Reads who has which role in a repository, with one request for a hundred people.
+
+
+def collaborators_call(installation: InstallationId, repo: RepoName) -> Call:
+    """https://docs.github.com/rest/collaborators/collaborators#list-repository-collaborators."""
+    path = f"{repository_path(repo)}/collaborators"
+    return Call(installation, "GET", path, (("per_page", "100"),))
+
+
+def read_collaborators(outcome: Outcome) -> dict[UserId, Permission | None]:
+    """One page. ``None`` for a role that an organization made itself. Raises Outage: NotOffered if it is refused."""
+    what = "collaborators"
+    listed = objects(good(spoken(outcome, what), what).body, what)
+    return {
+        UserId(one.number("id")): ROLES.get(one.text("role_name")) if one.has("role_name") else None
+        for one in listed
+    }

@@ -9,6 +9,7 @@ from bot.github.marker import digest, reply_marker, signed, text_of
 from bot.github.own_comments import (
     Found,
     Removed,
+    comment_path,
     find,
     kept_first,
     read_comment,
@@ -18,6 +19,7 @@ from bot.github.own_comments import (
 from bot.github.port import Call
 from bot.github.repetition import patient_failure, settle_at, too_soon
 from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.record.action import Withdraw
 
 
 async def reply(task: Task) -> Result:
@@ -75,3 +77,28 @@ async def _keep_one(task: Task, looked: Found) -> Result:
         twins_removed=removed.count,
         settle_at=settle_at(task, looked.at) if several_writes else None,
     )
+
+
+# Withdraws a reply: deletes a comment by ecos. If it is gone already, nothing is searched for.
+#
+# https://docs.github.com/rest/issues/comments#delete-an-issue-comment
+
+
+async def withdrawal(task: Task) -> Result:
+    action = task.action
+    if not isinstance(action, Withdraw):
+        raise BrokenInvariant(f"{task.id} is no withdrawal")
+    call = Call(task.installation, "DELETE", comment_path(task, action.comment))
+    meaning = await ask(task, call)
+    match meaning:
+        case Success():
+            return Performed(meaning.status, request_id=meaning.request_id)
+        case Denied(status=404 | 410):
+            return Performed(meaning.status, already=True)
+        case _:
+            return failure(task, meaning)
+
+
+async def settle_withdrawal(task: Task) -> Settlement:
+    """Do nothing: a late deletion does no harm."""
+    return Settled()

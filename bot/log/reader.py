@@ -19,8 +19,8 @@ import apsw
 from bot.log.chain import audit
 from bot.log.exchange import line
 from bot.log.history import PAGE, START, Head, LogCheck, Snapshot, Tip
-from bot.log.rows import Row
 from bot.log.schema import close, open_reader
+from bot.log.tables import Row
 from bot.record.entry import BATCH_LIMIT, Committed, Entry, EntryRow
 from bot.record.text import CREW, Place, text_id
 from bot.vocabulary import CommentId, Index, Instant, IssueId, StateHash, TextId

@@ -5,14 +5,43 @@ from contextlib import closing
 from functools import cache
 from itertools import chain, groupby
 from operator import itemgetter
+from typing import Any
 
 import apsw
 
 from bot.frozen import replace
 from bot.log.history import Slot
-from bot.log.rows import Row, slot_of, text_of, text_row
 from bot.record.entry import BATCH_LIMIT, Committed
-from bot.vocabulary import Index, Instant, TextId
+from bot.record.text import Place, Text
+from bot.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
+
+# Converts the ledger's rows to types, and back. `schema` defines the columns.
+
+Row = tuple[Any, ...]
+"""A row as SQLite returns it; its columns depend on the statement."""
+
+
+def slot_of(row: Row) -> Slot:
+    """From index, term, kind, key, payload, time, mark."""
+    index, term, kind, key, payload, stamped_at, mark = row
+    return Slot(Index(index), Term(term), kind, key, payload, Instant(stamped_at), mark=mark)
+
+
+def text_row(text: Text, index: Index) -> Row:
+    """The columns to insert: id, salt, content, entry, and place."""
+    content = text.content.encode("utf-8", "surrogatepass")
+    place = text.place
+    if place is None:
+        return (text.id, text.salt, content, index, None, None, None)
+    return (text.id, text.salt, content, index, place.repo, place.number, place.comment)
+
+
+def text_of(row: Row) -> Text:
+    """From id, salt, content, and place."""
+    name, salt, content, repo, number, comment = row
+    place = None if repo is None else Place(RepoId(repo), number, CommentId(comment))
+    return Text(TextId(name), salt, content.decode("utf-8", "surrogatepass"), place)
+
 
 Settled = Sequence[tuple[Committed, bytes]]
 """Committed entries, each with its hash."""

@@ -14,10 +14,9 @@ from bot.orchestrator.inputs.command_answer import Meaning
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.rules.ruleset import Rule
 from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import Sentence
+from bot.orchestrator.say.log_text import Sentence, Trace
 from bot.orchestrator.say.proposal import Preview
 from bot.orchestrator.say.reversal import Reversal
-from bot.orchestrator.say.trace import Trace
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.state.events import EventSource

@@ -8,7 +8,6 @@ what is known.
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.record.failure import WorkFailed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.listed import PageListed
@@ -29,6 +28,21 @@ from bot.vocabulary import (
     RepoName,
     TextId,
 )
+
+# A bug in work that no event waits for, such as rendering a comment or reading a page of a list.
+
+
+@kind("work-failed")
+@dataclass(frozen=True, slots=True)
+class WorkFailed:
+    """It is parked when it is received, so that a person sees it. ``reason`` contains nobody's words.
+
+    A retry checks again what ecos keeps at ``item``, and imports ``repo`` again.
+    """
+
+    reason: str
+    item: IssueId | None = None
+    repo: RepoId | None = None
 
 
 class ItemChange(StrEnum):

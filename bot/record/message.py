@@ -1,14 +1,50 @@
 """What ecos says, as values. The text is made from them, and from the state, when it is posted."""
 
+from enum import StrEnum
 from typing import ClassVar
 
 from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.link import Link
-from bot.record.mistake import MistakeKind
 from bot.record.observed import Lacks
 from bot.record.text import Span
 from bot.vocabulary import IssueId
+
+
+class MistakeKind(StrEnum):
+    """The kinds of mistakes in commands; each has one sentence in ``replies``."""
+
+    HIDDEN_CHARACTERS = "hidden-characters"
+    UNKNOWN_COMMAND = "unknown-command"
+    UNKNOWN_OPTION = "unknown-option"
+    UNKNOWN_RELATION = "unknown-relation"
+    MISSING_ARGUMENT = "missing-argument"
+    TOO_MANY_ARGUMENTS = "too-many-arguments"
+    UNCLOSED_QUOTE = "unclosed-quote"
+    BAD_REFERENCE = "bad-reference"
+    BAD_DURATION = "bad-duration"
+    TOO_LONG = "too-long"
+    TOO_MANY_COMMANDS = "too-many-commands"
+    NOT_ADDED = "not-added"
+    NOT_PERMITTED = "not-permitted"
+    NO_SUCH_ITEM = "no-such-item"
+    NO_SUCH_LINK = "no-such-link"
+    NOTHING_UNCONFIRMED = "nothing-unconfirmed"
+    SELF_LINK = "self-link"
+    LINK_ELSEWHERE = "link-elsewhere"
+    NOTHING_KNOWN = "nothing-known"
+    NO_THREAD = "no-thread"
+    NO_SUCH_DRAFT = "no-such-draft"
+    DRAFT_UNDERWAY = "draft-underway"
+    NOT_PERMITTED_THERE = "not-permitted-there"
+    BAD_DRAFT = "bad-draft"
+    DRAFT_NOT_SHOWN = "draft-not-shown"
+    DRAFT_EDITED_SINCE = "draft-edited-since"
+    DRAFT_TOO_LONG = "draft-too-long"
+    DRAFT_UNPLACEABLE = "draft-unplaceable"
+    DRAFT_HIDES = "draft-hides"
+    READ_IN_PART = "read-in-part"
+    TOO_MANY_ITEMS = "too-many-items"
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,9 +19,15 @@ from bot.record.clients import InboxRead, TokenChanged
 from bot.record.comment_place import place_in
 from bot.record.effect import Effect, effect_in
 from bot.record.entry import Committed, Entry, EntryRow
-from bot.record.failure import WorkFailed
 from bot.record.group import GroupChanged
-from bot.record.inbound import FeatureInbound, ImportEnded, Inbound, OperatorSpoke, SweepDue
+from bot.record.inbound import (
+    FeatureInbound,
+    ImportEnded,
+    Inbound,
+    OperatorSpoke,
+    SweepDue,
+    WorkFailed,
+)
 from bot.record.payload import (
     Attempting,
     Decided,

@@ -30,10 +30,8 @@ from bot.record.link import (
     LinkVouched,
 )
 from bot.state import away, deliveries, graph, imports, keys, moves, plans, tables
-from bot.state.account import Account
-from bot.state.model import Repository, State, Statement
+from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
 from bot.state.owed import Mistaken
-from bot.state.said import Declaration, Vouch
 from bot.vocabulary import Index, Instant, IssueId, ItemState
 
 MISTAKEN = 50

@@ -13,9 +13,8 @@ from bot.record.link import Link, MirrorEnd, Origin
 from bot.record.policy import FileKind, FilePlace
 from bot.state import keys, tables
 from bot.state.kept import kept
-from bot.state.model import LinkRecord, Proof, State, Statement
+from bot.state.model import Declaration, LinkRecord, Proof, State, Statement, Vouch
 from bot.state.native import NOT_NATIVE, Native
-from bot.state.said import Declaration, Vouch
 from bot.state.table import Key, Table, Value
 from bot.vocabulary import Index, Instant, IssueId, RepoId, TextId
 

@@ -21,10 +21,8 @@ from bot.record.observed import AppSeen
 from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place, Span
-from bot.state.account import Account
 from bot.state.native import NOT_NATIVE, Native
 from bot.state.owed import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
-from bot.state.said import Declaration, Vouch
 from bot.state.table import Table, Transient
 from bot.vocabulary import (
     Index,
@@ -36,7 +34,46 @@ from bot.vocabulary import (
     RepoName,
     Term,
     TextId,
+    UserId,
 )
+
+# What people say about links by command: that one exists, or that somebody else's mention counts.
+
+
+@dataclass(frozen=True, slots=True)
+class Declaration:
+    """A link that was made by command."""
+
+    provenance: Provenance
+    origin: Origin | None
+    at: Instant
+
+
+@dataclass(frozen=True, slots=True)
+class Vouch:
+    """Who confirms a mention, and for which texts."""
+
+    provenance: Provenance
+    texts: tuple[TextId, ...]
+
+
+# An account where the App is installed.
+
+
+@dataclass(frozen=True, slots=True)
+class Account:
+    """``suspended``: no access, as of GitHub's time ``at``. ``former``: earlier logins, case-folded."""
+
+    id: UserId
+    login: str
+    suspended: bool = False
+    at: Instant = Instant(0)
+    former: tuple[str, ...] = ()
+
+    def called(self, login: str) -> bool:
+        """Whether ``login`` is its current name or a former one."""
+        return login.casefold() in (self.login.casefold(), *self.former)
+
 
 NEVER = Index(0)
 """The version of a key that no entry has changed."""

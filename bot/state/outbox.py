@@ -20,10 +20,9 @@ from bot.record.action import (
 from bot.record.message import LimitReached
 from bot.record.payload import Attempting, Done, Failed, Settled
 from bot.state import graph, refusals
-from bot.state.clock import is_recent
 from bot.state.kept import kept
 from bot.state.model import State
-from bot.state.owed import Own, Pending, Spoken
+from bot.state.owed import Own, Pending, Spoken, is_recent
 from bot.state.receipts import receipts
 from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId
 

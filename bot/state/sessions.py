@@ -1,4 +1,5 @@
-"""What the log says about sessions. ``features/sessions`` writes this table; ``bot/features/sessions/yjs`` has their documents."""
+"""What the log says about sessions. ``features/sessions`` writes this table; ``bot/features/sessions/yjs`` has their
+documents."""
 
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime

@@ -17,8 +17,7 @@ from bot.state import keys, tables
 from bot.state.kept import kept
 from bot.state.model import FIELDS, NEVER, LinkRecord, State
 from bot.state.owed import Own
-from bot.state.table import Table, Value
-from bot.state.window import Window, part_of
+from bot.state.table import Table, Value, Window, part_of
 from bot.vocabulary import Index, IssueId
 
 Items = Mapping[IssueId, None]

@@ -9,10 +9,10 @@ from typing import Any, Generic
 
 from bot.frozen import dataclass
 from bot.record.features import with_features
-from bot.state import keys, window
+from bot.state import keys
+from bot.state import table as window
 from bot.state.model import State
-from bot.state.table import Key, Table, Value
-from bot.state.window import Window, part_of
+from bot.state.table import Key, Table, Value, Window, part_of
 from bot.vocabulary import Index, IssueId
 
 

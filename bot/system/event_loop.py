@@ -18,7 +18,8 @@ def new_event_loop() -> asyncio.AbstractEventLoop:
 def _extra_info_or_none(self: AnyIOStream, info: str) -> Any:
     """After a reset by the peer, uvloop has no socket, and anyio 4.16 raises AttributeError when asked about it.
 
-    With None instead, httpx raises its usual ``TransportError``. Remove this when ``tests/system/test_event_loop.py`` passes
+    With None instead, httpx raises its usual ``TransportError``.
+    Remove this when ``tests/system/test_event_loop.py`` passes
     without it.
     """
     try:

@@ -10,9 +10,9 @@ from bot.cli.checkup.design.model import SOURCES
 from bot.cli.checkup.design.work import APPEND
 from bot.cli.group_init import seat_of
 from bot.cli.main import main
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.member import PATIENCE
+from bot.config.group import EtcdAddress
 from bot.vocabulary import ReplicaId
 
 ROOT = Path(__file__).parents[2]

@@ -7,12 +7,12 @@ from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import replace
 from itertools import count
 
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.election import Pace
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.etcd.founding import upload
 from bot.cluster.etcd.gateway import TXN, Gateway
 from bot.cluster.etcd.keys import Stored, transaction
+from bot.config.group import EtcdAddress
 from bot.log.history import History
 from bot.log.memory import Memory
 from bot.record.codec import erased_by

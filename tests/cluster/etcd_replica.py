@@ -15,8 +15,8 @@ from time import monotonic_ns, time_ns
 
 import structlog
 
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.engine import Etcd
+from bot.config.group import EtcdAddress
 from bot.log.ledger import Ledger
 from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown
 from bot.record.entry import Proposal

@@ -18,7 +18,7 @@ from typing import Self
 
 import pytest
 
-from bot.cluster.etcd.address import EtcdAddress
+from bot.config.group import EtcdAddress
 from tests.programs import find, free_ports
 
 MISSING = "there is no etcd (make etcd)"

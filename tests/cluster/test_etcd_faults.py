@@ -14,8 +14,8 @@ from typing import Any
 
 import pytest
 
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import upload
+from bot.config.group import EtcdAddress
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot, Unplaced

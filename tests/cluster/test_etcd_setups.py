@@ -17,10 +17,10 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from bot.cluster.etcd import founding
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
 from bot.cluster.etcd.gateway import Gateway
 from bot.cluster.mesh import certificates
+from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import salted

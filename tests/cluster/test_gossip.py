@@ -12,9 +12,8 @@ from structlog.testing import capture_logs
 from bot.cluster.gossip import TOPIC, Gossip, encode
 from bot.consensus.gossip.messages import Pull
 from bot.consensus.gossip.port import ITEM_LIMIT, Health, Standing
-from bot.lab.simulation.gossip.members import Gossiper
+from bot.lab.simulation.gossip.members import Gossiper, Store, Written
 from bot.lab.simulation.gossip.run import GossipRun
-from bot.lab.simulation.gossip.store import Store, Written
 from bot.lab.simulation.options import MILLI, Wire, drawn
 from tests.cluster.meshes import meshes, until
 

@@ -5,7 +5,7 @@ import pytest
 from bot.commands.command import Help, Mistake, Status, Why
 from bot.commands.parser import COMMAND_LIMIT, ROW_LIMIT, parse, parse_line
 from bot.features.links.commands import Link
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.mentions import Mention
 from bot.text.relations import grammar

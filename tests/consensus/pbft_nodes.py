@@ -11,7 +11,7 @@ from bot.consensus.pbft.member import Member
 from bot.consensus.pbft.node import Node
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
-from bot.lab.simulation.pbft.keys import HashKeys
+from bot.lab.simulation.pbft.forgery import HashKeys
 from bot.log.memory import Memory
 from bot.record.entry import Proposal
 

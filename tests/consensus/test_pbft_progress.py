@@ -5,7 +5,7 @@ from bot.consensus.pbft.messages import Phase
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
-from bot.lab.simulation.pbft.keys import HashKeys
+from bot.lab.simulation.pbft.forgery import HashKeys
 from tests.consensus.pbft_nodes import SIZE, Nodes, committee, said
 
 NEVER = 10**9

@@ -13,7 +13,7 @@ from bot.features.drafts.theory import section
 from bot.record.draft import Engine
 from bot.text.address import is_hidden
 from bot.text.mentions import sightings
-from bot.text.quotation import borrowed
+from bot.text.plain import borrowed
 from bot.text.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import FactId, Language

@@ -16,8 +16,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, Provenance
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
 from bot.state import graph
-from bot.state.model import Repository, State
-from bot.state.said import Declaration
+from bot.state.model import Declaration, Repository, State
 from bot.text.section import with_section
 
 ANNA = Actor(v.UserId(1), "anna")

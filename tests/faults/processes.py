@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from bot.cli.group_init import init, seat_of
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.group.founding import GroupFolder
+from bot.config.group import EtcdAddress
 from bot.consensus.quorum import NodeId
 from tests.cli.living import environment
 from tests.cluster.group.bots import free_address

@@ -24,14 +24,13 @@ from bot.features.sessions.yjs.binary import Reader
 from bot.features.sessions.yjs.document import Document
 from bot.features.sessions.yjs.edit import pieces
 from bot.features.sessions.yjs.update import decode, encode, units
-from bot.orchestrator.runtime.papers import Paper
+from bot.orchestrator.runtime.library import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
 from bot.text.inline import Kind
 from bot.text.links import EVIDENCE_LIMIT, in_pull_request, read_links
 from bot.text.outline import EntryKind, outline
-from bot.text.plain import plain
-from bot.text.quotation import borrowed
+from bot.text.plain import borrowed, plain
 from bot.text.reader import read
 from bot.text.relations import grammar
 from bot.text.section import Unplaceable, section_in, with_section, without_sections

@@ -8,7 +8,7 @@ from cProfile import Profile
 import pytest
 
 from bot.config.document import Mistake, parse_document
-from bot.orchestrator.runtime.papers import words
+from bot.orchestrator.runtime.library import words
 from bot.text.links import find_links, read_links
 from bot.text.outline import outline
 from bot.text.reader import read

@@ -5,7 +5,7 @@ import pytest
 from bot.github.marker import roll_up_marker, signed
 from bot.github.task import Postponed, Settled, Tries
 from bot.lab.sandbox import faults
-from bot.orchestrator.act.performer import perform, settle
+from bot.orchestrator.act.action_run import perform, settle
 from bot.vocabulary import Duration, Instant
 from tests.github.test_performer import OTHER, TEXT, links, methods, run, write
 from tests.github.virtual import Stage

@@ -17,7 +17,7 @@ from bot.github.reaction import reaction
 from bot.github.task import GivenUp, Heard, Performed, Postponed, Settled, Task, Tries
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import Comment, DeleteComment, EditComment
-from bot.orchestrator.act.performer import perform, settle
+from bot.orchestrator.act.action_run import perform, settle
 from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, Refresh, Reply
 from bot.record.message import HelpShown
 from bot.vocabulary import CommentId, Duration, Index, Instant

@@ -7,7 +7,7 @@ from bot.github.marker import roll_up_marker, signed
 from bot.github.task import Performed, Postponed, Result, Task
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
-from bot.orchestrator.act.performer import perform
+from bot.orchestrator.act.action_run import perform
 from bot.vocabulary import CommentId, Instant
 from tests.github.test_performer import OTHER, TEXT, links, methods, reply, run, say, write
 from tests.github.virtual import Stage

@@ -23,7 +23,7 @@ from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.story import parse_story
 from bot.lab.sandbox.wire import Answered, Observer, Request
 from bot.lab.sandbox.world import World
-from bot.orchestrator.act.performer import earliest, perform, settle
+from bot.orchestrator.act.action_run import earliest, perform, settle
 from bot.record.action import Action, ActionId
 from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoName
 from tests.sandbox.client import public_key

@@ -3,8 +3,7 @@
 import pytest
 
 from bot.log.memory import Memory
-from bot.log.recent import KEPT_BYTES, Recent
-from bot.log.tail import Tail
+from bot.log.tail import KEPT_BYTES, Recent, Tail
 from bot.record.entry import Committed, Entry
 from bot.vocabulary import Index, Instant, Term
 

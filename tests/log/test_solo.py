@@ -14,8 +14,8 @@ from bot.log.history import Change, History, Slot
 from bot.log.memory import Memory
 from bot.log.outcome import NotCommitted, OutcomeUnknown, Overloaded, Refused, Stopped
 from bot.log.port import TERM_STARTED, Agreement, Fence, Guarantees, Receipt, Role
-from bot.log.recent import KEPT_BYTES
 from bot.log.solo import Solo
+from bot.log.tail import KEPT_BYTES
 from bot.log.writer import GROUP_LIMIT
 from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Committed, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term

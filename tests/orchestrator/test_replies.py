@@ -7,8 +7,7 @@ from bot.features.links.texts import LinkConfirmed, UnlinkConfirmed
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import reply
 from bot.record import codec
-from bot.record.message import Message, MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.model import State
 from bot.vocabulary import TextId

@@ -12,8 +12,7 @@ from bot.features.drafts.research.matcher import Verdict
 from bot.lab.sandbox.markup import render
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
-from bot.record.message import Message
-from bot.record.mistake import MistakeKind
+from bot.record.message import Message, MistakeKind
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, Language
 from tests.record.nouns import nouns_of

@@ -17,8 +17,8 @@ from bot.log.ledger import Ledger
 from bot.log.memory import Memory
 from bot.log.outcome import NotCommitted, Overloaded, Refused, Stopped
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Agreement, Guarantees, Role
-from bot.log.recent import KEPT_BYTES
 from bot.log.solo import Solo
+from bot.log.tail import KEPT_BYTES
 from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Committed, Proposal
 from bot.record.text import salted
 from bot.vocabulary import Index, Instant, ReplicaId

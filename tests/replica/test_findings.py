@@ -4,7 +4,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.features.drafts.facts import Ending
-from bot.features.drafts.findings import LIMIT, with_part
+from bot.features.drafts.findings_writer import LIMIT, with_part
 from bot.features.drafts.proposal_check import flaw_of
 from bot.features.drafts.session_watcher import SessionWatcher
 from bot.features.drafts.texts import TEXTS

@@ -5,8 +5,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
 from bot.record.inbound import OperatorSpoke
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Received
 from bot.vocabulary import RepoName
 from tests.replica.village import Village

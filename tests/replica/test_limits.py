@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.log.outcome import Stopped
 from bot.orchestrator.act import action_worker
 from bot.orchestrator.act.action_queue import ActionQueue
-from bot.orchestrator.act.performer import perform
+from bot.orchestrator.act.action_run import perform
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.say import replies

@@ -7,8 +7,7 @@ from contextlib import suppress
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.dice import within
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
 from bot.lab.sandbox.refusal import Refusal
 from bot.vocabulary import CommentId, Instant, IssueId, ItemState
 from tests.replica.village import Village, place, policy

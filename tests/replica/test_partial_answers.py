@@ -2,7 +2,7 @@
 
 from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.decide.response_cache import FRESH
+from bot.orchestrator.decide.decision_worker import FRESH
 from bot.vocabulary import Duration
 from tests.replica.village import Village
 

@@ -7,8 +7,7 @@ import pytest
 
 from bot.github.marker import marker_of, marks_roll_up, reply_marker
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.dice import chance, within
-from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates
+from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates, chance, within
 from bot.lab.sandbox.records import Comment
 from bot.lab.sandbox.refusal import Refusal
 from bot.orchestrator.decide.replay import Outcome, replay

@@ -17,8 +17,8 @@ from bot.crews.port import Finished, Job, Step
 from bot.github.limits import Limits as Allowance
 from bot.github.pacer import Pacer
 from bot.github.port import Call, NoAnswer, Outcome
-from bot.lab.sandbox.dice import chance, within
 from bot.lab.sandbox.direct import Port
+from bot.lab.sandbox.faults import chance, within
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.event_loop import virtual_loop

@@ -1,4 +1,5 @@
-"""Bugs in the Raft engine and in ``bot/cluster/group``, planted one at a time. The simulation of all of ecos must find each."""
+"""Bugs in the Raft engine and in ``bot/cluster/group``, planted one at a time.
+The simulation of all of ecos must find each."""
 
 import asyncio
 from contextlib import suppress

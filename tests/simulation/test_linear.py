@@ -7,8 +7,7 @@ from hypothesis import event, given, settings
 
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot, Unplaced
-from bot.lab.simulation.linear import violations
-from bot.lab.simulation.violation import (
+from bot.lab.simulation.linear import (
     Diverged,
     Duplicated,
     Lost,
@@ -17,6 +16,7 @@ from bot.lab.simulation.violation import (
     Skipped,
     Stale,
     Violation,
+    violations,
 )
 from bot.vocabulary import Index, Term
 from tests.simulation.histories import (

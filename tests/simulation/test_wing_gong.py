@@ -7,7 +7,7 @@ import pytest
 from hypothesis import event, given, settings
 from hypothesis import strategies as st
 
-from bot.lab.simulation.call import Call
+from bot.lab.simulation.history import Call
 from tests.simulation.wing_gong import Model, unexplained
 
 

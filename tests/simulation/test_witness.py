@@ -1,8 +1,7 @@
 """What the judges are told of writes that nobody answered: they end where they are applied, or never were."""
 
-from bot.lab.simulation.call import Call
-from bot.lab.simulation.machine import KIND
-from bot.lab.simulation.witness import Operation, Witness, key_of
+from bot.lab.simulation.history import Call
+from bot.lab.simulation.witness import KIND, Operation, Witness, key_of
 from bot.log.history import Slot
 from bot.record.entry import Committed, Entry
 from bot.vocabulary import Index, Instant, Term

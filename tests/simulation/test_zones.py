@@ -3,7 +3,7 @@
 from hypothesis import event, given
 from hypothesis import strategies as st
 
-from bot.lab.simulation.call import Call
+from bot.lab.simulation.history import Call
 from bot.lab.simulation.zones import Operation, Told, unexplained
 from tests.simulation.wing_gong import Model
 from tests.simulation.wing_gong import unexplained as searched

@@ -10,7 +10,7 @@ from collections.abc import Callable, Hashable, Iterable
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
-from bot.lab.simulation.call import Call, Op, Result
+from bot.lab.simulation.history import Call, Op, Result
 
 # No slots below: Python 3.11 cannot make ``Model[…](…)`` of a class that is frozen, generic and has them.
 State = TypeVar("State", bound=Hashable)

@@ -27,7 +27,7 @@ from bot.record.text import Span
 from bot.state import keys
 from bot.state.facts import fold
 from bot.state.slice import ALWAYS, reads, slice_of
-from bot.state.window import changed
+from bot.state.table import changed
 from bot.vocabulary import Index, IssueId, Permission, Relation, UserId
 from tests.state.logs import ITEMS, KEYS, START, TEXTS, Writer, facts, logs
 

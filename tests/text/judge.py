@@ -9,8 +9,8 @@ from typing import Any
 
 import yaml
 
+from bot.config.document import fault
 from bot.config.plain_text import NotText, read_text
-from bot.config.yaml_fault import fault
 from bot.text.links import Claim, in_pull_request, read_links
 from bot.text.reader import read
 from bot.text.relations import grammar

@@ -21,13 +21,12 @@ from bot.cli.orchestrate.pbft import PbftSupervisor
 from bot.cli.orchestrate.supervisor import ROUND_S, Supervisor, add
 from bot.cli.running_demo import Demo, demo_beside
 from bot.cli.terminal import Terminal
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.group.local import LocalGroup, Shared
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted.founding import check_replicas
 from bot.config.dashboard import HOST, PORT
 from bot.config.folder import address_in, local_group_in, make_folder, operator_token
-from bot.config.group import member_name
+from bot.config.group import EtcdAddress, member_name
 from bot.config.settings import read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage

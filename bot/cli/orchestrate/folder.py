@@ -12,7 +12,6 @@ from pathlib import Path
 
 from bot.app import open_ledger
 from bot.cli.group_init import NO_ETCD, init, init_pbft
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import check
 from bot.cluster.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
 from bot.cluster.group.local import LocalGroup, local_seats
@@ -27,7 +26,7 @@ from bot.config.folder import (
     sessions_in,
     tokens_in,
 )
-from bot.config.group import host_and_port, read_group_file
+from bot.config.group import EtcdAddress, host_and_port, read_group_file
 from bot.config.pbft import EXECUTOR_NAME, FIXED, PbftFile, read_member_file
 from bot.errors import Misconfigured, Outage
 

@@ -4,7 +4,6 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
 from typing import Any, TypeVar
 
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.election import Election, Pace
 from bot.cluster.etcd.gateway import Gateway
@@ -12,6 +11,7 @@ from bot.cluster.etcd.layout import NOW
 from bot.cluster.etcd.mirror import Mirror
 from bot.cluster.etcd.sender import Sender
 from bot.cluster.etcd.sweeper import Sweeper
+from bot.config.group import EtcdAddress
 from bot.log.admission import admit, term_of
 from bot.log.history import History
 from bot.log.outcome import NoLeader, Stopped

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 import httpx
 
 from bot.cluster.etcd import layout
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TXN, Gateway, NoEtcd
 from bot.cluster.etcd.keys import ABSENT, Json, only, transaction
 from bot.cluster.etcd.layout import FOUNDED, HEAD, Founded, Position
+from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
 from bot.log.history import PAGE, History
 from bot.vocabulary import Index

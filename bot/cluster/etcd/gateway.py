@@ -12,8 +12,8 @@ from typing import Any, cast
 import httpx
 import structlog
 
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.keys import Json, Keys, Stored
+from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader
 from bot.system.tasks import cancel

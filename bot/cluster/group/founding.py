@@ -9,13 +9,12 @@ from typing import Any
 
 import yaml
 
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.etcd.founding import upload
 from bot.cluster.group.ownership import assign, new_replica
 from bot.cluster.group.roster import KEY
 from bot.cluster.group.versions import own_version
 from bot.cluster.mesh.certificates import Authority, Credentials
-from bot.config.group import AUTHORITY, read_group_file
+from bot.config.group import AUTHORITY, EtcdAddress, read_group_file
 from bot.frozen import replace as changed
 from bot.log.history import Change, History, Slot
 from bot.log.port import TERM_STARTED

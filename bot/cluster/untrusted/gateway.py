@@ -3,13 +3,13 @@
 ``Gateway`` is the executor's side, ``Relay`` the replica's.
 """
 
+import asyncio
 import json
 import re
 from collections.abc import Awaitable, Callable
 from typing import Any
 
 from bot.cluster.pbft.requests import replica_of
-from bot.cluster.untrusted.progress import Progress
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.errors import Outage, UserMistake
 from bot.github.grant import grant_call
@@ -19,7 +19,25 @@ from bot.orchestrator.inputs.incoming_text import source_of
 from bot.record.inbound import InstallationChanged
 from bot.replica import Replica
 from bot.system.tasks import wait_for
-from bot.vocabulary import DeliveryId, InstallationId
+from bot.vocabulary import DeliveryId, Index, InstallationId
+
+
+class Progress:
+    """Lets coroutines wait until the state includes an entry."""
+
+    def __init__(self) -> None:
+        self.applied = Index(0)
+        self._moved = asyncio.Event()
+
+    def note(self, applied: Index) -> None:
+        self.applied = applied
+        self._moved.set()
+
+    async def reach(self, index: int) -> None:
+        while self.applied < index:
+            self._moved.clear()
+            await self._moved.wait()
+
 
 READ_ONLY = ("metadata", "issues", "pull_requests")
 """All that a decision needs."""

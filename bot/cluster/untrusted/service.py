@@ -19,9 +19,8 @@ from bot.cluster.mesh.mesh import Mesh
 from bot.cluster.pbft.engine import Pbft
 from bot.cluster.pbft.requests import replica_of
 from bot.cluster.untrusted.founding import credentials_of, enrol
-from bot.cluster.untrusted.gateway import Gateway, Relay
+from bot.cluster.untrusted.gateway import Gateway, Progress, Relay
 from bot.cluster.untrusted.intake import Intake, Sweeper
-from bot.cluster.untrusted.progress import Progress
 from bot.cluster.untrusted.review import Review
 from bot.cluster.untrusted.status import status_of
 from bot.cluster.untrusted.times import Times

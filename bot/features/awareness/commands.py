@@ -22,8 +22,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.model import State
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.mentions import Mention

@@ -25,7 +25,7 @@ from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.message import Message
-from bot.state import window
+from bot.state import table
 from bot.state.agents import is_mute
 from bot.state.branches import BRANCHES
 from bot.state.claims import closed_by, is_promised
@@ -102,7 +102,7 @@ def _said(
 def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
     """When the pull request reaches the default branch, or is named after that."""
     before, after = changes.before, changes.after
-    links = {*window.changed(before.links, after.links)}
+    links = {*table.changed(before.links, after.links)}
     for pull in {*changes.faces, *BRANCHES.changed(before, after)}:
         links.update(Link(pull, Relation.CLOSES, issue) for issue in closed_by(pull, after))
 

@@ -16,8 +16,7 @@ from bot.record.action import Reply
 from bot.record.fact import Fact
 from bot.record.inbound import Actor, CheckAsked, Inbound, ItemWritten, MergeGroupChanged
 from bot.record.link import Provenance
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.state import keys
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId

@@ -14,8 +14,7 @@ from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Provenance
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.model import State

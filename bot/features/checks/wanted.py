@@ -32,7 +32,7 @@ from bot.record.inbound import (
     SweepDue,
 )
 from bot.record.link import Origin
-from bot.state import window
+from bot.state import table as window
 from bot.state.branches import BRANCHES
 from bot.state.imports import SCANS, progress
 from bot.state.model import State

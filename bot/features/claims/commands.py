@@ -24,8 +24,7 @@ from bot.orchestrator.inputs.command_answer import (
     right_in,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor, RepositorySnapshot
 from bot.state.agents import Consent, agent_named
 from bot.state.claims import CLAIMS

@@ -16,8 +16,8 @@ from bot.record.payload import Received
 from bot.record.snapshots import Actor
 from bot.state.agents import agent_named, user_of
 from bot.state.claims import CLAIMS, TERMINAL, Claim, Holder, Stage, closers, deciding_pull
-from bot.state.clock import is_ahead
 from bot.state.model import State
+from bot.state.owed import is_ahead
 from bot.state.silence import silent_until
 from bot.vocabulary import DAY, Duration, Instant, IssueId
 from bot.work.status import is_workable

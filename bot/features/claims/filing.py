@@ -28,10 +28,9 @@ from bot.record.payload import Done
 from bot.state import graph
 from bot.state.claims import Holder
 from bot.state.facts import Fold
-from bot.state.model import State
+from bot.state.model import Declaration, State
 from bot.state.owed import Pending
 from bot.state.receipts import Receipt
-from bot.state.said import Declaration
 from bot.state.tables import FeatureTable
 from bot.text.escape import fenced
 from bot.text.templates import Texts

@@ -23,10 +23,10 @@ from bot.record.action import Action, Aspect, Desired, Refresh
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.leaving import ThreadLeft
-from bot.state import window
+from bot.state import table
 from bot.state.claims import CLAIMS, MARKS, Stage, deciding_pull, marked, taken
-from bot.state.clock import is_ahead
 from bot.state.kept import Kept
+from bot.state.owed import is_ahead
 from bot.vocabulary import Instant, IssueId
 from bot.work.status import is_workable
 
@@ -58,7 +58,7 @@ class Close(Action):
 
 def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
     before, after = CLAIMS.of(changes.before), CLAIMS.of(changes.after)
-    for item in sorted({*window.changed(before, after), *changes.again}):
+    for item in sorted({*table.changed(before, after), *changes.again}):
         was, now = before.get(item), after.get(item)
         if item not in changes.after.items:
             continue

@@ -32,7 +32,7 @@ from bot.record.action import Action, Aspect, Refresh
 from bot.record.detail import CheckKept
 from bot.record.inbound import CheckAsked, Inbound
 from bot.record.policy import OWNERS_HOME, PATHS, Alias, FileKind
-from bot.state import window
+from bot.state import table
 from bot.state.model import State
 from bot.state.repo_settings import aliases_before
 from bot.text.templates import Markdown, Texts
@@ -62,7 +62,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     """
     heads, known = changes.after.heads, changes.before.heads
     items = {
-        item for item in window.changed(known, heads) if item in known or not is_imported(inbound)
+        item for item in table.changed(known, heads) if item in known or not is_imported(inbound)
     }
     if isinstance(inbound, CheckAsked):
         items |= {item for item, head in heads.items() if head == inbound.commit}

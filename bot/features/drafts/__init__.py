@@ -12,7 +12,7 @@ writers, the watchers and ``section_updater.py`` run while a replica leads. ``th
 texts, ``section.py`` writes them.
 """
 
-from bot.features.drafts import booking
+from bot.features.drafts import draft_runner
 from bot.features.drafts.closing import CLOSING
 from bot.features.drafts.commands import ROWS
 from bot.features.drafts.due import due, withdrawn
@@ -37,17 +37,17 @@ from bot.orchestrator.feature import Feature
 DRAFTS = Feature(
     rows=ROWS,
     meanings=MEANINGS,
-    folds=(*FOLDS, booking.FOLD),
+    folds=(*FOLDS, draft_runner.FOLD),
     tables=(OPEN, HANDLED, SEEN, *SECTIONS.values()),
     wordings=WORDINGS,
     receipts=RECEIPTS,
     writes=(*WRITES, CLOSING),
     kept=KEPT,
-    sentences=(*SENTENCES, *booking.SENTENCES),
+    sentences=(*SENTENCES, *draft_runner.SENTENCES),
     reasons=(reasons,),
     reversals=REVERSALS,
     traces=(TRACE,),
-    rules=(draft, booking.book),
+    rules=(draft, draft_runner.book),
     last_rules=(due, withdrawn),
     needs=(NEEDS,),
     works=(

@@ -9,9 +9,8 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.draft import CrewFault, Engine, Purpose
+from bot.record.draft import CrewFault, Engine, PapersChecked, Purpose
 from bot.record.payload import Received
-from bot.record.research import PapersChecked
 from bot.record.text import Text
 from bot.vocabulary import DraftId, IssueId
 

@@ -12,7 +12,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Refresh, Withdraw
 from bot.record.draft import Engine, Purpose
 from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
-from bot.state import window
+from bot.state import table
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, TextId
@@ -21,7 +21,7 @@ from bot.vocabulary import IssueId, TextId
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
     """Refresh each section that is affected by the changes."""
     known, after = before.known, changes.after
-    items = sorted(window.changed(known.items, after.items))
+    items = sorted(table.changed(known.items, after.items))
     rewritten = [item for item in items if _body(known, item) != _body(after, item)]
     moving = isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred))
     if not (rewritten or moving or changes.again) and known.tables is after.tables:

@@ -9,7 +9,7 @@ from bot.record.draft import CrewFault, Engine, Purpose, Spent
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.record.session import SessionId
 from bot.record.text import Span
 from bot.vocabulary import DraftId, Instant, IssueId, TextId

@@ -2,10 +2,9 @@
 
 from bot.features.drafts.facts import Cited, Mark, Quoted
 from bot.frozen import dataclass
-from bot.record.draft import CrewFault, Engine, Spent
+from bot.record.draft import CrewFault, Engine, PapersChecked, Spent
 from bot.record.inbound import Actor, CrewInbound, FeatureInbound
 from bot.record.kind import kind
-from bot.record.research import PapersChecked
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
 BRIEF = "brief"

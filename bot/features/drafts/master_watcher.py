@@ -9,7 +9,7 @@ from bot.features.drafts.draft_writer import readers_of
 from bot.features.drafts.facts import Mark
 from bot.features.drafts.inbounds import DraftOutdated, MastersSeen
 from bot.features.drafts.purposes import PURPOSES
-from bot.features.drafts.statements import misquotes
+from bot.features.drafts.stamps import misquotes
 from bot.features.drafts.table import OPEN, SEEN, Draft, open_at, seen_at
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context

@@ -8,7 +8,7 @@ from hashlib import sha256
 
 from bot.commands.arguments import Slot
 from bot.features.drafts import needs
-from bot.features.drafts.commands import Approve, Docs, Drafts, Reject
+from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.drafts.facts import (
     AutoUpdateStopped,
     DraftApproved,
@@ -26,7 +26,6 @@ from bot.features.drafts.messages import (
     DraftsShown,
     NoFindings,
 )
-from bot.features.drafts.papers_command import Research
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.table import OPEN, SECTIONS, open_at
 from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant, right_in
@@ -34,8 +33,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.model import State
 from bot.state.sessions import sessions_at

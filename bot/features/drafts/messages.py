@@ -4,10 +4,9 @@ from typing import ClassVar
 
 from bot.features.drafts.facts import Ending
 from bot.frozen import dataclass
-from bot.record.draft import CrewFault, Purpose
+from bot.record.draft import CrewFault, Purpose, SyncOutcome
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.record.research import SyncOutcome
 from bot.vocabulary import DraftId, IssueId
 
 

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 
 from bot.errors import Outage
-from bot.features.drafts import proposal_check, statements
-from bot.features.drafts.commands import Approve, Docs, Drafts, Reject
+from bot.features.drafts import proposal_check, stamps
+from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.drafts.facts import ASPECTS, ProposalSeen, QuotationErased, Redrafted
 from bot.features.drafts.inbounds import (
     CrewReported,
@@ -15,12 +15,10 @@ from bot.features.drafts.inbounds import (
     SectionDue,
 )
 from bot.features.drafts.messages import DraftProposed
-from bot.features.drafts.papers_command import Research
 from bot.features.drafts.quoting import place_of, quoted_texts
 from bot.features.drafts.section import placed
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, Section, open_at, proposal_in
-from bot.github.comment import comment_call
-from bot.github.shown import Shown, read_shown
+from bot.github.comment import Shown, comment_call, read_shown
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import repositories_of
 from bot.orchestrator.inputs.needs import Asked, Asking, Needs, ask
@@ -150,9 +148,9 @@ async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[
 async def _erased(asking: Asking, name: DraftId, state: State) -> tuple[QuotationErased, ...]:
     """Whether a quoted note or statement is gone. Raises Outage while a deleted comment's text is still there."""
     draft = OPEN.of(state).get(name)
-    if draft is not None and (compared := statements.texts_to_compare(draft, state)):
+    if draft is not None and (compared := stamps.texts_to_compare(draft, state)):
         words = (await asking.look(Look(tuple(filter(None, compared)), (), grammar()))).contents
-        return (QuotationErased(name),) if statements.misquotes(draft, state, words.get) else ()
+        return (QuotationErased(name),) if stamps.misquotes(draft, state, words.get) else ()
     if draft is None or not (texts := quoted_texts(draft)):
         return ()
     looked = await asking.look(Look(texts, (), grammar()))

@@ -5,15 +5,12 @@ from dataclasses import replace
 
 from bot.errors import Outage
 from bot.features.drafts.draft_writer import DraftWriter, NoDraft
-from bot.features.drafts.proposal_check import same
+from bot.features.drafts.proposal_check import same, standing_text
 from bot.features.drafts.research.bibliography import Bibliography, bibliography
 from bot.features.drafts.stamps import cites_changed, stamp
-from bot.features.drafts.standing import standing_text
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, open_at
-from bot.orchestrator.runtime.library import Away, Query
-from bot.orchestrator.runtime.papers import Paper, words
-from bot.record.draft import CrewFault, Purpose
-from bot.record.research import PapersChecked, SyncOutcome
+from bot.orchestrator.runtime.library import Away, Paper, Query, words
+from bot.record.draft import CrewFault, PapersChecked, Purpose, SyncOutcome
 from bot.record.text import Place, Span, salted
 from bot.state.silence import silent_until
 from bot.text.section import without_sections

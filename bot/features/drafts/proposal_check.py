@@ -5,14 +5,18 @@ import unicodedata
 
 from bot.features.drafts.facts import ASPECTS, ProposalSeen
 from bot.features.drafts.section import TooLong, placed
-from bot.features.drafts.table import Draft
+from bot.features.drafts.table import Draft, Section
 from bot.features.drafts.texts import DRAFT
-from bot.github.shown import Shown
+from bot.github.comment import Shown
+from bot.github.fields import Fields
+from bot.github.reader import ABSENT, good, item_call, spoken
+from bot.orchestrator.runtime.context import Context
+from bot.record.draft import Purpose
 from bot.record.inbound import CommentSnapshot
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.text.address import is_hidden
 from bot.text.section import Unplaceable, digest, section_in, without_sections
-from bot.vocabulary import DraftId
+from bot.vocabulary import DraftId, IssueId, IssueRef
 
 _OPENING = f"<!-- ecos:section {DRAFT} "
 _SILENT = "<!-- -->"
@@ -95,3 +99,25 @@ def seen(
         return ProposalSeen(name, draft.body, shown.since, shown.edited, flaw)
     flaw = flaw_of(stands) if stands is not None else None
     return ProposalSeen(name, None, shown.since, shown.edited, flaw)
+
+
+# Reads a section from the issue on GitHub.
+
+
+async def standing_text(item: IssueId, purpose: Purpose, section: Section, context: Context) -> str:
+    """The section as the issue shows it, so that people's changes stay; as approved if it is not written yet."""
+    aspect = ASPECTS[purpose]
+    approved = context.words(section.body) or ""
+    own, home = context.state.own.get((item, aspect)), context.state.repositories[item.repo]
+    written = own is not None and own.text == digest(approved)
+    if home.installation is None or (approved and not written):
+        return approved
+    call = item_call(home.installation, IssueRef(home.snapshot.name, item.number))
+    answer = spoken(await context.send(call), "an item")
+    if answer.status in ABSENT:
+        return approved
+    issue = Fields.of(good(answer, "an item").body, "an item")
+    standing = section_in(issue.text("body") if issue.has("body") else "", aspect)
+    if standing is None:
+        return ""
+    return approved if flaw_of(standing.content) else standing.content.strip()

@@ -18,7 +18,7 @@ from bot.orchestrator.runtime.failures import restarted
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.clock import is_ahead
+from bot.state.owed import is_ahead
 from bot.vocabulary import HOUR, DraftId, Duration, Instant
 
 AGEING = 8

@@ -16,7 +16,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import cut, day, sentence
 from bot.record.draft import Engine, Purpose
 from bot.text.escape import inert
-from bot.text.quotation import borrowed
+from bot.text.plain import borrowed
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId
 from bot.work.status import Why, ending

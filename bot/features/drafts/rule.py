@@ -46,13 +46,12 @@ from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import React, Reaction, Reply
-from bot.record.draft import CrewFault, Engine, Purpose
+from bot.record.draft import CrewFault, Engine, PapersChecked, Purpose, SyncOutcome
 from bot.record.fact import Fact, ReplyWithheld
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.leaving import ThreadLeft
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
-from bot.record.research import PapersChecked, SyncOutcome
 from bot.state.claims import Holder
 from bot.state.sessions import SESSIONS
 from bot.state.silence import silent_until

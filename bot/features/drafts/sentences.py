@@ -29,8 +29,7 @@ from bot.features.drafts.inbounds import (
 )
 from bot.features.drafts.purposes import PURPOSES
 from bot.orchestrator.say.log_text import LogText, Sentence, who
-from bot.record.draft import Purpose
-from bot.record.research import PapersChecked
+from bot.record.draft import PapersChecked, Purpose
 
 
 def _received(

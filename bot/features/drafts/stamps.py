@@ -1,14 +1,22 @@
 """What a draft depends on, and stamps for the state of these items. Stamps are made from the state alone."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from hashlib import sha256
 
+from bot.crews import spelling
+from bot.crews.brief import WORDS_LIMIT
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.table import Draft
-from bot.record.draft import Engine
+from bot.orchestrator.inputs.name_lookup import grammar_of
+from bot.record.draft import Engine, Purpose
 from bot.state.model import State
 from bot.state.visibility import may_know
-from bot.vocabulary import IssueId
+from bot.text.escape import inert
+from bot.text.outline import outline
+from bot.text.plain import borrowed
+from bot.text.reader import read
+from bot.text.section import without_sections
+from bot.vocabulary import IssueId, TextId
 from bot.work.status import Why, ending
 
 WORK_LIMIT = 240
@@ -73,3 +81,31 @@ def is_stale(draft: Draft, known: State) -> bool:
         return True
     resting = {one.item for one in draft.stands}
     return draft.engine is not Engine.PERSON and resting != {*rests_on(draft.item, known)}
+
+
+# Whether an issue still says what a draft of updates quotes from it. Pure.
+
+
+def texts_to_compare(draft: Draft, state: State) -> tuple[TextId | None, ...]:
+    """The brief, the draft and the description; none if nothing has changed."""
+    if draft.purpose is not Purpose.UPDATES or not cites_changed(draft, state):
+        return ()
+    known = state.items.get(draft.item)
+    return draft.steps[0][1], draft.body, known.body if known else None
+
+
+def misquotes(draft: Draft, state: State, words: Callable[[TextId], str | None]) -> bool:
+    """Whether a quoted statement was changed, ticked or removed. If that is unknown, it was."""
+    if not (texts := texts_to_compare(draft, state)):
+        return False
+    brief, shown, description = (words(one) if one else None for one in texts)
+    if brief is None or shown is None or state.app is None:
+        return True
+    try:
+        before = spelling.brief_of(brief).theory
+    except spelling.Misspelt:
+        return True
+    grammar = grammar_of(state, state.app, state.repositories[draft.item.repo].snapshot)
+    now = outline(read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True)
+    gone = {(one.words, one.ticked) for one in before} - {(one.words, one.ticked) for one in now}
+    return any(f"“{inert(borrowed(said))}”" in shown for said, _ in gone)

@@ -12,7 +12,7 @@ from bot.features.drafts.texts import TEXTS
 from bot.frozen import dataclass
 from bot.record.draft import Engine
 from bot.text.escape import inert, quoted
-from bot.text.quotation import borrowed
+from bot.text.plain import borrowed
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import FactId, IssueId, ItemState
 

@@ -18,9 +18,9 @@ from bot.orchestrator.say.log_text import LogText
 from bot.record.action import Refresh
 from bot.record.draft import Purpose
 from bot.record.payload import Done
-from bot.state.clock import is_ahead
 from bot.state.kept import Kept
 from bot.state.model import State
+from bot.state.owed import is_ahead
 from bot.text.section import digest
 from bot.vocabulary import Instant
 

@@ -9,9 +9,8 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.github.classify import Denied, Success, ask, failure
 from bot.github.fields import Fields
-from bot.github.graphql import mutate
 from bot.github.own_comments import comment_path, read_comment
-from bot.github.planned import send_again
+from bot.github.planned import mutate, send_again
 from bot.github.port import Call
 from bot.github.task import Performed, Result, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place

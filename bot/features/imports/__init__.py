@@ -1,4 +1,5 @@
-"""Imports and scans: how far each has come. ``orchestrator/sync/import_pages.py`` reads the lists, ``cli/scan/`` scans."""
+"""Imports and scans: how far each has come. ``orchestrator/sync/import_pages.py`` reads the lists, ``cli/scan/``
+scans."""
 
 from bot.features.imports.facts import FOLDS, SENTENCES, noted
 from bot.orchestrator.feature import Feature

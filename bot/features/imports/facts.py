@@ -10,8 +10,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogText, Sentence, when
 from bot.record.fact import RepositoryObserved
-from bot.record.failure import WorkFailed
-from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
+from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot, WorkFailed
 from bot.record.kind import Fact, kind
 from bot.record.listed import ImportAdvanced, ImportBegun, PageListed
 from bot.state import imports

@@ -14,7 +14,7 @@ from bot.orchestrator.say.proposal import Reach
 from bot.record.action import BLOCKED_LABEL, Action, Refresh
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Done
-from bot.state import window
+from bot.state import table
 from bot.state.claims import MARKS, marked
 from bot.state.model import State
 from bot.state.owed import Pending
@@ -114,7 +114,7 @@ def _is_linked(item: IssueId, state: State) -> bool:
 
 def _dependants(changed: Changes) -> Iterator[IssueId]:
     """The items that wait, or waited, for what changed. A new link affects only the item that waits by it."""
-    for link in window.changed(changed.before.links, changed.after.links):
+    for link in table.changed(changed.before.links, changed.after.links):
         records = (state.links.get(link) for state in (changed.before, changed.after))
         was, now = (record is not None and record.labelled for record in records)
         if (

@@ -13,8 +13,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.guesses import guesses
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link, LinkDeclared, LinkVouched
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.model import Proof, State
 from bot.text.mentions import Mention

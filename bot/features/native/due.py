@@ -13,7 +13,6 @@ from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import Readers, ends
 from bot.record.action import Action
-from bot.record.failure import WorkFailed
 from bot.record.inbound import (
     Inbound,
     InstallationChanged,
@@ -21,10 +20,11 @@ from bot.record.inbound import (
     RelationChanged,
     RepositoryChanged,
     SweepDue,
+    WorkFailed,
 )
 from bot.record.link import Link, MirrorEnd
 from bot.record.snapshots import ItemSnapshot
-from bot.state import places, silence, window
+from bot.state import places, silence, table
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
 
@@ -43,7 +43,7 @@ def _due(inbound: Inbound, told: Readers) -> Iterator[Link]:
         or before.installations is not after.installations
         or adoption.changed(before, after)
     )
-    changed = frozenset(window.changed(before.links, after.links))
+    changed = frozenset(table.changed(before.links, after.links))
     turned = _turned(before, after)
     stirred = _stirred(turned, after)
     lets = _lets(inbound, moved)
@@ -85,7 +85,7 @@ def _met(before: State, after: State) -> set[Link]:
     """The links of items that became known or unknown, since only known items are known as pull requests."""
     kinds = (
         item
-        for item in window.changed(before.items, after.items)
+        for item in table.changed(before.items, after.items)
         if (item in before.items) is not (item in after.items)
     )
     return {link for item in kinds for link in after.links_of.get(item, ())}
@@ -95,7 +95,7 @@ def _turned(before: State, after: State) -> list[ItemSnapshot]:
     """The items that were closed or reopened."""
     known = (
         (before.items.get(item), after.items.get(item))
-        for item in window.changed(before.items, after.items)
+        for item in table.changed(before.items, after.items)
     )
     return [
         now

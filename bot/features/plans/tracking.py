@@ -23,8 +23,7 @@ from bot.orchestrator.say.audience import Audience, Wording
 from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
-from bot.record.message import Message, MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.facts import Fold
 from bot.state.model import State

@@ -19,8 +19,8 @@ from bot.record.action import Refresh
 from bot.record.inbound import SweepDue
 from bot.state import imports, repo_settings
 from bot.state.backlog import import_work
-from bot.state.clock import is_ahead, is_recent
 from bot.state.model import State
+from bot.state.owed import is_ahead, is_recent
 from bot.state.visibility import may_know
 from bot.text.templates import Markdown
 from bot.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind

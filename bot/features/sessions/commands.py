@@ -26,8 +26,7 @@ from bot.orchestrator.inputs.command_answer import (
     right_in,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.message import Message, MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.session import NoteKind, SessionId, Strategy
 from bot.record.text import Span
 from bot.state.claims import Holder

@@ -9,7 +9,7 @@ from bot.commands.command import Command, Remark
 from bot.commands.row import Group, Row
 from bot.commands.words import Word
 from bot.frozen import dataclass
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.record.session import NoteKind, SessionId
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission

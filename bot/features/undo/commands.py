@@ -15,8 +15,7 @@ from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.features import with_features
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.mentions import Mention

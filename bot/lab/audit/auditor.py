@@ -8,9 +8,8 @@ from pathlib import Path
 
 from bot.lab.audit.deeds import audit_deeds
 from bot.lab.audit.deliveries import audit_decisions, audit_deliveries
-from bot.lab.audit.evidence import Evidence, Scene
+from bot.lab.audit.evidence import Evidence, Findings, Scene
 from bot.lab.audit.expectations import judge
-from bot.lab.audit.findings import Findings
 from bot.lab.audit.journal_file import read_journal
 from bot.lab.audit.ledger_file import read_ledger
 from bot.lab.audit.logbook import Logbook, Place, logbook, place_of

@@ -3,8 +3,7 @@
 from collections import defaultdict
 from hashlib import sha256
 
-from bot.lab.audit.evidence import Evidence
-from bot.lab.audit.findings import Findings
+from bot.lab.audit.evidence import Evidence, Findings
 from bot.lab.audit.journal_file import Comment, marker
 from bot.lab.audit.logbook import Deed, Place, Receipt
 

@@ -1,7 +1,6 @@
 """Checks that every delivery was received, and decided once."""
 
-from bot.lab.audit.evidence import Evidence
-from bot.lab.audit.findings import Findings
+from bot.lab.audit.evidence import Evidence, Findings
 from bot.lab.audit.journal_file import Event
 
 HANDLED = {

@@ -8,8 +8,7 @@ from collections import Counter
 from collections.abc import Iterator
 from hashlib import sha256
 
-from bot.lab.audit.evidence import Evidence
-from bot.lab.audit.findings import Findings
+from bot.lab.audit.evidence import Evidence, Findings
 from bot.lab.audit.journal_file import Body
 from bot.lab.audit.logbook import Place
 

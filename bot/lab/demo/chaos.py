@@ -14,8 +14,7 @@ from bot.app import Tempo
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.task import Patience
 from bot.lab.demo.crashable_bot import Death
-from bot.lab.sandbox.dice import within
-from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
+from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates, within
 from bot.messaging.bus.queue import Terms
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.vocabulary import DAY, Duration

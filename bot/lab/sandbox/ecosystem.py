@@ -7,8 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from bot.lab.sandbox.commits import MAIN
-from bot.lab.sandbox.repetition import each
-from bot.lab.sandbox.table import Table
+from bot.lab.sandbox.table import Table, each
 from bot.vocabulary import ROLES, Instant, Permission, RepoName, Visibility
 
 _OF_PULLS = ("base", "head", "fork", "merged")

@@ -4,16 +4,29 @@ A rule is used up by the requests that it matches. Rates depend on the seed and 
 run has the same faults.
 """
 
+import hashlib
 import re
 from dataclasses import dataclass, field, replace
 
 from bot.lab.sandbox.answers import http_date
 from bot.lab.sandbox.changes.sub_issues import UNABLE
-from bot.lab.sandbox.dice import chance, within
 from bot.lab.sandbox.limits import SECONDARY
 from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.wire import Request
 from bot.vocabulary import DAY, Duration, Instant
+
+# Repeatable random numbers: each is made from a seed and what it is for, and is in [0, 1).
+
+
+def chance(*parts: object) -> float:
+    digest = hashlib.sha256("/".join(map(str, parts)).encode()).digest()
+    return int.from_bytes(digest[:7], "big") / 2**56
+
+
+def within(most: int, *parts: object) -> int:
+    """A whole number from 0 to ``most``, both included."""
+    return int(chance(*parts) * (most + 1))
+
 
 _NEVER = Instant(0)
 _NO_LAG, _HALF_A_MINUTE, _LATEST = Duration(0), Duration(30_000), Duration(15_000)

@@ -4,8 +4,7 @@ from dataclasses import dataclass, field
 
 from bot.frozen import replace
 from bot.lab.sandbox.changes.change import Happening
-from bot.lab.sandbox.dice import within
-from bot.lab.sandbox.faults import FaultPlan, delays
+from bot.lab.sandbox.faults import FaultPlan, delays, within
 from bot.lab.sandbox.hookshot import body_of, guid, webhook
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.records import App, Attempt, Delivery

@@ -20,8 +20,8 @@ from bot.lab.sandbox.endpoints import (
     pulls,
     relations,
     repositories,
-    workflows,
 )
+from bot.lab.sandbox.endpoints import checks as workflows
 from bot.lab.sandbox.records import Access
 
 Need = tuple[tuple[str, Access], ...]

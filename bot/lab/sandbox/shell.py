@@ -8,7 +8,7 @@ import asyncio
 import json
 import socket
 from collections.abc import AsyncIterator, Callable
-from contextlib import asynccontextmanager, suppress
+from contextlib import AbstractContextManager, asynccontextmanager, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -16,6 +16,7 @@ from urllib.parse import unquote
 
 import httpx
 import structlog
+import uvicorn
 from starlette.applications import Starlette
 from starlette.middleware import Middleware
 from starlette.requests import Request as HttpRequest
@@ -24,6 +25,7 @@ from starlette.responses import Response as HttpResponse
 from starlette.routing import BaseRoute, Mount, Route
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
+from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 
 from bot.config.research import STAND_INS
 from bot.lab.sandbox import breaking, control, oauth, registering, site
@@ -31,11 +33,49 @@ from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.pages import HERE
 from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.records import Links
-from bot.lab.sandbox.server import Server, break_off
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
 from bot.system.tasks import cancel, wait_for
 from bot.vocabulary import Instant
+
+# The HTTP server of the sandbox: it leaves signals to the program around it, and can break a connection on purpose.
+
+_EXTENSION = "sandbox.connection"
+
+
+class _Connection(HttpToolsProtocol):
+    """Passes itself to the application, for :func:`break_off`."""
+
+    def on_message_begin(self) -> None:
+        super().on_message_begin()
+        self.scope["extensions"] = {_EXTENSION: {"transport": self.transport}}
+
+
+async def break_off(scope: Scope, receive: Receive) -> None:
+    """Close the connection without an answer. uvicorn takes that for the client's doing, and logs no error."""
+    scope["extensions"][_EXTENSION]["transport"].close()
+    while (await receive())["type"] != "http.disconnect":
+        pass
+
+
+class Server(uvicorn.Server):
+    """``up`` is set when it has started."""
+
+    def __init__(self, app: ASGIApp) -> None:
+        config = uvicorn.Config(
+            app, http=_Connection, log_level="error", lifespan="on", timeout_graceful_shutdown=1,
+            ws="none", access_log=False, date_header=False,  # the world sets the date
+        )  # fmt: skip
+        super().__init__(config)
+        self.up = asyncio.Event()
+
+    def capture_signals(self) -> AbstractContextManager[None]:  # type: ignore[override]
+        return nullcontext()
+
+    async def startup(self, sockets: list[socket.socket] | None = None) -> None:
+        await super().startup(sockets)
+        self.up.set()
+
 
 log = structlog.get_logger()
 

@@ -12,16 +12,14 @@ from typing import Any
 
 import yaml
 
-from bot.config.document import Entry, parse_document
+from bot.config.document import A_COMMENT, Entry, lost_number, parse_document
 from bot.config.plain_text import NotText, read_text
-from bot.config.yaml_fault import A_COMMENT, lost_number
 from bot.errors import Misconfigured
 from bot.lab.sandbox.check_records import CONCLUSIONS
 from bot.lab.sandbox.ecosystem import Ecosystem, read_ecosystem
 from bot.lab.sandbox.records import CLOSED_AS
-from bot.lab.sandbox.repetition import each
 from bot.lab.sandbox.shapes.issue import CONTENTS
-from bot.lab.sandbox.table import Table, table_of
+from bot.lab.sandbox.table import Table, each, table_of
 from bot.record.session import NoteKind, Strategy
 from bot.vocabulary import ROLES, Instant, Relation, Visibility
 

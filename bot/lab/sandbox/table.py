@@ -1,8 +1,10 @@
 """One mapping of a story. What reads it raises Misconfigured, which names file, line and key."""
 
+import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime
+from typing import Any
 
 import yaml
 from yaml.constructor import SafeConstructor
@@ -90,3 +92,39 @@ def _date(text: str) -> datetime:
             raise
         found: date = reader.construct_yaml_timestamp(node)
         return datetime.fromisoformat(found.isoformat())
+
+
+# Repeats a row of a story for each number of a range, with the number in place of `{number}`.
+#
+# This file does not depend on what the rows mean.
+
+MOST = 1_000
+"""The most rows that one may stand for."""
+
+_RANGE = re.compile(r"([0-9]{1,9})-([0-9]{1,9})")
+_PLACE = "{number}"
+
+
+def each(one: Table, name: str) -> Iterator[tuple[int, Table]]:
+    """The rows for the range under ``name``, with their numbers. Raises UserMistake if it is no range."""
+    written = one.text(name)
+    found = _RANGE.fullmatch(written)
+    if found is None:
+        raise one[name].mistake("must be a range such as 100-180")
+    first, last = int(found[1]), int(found[2])
+    if not 0 < first <= last < first + MOST:
+        raise one[name].mistake(f"must go up, by less than {MOST}: {written} does not")
+    rest = {key: row for key, row in one.rows.items() if key != name}
+    for number in range(first, last + 1):
+        rows = {key: replace(row, value=_filled(row.value, number)) for key, row in rest.items()}
+        yield number, replace(one, rows=rows)
+
+
+def _filled(value: Any, number: int) -> Any:
+    match value:
+        case str():
+            return value.replace(_PLACE, str(number))
+        case list():
+            return [_filled(item, number) for item in value]
+        case _:
+            return value

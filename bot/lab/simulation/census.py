@@ -1,19 +1,39 @@
-"""The members, voters and release of a group by the agreed log. It checks each change, without ``bot/cluster/group``."""
+"""The members, voters and release of a group by the agreed log.
+It checks each change, without ``bot/cluster/group``."""
 
 from collections import defaultdict
+from functools import cache
 
+from bot.cluster.group.checkpoints import in_thread
+from bot.cluster.group.versions import own_version
 from bot.cluster.raft.journal import node_of
 from bot.consensus.quorum import NodeId
-from bot.lab.simulation.checks import Violated
-from bot.lab.simulation.electorate import Electorate
-from bot.lab.simulation.releases import NOVELTY
+from bot.lab.simulation.checks import Electorate, Violated
 from bot.lab.simulation.world import World
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
+from bot.record.clients import InboxRead
 from bot.record.entry import Committed
-from bot.record.group import GroupChanged, Seat
+from bot.record.group import GroupChanged, Seat, Version
 from bot.record.payload import PolicyAdopted
+from bot.state.model import State
 from bot.vocabulary import Index
+
+# Releases of ecos, numbered from 0. All run this code, but each has its own version and hashes of the state.
+
+NOVELTY = codec.encode(InboxRead("nobody", Index(0), 0), "novelty")
+"""An entry without an effect, of a kind that release 0 does not know."""
+
+
+@cache
+def version_of(release: int) -> Version:
+    kinds = tuple(one for one in own_version().kinds if release or one[0] != NOVELTY.kind)
+    return Version(release, release, kinds)
+
+
+async def digest(release: int, state: State) -> str:
+    return f"{release} {await in_thread(state)}"
+
 
 GROUP = "simulated"
 DISKS = 1_000

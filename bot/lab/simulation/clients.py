@@ -7,15 +7,13 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from bot.cluster.raft.driver import Answer
-from bot.lab.simulation.call import Call
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group
-from bot.lab.simulation.history import Append, Barrier, Unplaced
-from bot.lab.simulation.machine import KIND
+from bot.lab.simulation.history import Append, Barrier, Call, Unplaced
 from bot.lab.simulation.process import Process
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.verdict import Violation
-from bot.lab.simulation.witness import Operation, command_of, key_of
+from bot.lab.simulation.witness import KIND, Operation, command_of, key_of
 from bot.lab.simulation.world import World
 from bot.lab.simulation.zones import unexplained
 from bot.log.outcome import NotCommitted

@@ -9,11 +9,10 @@ from bot.cluster.group.roster import KEY
 from bot.cluster.raft.journal import replica_of
 from bot.config.policy import policy_hash
 from bot.lab.sandbox.wire import Webhook
-from bot.lab.simulation.census import FOUNDER, GROUP
+from bot.lab.simulation.census import FOUNDER, GROUP, version_of
 from bot.lab.simulation.github import APP_ID
 from bot.lab.simulation.host import Host, Program
 from bot.lab.simulation.pipeline import salt
-from bot.lab.simulation.releases import version_of
 from bot.log.history import Change, Slot, Vote
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec

@@ -3,8 +3,10 @@
 Moments are numbers of any one clock, such as the count of events so far. Events at the same moment are concurrent.
 """
 
+from collections.abc import Hashable
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import Generic, TypeVar
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
@@ -65,3 +67,24 @@ class History:
     appends: tuple[Append, ...] = ()
     barriers: tuple[Barrier, ...] = ()
     applied: tuple[Applied, ...] = ()
+
+
+# A call and its answer, as a client saw them. Histories are checked by these.
+
+# No slots below: Python 3.11 cannot create ``Call[…](…)`` of a frozen generic class with slots.
+Op = TypeVar("Op")
+Result = TypeVar("Result")
+
+
+@dataclass(frozen=True)
+class Call(Generic[Op, Result]):
+    """``returned`` is None if the outcome is unknown: it may take effect at any time after ``invoked``, or never.
+
+    What was certainly refused is not recorded as a call. ``history.py`` says how time is counted.
+    """
+
+    key: Hashable
+    op: Op
+    invoked: int
+    returned: int | None = None
+    result: Result | None = None

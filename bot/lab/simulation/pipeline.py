@@ -16,21 +16,20 @@ from bot.cluster.group.member import Member, refuse_older
 from bot.cluster.group.roster import KEY, Roster
 from bot.cluster.raft.engine import Membership
 from bot.cluster.raft.journal import node_of, replica_of
-from bot.crews.port import Job
+from bot.crews.matching import alike
+from bot.crews.port import Finished, Job, Step
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
 from bot.lab.sandbox.wire import Webhook
-from bot.lab.simulation.census import DISKS, FOUNDER, GROUP, Census
+from bot.lab.simulation.census import DISKS, FOUNDER, GROUP, NOVELTY, Census, digest, version_of
 from bot.lab.simulation.checks import Violated
-from bot.lab.simulation.crew import Crew
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.disk import Failure
 from bot.lab.simulation.engine import EngineProcess
 from bot.lab.simulation.github import APP_ID, SECRET, GitHub
 from bot.lab.simulation.host import Host, Program
-from bot.lab.simulation.releases import NOVELTY, digest, version_of
-from bot.lab.simulation.timeline import SECOND
+from bot.lab.simulation.timeline import SECOND, Micros
 from bot.lab.simulation.watch import Watch
 from bot.lab.simulation.world import World
 from bot.log.port import Fence, Receipt
@@ -38,6 +37,7 @@ from bot.messaging.peers import Identity
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.codec import kind_of
+from bot.record.draft import Engine, Spent
 from bot.record.entry import Committed, Proposal
 from bot.record.payload import Attempting, Decided, Payload, cause_of
 from bot.record.policy import Policy
@@ -46,6 +46,46 @@ from bot.replica import App, Replica
 from bot.state.model import State
 from bot.vocabulary import Index, Term
 from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, Door, Hook
+
+# A simulated crew: slow, sometimes with intermediate steps, and sometimes it never returns.
+#
+# It matches by title. It must not read the state: it has only its job.
+
+_LOST = 0.05
+"""The share of runs that never return."""
+_STEPWISE = 0.5
+_AGENTS = ("matching", "review")
+_LONGEST: Micros = SECOND
+"""The most time for one step."""
+_SPENT = Spent(calls=1, tokens=100, millis=400, micros=50)
+
+
+class Crew:
+    """``started`` is called with each job."""
+
+    def __init__(self, dice: Dice, started: Callable[[Job], None]) -> None:
+        self._dice = dice
+        self._started = started
+
+    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+        self._started(job)
+        if self._dice.chance(_LOST):
+            await asyncio.Event().wait()
+        done = {step.name for step in job.done}
+        agents = [one for one in _AGENTS if one not in done]
+        for name in agents if self._dice.chance(_STEPWISE) else ():
+            await job.book(_SPENT)
+            await self._work()
+            stepped(Step(name, f"{name} has looked at it.", _SPENT))
+        await self._work()
+        return Finished(alike(job.brief), Engine.TEMPLATE)
+
+    async def close(self) -> None:
+        """There is nothing to close."""
+
+    async def _work(self) -> None:
+        await asyncio.sleep(self._dice.between(1, _LONGEST) / SECOND)
+
 
 _LATE = 5
 """The most seconds by which a slow disk keeps a change of the group from the state."""

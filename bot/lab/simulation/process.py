@@ -24,8 +24,7 @@ from bot.errors import Outage
 from bot.lab.simulation.compaction import Compacting
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.host import Host, Point, Program
-from bot.lab.simulation.machine import Answered, Registers
-from bot.lab.simulation.witness import slot_of
+from bot.lab.simulation.witness import Answered, Registers, slot_of
 from bot.lab.simulation.world import World
 from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index, Instant, Term

@@ -1,16 +1,37 @@
 """Records what was asked, answered and applied, for the checks at the end."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from bot.cluster.raft.driver import Answer
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
-from bot.lab.simulation.call import Call
-from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot
-from bot.lab.simulation.machine import KIND
+from bot.lab.simulation.history import Append, Applied, Barrier, Call, History, Slot
 from bot.log.history import Slot as Written
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Term
+
+# The smallest state machine above the log, to check reads with.
+
+KIND = "proposal"
+"""The kind of entries that the simulation itself proposes; the key names the proposal."""
+
+Answered = Callable[[Answer | None], None]
+"""Called at the end of a request; with None if the process died without an answer."""
+
+
+class Registers:
+    """Each register holds the last proposal that was written to it."""
+
+    def __init__(self) -> None:
+        self.values: dict[str, str] = {}
+
+    def applied(self, run: Sequence[Committed]) -> None:
+        for committed in run:
+            if committed.entry.kind == KIND:
+                register, _, _ = committed.entry.key.partition("/")
+                self.values[register] = committed.entry.key
+
 
 Operation = str | None
 """On a register: what is written, or None to read."""

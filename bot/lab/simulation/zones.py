@@ -11,7 +11,7 @@ from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
 
-from bot.lab.simulation.call import Call
+from bot.lab.simulation.history import Call
 
 Operation = str | None
 """What is written, or None to read; a register that nobody wrote holds None."""

@@ -13,8 +13,7 @@ from bot.errors import Outage
 from bot.github.task import GivenUp, Performed, Postponed, Settled, Task
 from bot.log.outcome import Stopped
 from bot.orchestrator.act.action_queue import ActionQueue
-from bot.orchestrator.act.action_run import ActionRun, NotYet, Superseded
-from bot.orchestrator.act.performer import earliest, perform, settle
+from bot.orchestrator.act.action_run import ActionRun, NotYet, Superseded, earliest, perform, settle
 from bot.orchestrator.act.refusal_retry import left_undone, refusal_of, still_refused
 from bot.orchestrator.act.task_builder import rested, task_of, worded
 from bot.orchestrator.act.write_table import row_of

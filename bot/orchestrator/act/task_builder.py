@@ -20,8 +20,7 @@ from bot.record.action import (
 )
 from bot.record.message import Message
 from bot.state.adoption import has_left
-from bot.state.clock import is_ahead
-from bot.state.owed import Pending
+from bot.state.owed import Pending, is_ahead
 from bot.state.sessions import Contents
 from bot.state.silence import silent_until
 from bot.vocabulary import Instant, UserId

@@ -9,13 +9,15 @@ from typing import Any
 
 from bot.github.clean_up import clean_up, settle_clean_up
 from bot.github.reaction import reaction, settle_reaction, unreaction
-from bot.github.reply import reply, settle_reply
+from bot.github.reply import reply, settle_reply, settle_withdrawal, withdrawal
 from bot.github.restoration import restoration, settle_restoration
-from bot.github.withdrawal import settle_withdrawal, withdrawal
+from bot.github.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
-from bot.orchestrator.inputs import correction, reply_limit
-from bot.orchestrator.say import replies, restored_edit
+from bot.orchestrator.inputs import correction, edit_conflict, reply_limit
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogText
+from bot.orchestrator.say.wording import TEXTS
 from bot.record.action import (
     Action,
     CleanUp,
@@ -30,6 +32,20 @@ from bot.record.action import (
 from bot.record.comment import spelled
 from bot.record.features import with_features
 from bot.state.kept import own_comment
+
+# What to put back, and what to say, when a person's edit crossed with a write of ecos. Pure.
+
+
+def restored(task: Task, action: Restore, audience: Audience) -> Task:
+    """``task`` with both texts. Nothing is said in a muted thread, or about a doubtful case that was settled."""
+    silent = audience.silent_until(action.item) is not None
+    silent |= action.doubted and not edit_conflict.stands(action, audience.state)
+    return replace(
+        task,
+        text=None if silent else str(TEXTS[audience.language].edits_crossed()),
+        restored="" if action.text is None else audience.words(action.text),
+        over="" if action.over is None else audience.words(action.over),
+    )
 
 
 def _restored(action: Restore) -> str:
@@ -128,7 +144,7 @@ WRITES: tuple[WriteKind[Any], ...] = (
         told=lambda action, log: (
             f"put back what a person wrote in the body of {log.item(action.item)} while we did"
         ),
-        worded=restored_edit.restored,
+        worded=restored,
     ),
 )
 

@@ -11,13 +11,13 @@ from typing import Protocol
 
 from bot.errors import Outage
 from bot.frozen import dataclass, field
-from bot.github.port import Call, Outcome
+from bot.github.limits import is_limit
+from bot.github.port import Answer, Call, Outcome
 from bot.log.outcome import Disputed
 from bot.orchestrator.decide.cause_queue import CauseQueue
 from bot.orchestrator.decide.gather import GatherDependencies, Gathered, gather
 from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
 from bot.orchestrator.decide.repository_recheck import is_outdated
-from bot.orchestrator.decide.response_cache import ResponseCache
 from bot.orchestrator.inputs.incoming_text import is_imported, lane_of, source_of
 from bot.orchestrator.inputs.situation import Look, Looked, freeze, situation_of
 from bot.orchestrator.inputs.state_keys import keys_read
@@ -34,6 +34,30 @@ from bot.state.model import State
 from bot.state.owed import Waiting
 from bot.state.slice import reads, slice_of
 from bot.vocabulary import Duration, InstallationId, Instant
+
+# GitHub's answers to one cause within the last minute: if some calls of a round fail, only those are repeated.
+#
+# Without it a text that names a hundred items would never be read while one call in ten fails. Answers are kept for
+# :data:`FRESH` only, since a decision must not depend on old ones.
+
+FRESH = Duration(60_000)
+
+
+@dataclass(slots=True)
+class ResponseCache:
+    """By call."""
+
+    _kept: dict[Call, tuple[Answer, Instant]] = field(default_factory=dict)
+
+    def keep(self, call: Call, outcome: Outcome, now: Instant) -> None:
+        """Keep ``outcome``, unless it is a failure."""
+        if isinstance(outcome, Answer) and outcome.status < 500 and not is_limit(outcome):
+            self._kept[call] = outcome, now
+
+    def of(self, call: Call, now: Instant) -> Answer | None:
+        answer, at = self._kept.get(call, (None, now))
+        return answer if now - at < FRESH else None
+
 
 AT_ONCE = Duration(0)
 TOO_LARGE = "its decision is too large for one entry"

@@ -4,8 +4,8 @@ from collections.abc import Awaitable, Callable
 
 from bot.frozen import dataclass, field
 from bot.github import reader
-from bot.github.collaborators import collaborators_call, read_collaborators
 from bot.github.port import Call, Outcome
+from bot.github.reader import collaborators_call, read_collaborators
 from bot.record.snapshots import Actor
 from bot.state.imports import is_scan
 from bot.state.model import Repository

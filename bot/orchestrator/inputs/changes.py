@@ -9,10 +9,9 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import Readers, ends, readers
 from bot.record.action import Action
-from bot.record.failure import WorkFailed
-from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue
+from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue, WorkFailed
 from bot.record.link import Link
-from bot.state import silence, window
+from bot.state import silence, table
 from bot.state.branches import BRANCHES, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
@@ -69,7 +68,7 @@ LastRule = Callable[[Inbound, Situation, Changes], Iterable[Action]]
 
 def changes(inbound: Inbound, before: State, after: State) -> Changes:
     """A new ``updated_at`` alone is no change."""
-    items = {*window.changed(before.items, after.items), *BRANCHES.changed(before, after)}
+    items = {*table.changed(before.items, after.items), *BRANCHES.changed(before, after)}
     faces = frozenset([item for item in items if _face(before, item) != _face(after, item)])
     swept = inbound.items if isinstance(inbound, SweepDue) else ()
     if isinstance(inbound, WorkFailed) and inbound.item is not None:
@@ -89,7 +88,7 @@ def _moved(
 ) -> Iterator[Moved]:
     for item in faces:
         yield Moved(item, frozenset((item.repo,)), face=True)
-    for link in window.changed(before.links, after.links):
+    for link in table.changed(before.links, after.links):
         if _look(before, link) != _look(after, link):
             yield Moved(link.source, ends(link), waits=link.relation is Relation.DEPENDS_ON)
             yield Moved(link.target, ends(link))

@@ -12,8 +12,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link, Origin, Provenance
-from bot.record.message import Message, MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.agents import agent_of_bot
 from bot.state.claims import TERMINAL, Holder

@@ -9,7 +9,6 @@ from typing import assert_never
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import page_parts
 from bot.record.fact import GONE
-from bot.record.failure import WorkFailed
 from bot.record.inbound import (
     Actor,
     CheckAsked,
@@ -36,6 +35,7 @@ from bot.record.inbound import (
     SweepDue,
     TextDue,
     Webhook,
+    WorkFailed,
     WorkflowRan,
 )
 from bot.record.link import Origin

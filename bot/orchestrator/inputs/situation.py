@@ -12,7 +12,7 @@ from bot.orchestrator.inputs.name_lookup import grammar_of
 from bot.record.action import Restore
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind
 from bot.record.observed import AppSeen, Observed
 from bot.state.facts import fold
 from bot.state.model import State

@@ -6,8 +6,7 @@ Pure. The writer learns that something was left out, but not what.
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.record.inbound import RepositorySnapshot
-from bot.record.message import MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.state import keys
 
 FEWEST_TARGETS = 50

@@ -17,8 +17,7 @@ from bot.record.action import Action, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
 from bot.record.inbound import CommentDeleted, Inbound, OperatorSpoke, RepositorySnapshot
 from bot.record.link import Origin, Provenance
-from bot.record.message import Message, MistakeNoted
-from bot.record.mistake import MistakeKind
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.silence import silent_until
 from bot.vocabulary import Permission
 

@@ -18,11 +18,11 @@ from bot.record.message import (
     DoctorShown,
     GraphShown,
     HelpShown,
+    MistakeKind,
     MistakeNoted,
     StatusShown,
     WhyShown,
 )
-from bot.record.mistake import MistakeKind
 from bot.record.observed import Lacks
 from bot.state.model import State
 from bot.text.mentions import Mention

@@ -8,7 +8,7 @@ from traceback import extract_tb
 from bot.log.outcome import Stopped
 from bot.orchestrator.runtime.context import Context
 from bot.record import codec
-from bot.record.failure import WorkFailed
+from bot.record.inbound import WorkFailed
 from bot.record.payload import Received
 from bot.vocabulary import Instant, IssueId, RepoId
 

@@ -5,8 +5,8 @@ from typing import Protocol
 
 import structlog
 
+from bot.crews.matching import TitleMatcher
 from bot.crews.port import Crews
-from bot.crews.title_matcher import TitleMatcher
 from bot.frozen import dataclass, field
 from bot.github.port import GitHub
 from bot.log.history import Reading

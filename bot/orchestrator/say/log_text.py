@@ -1,13 +1,15 @@
 """How ``ecos why`` describes the contents of the log, for people on the terminal."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 from typing import Generic, TypeVar
 
 from bot.frozen import dataclass
+from bot.log.history import Reading
 from bot.orchestrator.say.audience import Audience
 from bot.record.comment import spelled
 from bot.record.detail import Ended
+from bot.record.entry import Entry
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
 from bot.record.link import Link, Origin, Provenance
@@ -71,3 +73,22 @@ def right_name(right: Permission) -> str:
 def who(by: Provenance) -> str:
     """``anna (admin rights)``."""
     return f"{by.login} ({right_name(by.right)} rights)"
+
+
+# What `ecos why` says about things that have a name of their own and entries under several keys of the log.
+
+
+@dataclass(frozen=True, slots=True)
+class Traced:
+    """The history of one thing: its entries, and the lines that people read."""
+
+    entries: tuple[Entry, ...]
+    lines: Iterable[str]
+
+
+@dataclass(frozen=True, slots=True)
+class Trace:
+    """``named``: the history of the thing with this name, if there is one. ``at``: the lines about all at an item."""
+
+    named: Callable[[str, Reading, LogText], Traced | None]
+    at: Callable[[IssueId, Reading, LogText], Iterable[str]]

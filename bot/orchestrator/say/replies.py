@@ -40,11 +40,11 @@ from bot.record.message import (
     HelpShown,
     LimitReached,
     Message,
+    MistakeKind,
     MistakeNoted,
     StatusShown,
     WhyShown,
 )
-from bot.record.mistake import MistakeKind
 from bot.record.observed import Lacks
 from bot.state import repo_settings
 from bot.state.model import Proof

@@ -12,7 +12,6 @@ from bot.record.action import (
 )
 from bot.record.detail import Ended
 from bot.record.fact import Fact
-from bot.record.failure import WorkFailed
 from bot.record.inbound import (
     CheckAsked,
     CommentDeleted,
@@ -31,6 +30,7 @@ from bot.record.inbound import (
     RepositoryChanged,
     SweepDue,
     TextDue,
+    WorkFailed,
     WorkflowRan,
 )
 from bot.record.link import Origin

@@ -11,10 +11,9 @@ from pathlib import Path
 
 from bot.app import Ground, Tempo
 from bot.cli.group_init import init, seat_of
-from bot.cluster.etcd.address import EtcdAddress
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.service import GroupService
-from bot.config.group import read_group_file
+from bot.config.group import EtcdAddress, read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import Limits
 from bot.running import Running, running

@@ -13,7 +13,7 @@ from bot.lab.sandbox import acts
 from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
-from bot.text.priority import priority_of
+from bot.text.skills import priority_of
 from tests.features.claims.office import MINUTE, Office
 from tests.replica.virtual import Course
 

@@ -6,8 +6,7 @@ from bot.features.drafts.research.matcher import Checked, Verdict
 from bot.features.drafts.research.references import Reference, references, unread
 from bot.features.drafts.research.survey import REFERENCE_LIMIT, Survey
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.library import Library, Service
-from bot.orchestrator.runtime.papers import Paper
+from bot.orchestrator.runtime.library import Library, Paper, Service
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language

@@ -16,8 +16,7 @@ import requests
 from habanero import Crossref
 
 from bot.config.research import ResearchSettings
-from bot.orchestrator.runtime.library import PAGE, Away, Query, Service
-from bot.orchestrator.runtime.papers import Paper, keywords, words
+from bot.orchestrator.runtime.library import PAGE, Away, Paper, Query, Service, keywords, words
 from bot.text.address import visible
 from bot.text.plain import shortened
 

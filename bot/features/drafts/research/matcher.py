@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from bot.features.drafts.research.references import Reference
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.papers import Paper, keywords, words
+from bot.orchestrator.runtime.library import Paper, keywords, words
 
 WITH_AUTHOR, ALONE = 0.55, 0.8
 """The share of their words that two titles need in common: with an author in common, and without."""

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from bot.features.drafts.research.citation import citation
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.papers import ARXIV_ID, DOI, words
+from bot.orchestrator.runtime.library import ARXIV_ID, DOI, words
 from bot.text.address import visible
 from bot.text.blocks import with_plain_ends
 

@@ -7,8 +7,7 @@ from concurrent.futures import Future
 from threading import Thread
 
 from bot.config.research import ResearchSettings
-from bot.orchestrator.runtime.library import INTERVALS, Away, Query, Service
-from bot.orchestrator.runtime.papers import Paper
+from bot.orchestrator.runtime.library import INTERVALS, Away, Paper, Query, Service
 from bot.system.tasks import wait_for
 
 CACHED, DAY = 500, 86_400

@@ -12,8 +12,7 @@ from bot.features.drafts.research.matcher import (
     spelling,
 )
 from bot.features.drafts.research.references import Reference
-from bot.orchestrator.runtime.library import PAGE, Ask, Away, Query, Service
-from bot.orchestrator.runtime.papers import DOI, Paper, keywords
+from bot.orchestrator.runtime.library import DOI, PAGE, Ask, Away, Paper, Query, Service, keywords
 
 REFERENCE_LIMIT, SUGGESTED, PAGES = 30, 5, 2
 

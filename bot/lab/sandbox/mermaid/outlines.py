@@ -2,9 +2,8 @@
 
 from markupsafe import escape
 
-from bot.lab.sandbox.mermaid.canvas import Point
+from bot.lab.sandbox.mermaid.canvas import LINE, Point, lines, width
 from bot.lab.sandbox.mermaid.grammar import Node, Style
-from bot.lab.sandbox.mermaid.letters import LINE, lines, width
 
 _DARK, _LIGHT = "#1f2328", "#ffffff"
 

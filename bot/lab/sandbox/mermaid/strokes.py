@@ -5,10 +5,9 @@ from itertools import pairwise
 
 from markupsafe import escape
 
-from bot.lab.sandbox.mermaid.canvas import Canvas, Point
+from bot.lab.sandbox.mermaid.canvas import LINE, Canvas, Point, width
 from bot.lab.sandbox.mermaid.grammar import Edge, Graph
 from bot.lab.sandbox.mermaid.layers import Layers
-from bot.lab.sandbox.mermaid.letters import LINE, width
 from bot.lab.sandbox.mermaid.places import Place
 
 GAP, TIP = 46.0, 7.0

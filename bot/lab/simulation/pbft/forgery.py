@@ -1,6 +1,8 @@
 """What a liar can make with its own key and what it has heard. No honest member may act on any of it."""
 
 from collections.abc import Iterator
+from dataclasses import dataclass
+from hashlib import blake2s
 
 from bot.cluster.pbft.requests import request_of
 from bot.consensus.pbft import messages as m
@@ -11,8 +13,27 @@ from bot.consensus.quorum import NodeId
 from bot.frozen import replace
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.checker import FALSE
-from bot.lab.simulation.pbft.keys import HashKeys
 from bot.record.entry import Proposal
+
+# Cheap signatures for the simulation: a keyed hash. Each process can sign only with its own key.
+
+
+@dataclass(frozen=True, slots=True)
+class HashKeys:
+    """Implements ``Keys`` for the members 0 to ``size``."""
+
+    me: NodeId
+    size: int
+
+    def sign(self, data: bytes) -> bytes:
+        return _signature(self.me, data)
+
+    def verify(self, signer: NodeId, data: bytes, signature: bytes) -> bool:
+        return 0 <= signer <= self.size and signature == _signature(signer, data)
+
+
+def _signature(signer: NodeId, data: bytes) -> bytes:
+    return blake2s(data, digest_size=8, person=bytes([signer])).digest()
 
 
 class Forger:

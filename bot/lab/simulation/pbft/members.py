@@ -16,7 +16,7 @@ from bot.lab.simulation.engine import ProcessTime
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.lab.simulation.host import HEARD, Host, Hosts, Point, Program
 from bot.lab.simulation.pbft.checker import DISPUTED, FALSE, Checker
-from bot.lab.simulation.pbft.keys import HashKeys
+from bot.lab.simulation.pbft.forgery import HashKeys
 from bot.lab.simulation.pbft.setup import Setup
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.world import World

@@ -6,8 +6,7 @@ import pytest
 
 from bot.config.research import ResearchSettings
 from bot.features.drafts.research.bibliography import bibliography
-from bot.orchestrator.runtime.library import Away, Library, Query
-from bot.orchestrator.runtime.papers import Paper
+from bot.orchestrator.runtime.library import Away, Library, Paper, Query
 from bot.text.section import section_in
 from bot.vocabulary import Language
 from tests.cli.living import STORY, lived_in, sandbox, settled

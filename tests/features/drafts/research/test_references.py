@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.drafts.research.matcher import Verdict, nearest
 from bot.features.drafts.research.references import Reference, references
-from bot.orchestrator.runtime.papers import Paper
+from bot.orchestrator.runtime.library import Paper
 from tests.features.drafts.research.judge import is_right, judge, labelled, works
 
 CITING = """\
