@@ -148,7 +148,7 @@ def _seconds(*arguments: str, data: Path | None = None) -> float:
 
 def imports() -> dict[str, float]:
     """Milliseconds that ``ecos`` takes to import each package, without what that imports in turn; the slowest first."""
-    command = [peers.as_deployed()[0], "-X", "importtime", "-c", "import bot.cli.serve"]
+    command = [peers.as_deployed()[0], "-X", "importtime", "-c", "import bot.cli.admin.serve"]
     told = subprocess.run(command, capture_output=True, text=True, check=True).stderr
     spent: Counter[str] = Counter()
     for line in told.splitlines()[1:]:

@@ -11,8 +11,8 @@ from benchmarks.process import Process, python
 from benchmarks.reply import PATIENCE, WARM_UP, Play, Watch, beside, latencies, now
 from benchmarks.report import Rows
 from benchmarks.size import Size
-from bot.cli.group import ask
-from bot.cli.group_init import init
+from bot.cli.admin.group import ask
+from bot.cli.admin.group_init import init
 from bot.cluster.group.founding import GroupFolder
 from bot.lab.sandbox import shell
 from bot.record.group import Seat

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
-TOOL, COMMENT = "work", "comment_commands"
+TOOL, COMMENT = "agents.work", "plans.comment_commands"
 """The modules of the tools of agents, and of what is also a command in comments."""
 COMPLETING = "_ECOS_COMPLETE"
 """The variable with which a shell asks for completions."""
@@ -14,12 +14,12 @@ LOST_ITEM = (
 
 
 class Entry(NamedTuple):
-    """``example``: its arguments. ``module``, below ``bot.cli``, has ``NAME_command``; empty if it is the name."""
+    """``example``: its arguments. ``module``, below ``bot.cli``, has ``NAME_command``."""
 
     name: str
     summary: str
-    example: str = ""
-    module: str = ""
+    example: str
+    module: str
 
     @property
     def typed(self) -> str:
@@ -29,31 +29,36 @@ class Entry(NamedTuple):
 
     @property
     def path(self) -> str:
-        return f"bot.cli.{self.module or self.name}"
+        return f"bot.cli.{self.module}"
 
 
 EVERYDAY = "Everyday commands"
 GROUPS: dict[str, tuple[Entry, ...]] = {
     EVERYDAY: (
         Entry("scan", "Find plans in repositories", "acme", "scan.command"),
-        Entry("status", "Show all plans, or one", "api#12"),
-        Entry("brief", "Say what needs a person", "--since 7d"),
+        Entry("status", "Show all plans, or one", "api#12", "plans.status"),
+        Entry("brief", "Say what needs a person", "--since 7d", "plans.brief"),
         Entry("ready", "List what can start", "api#12", TOOL),
         Entry("next", "Claim the best ready issue", "--repository web", TOOL),
         Entry("link", "Link two items", "web#7 depends-on api#12", COMMENT),
-        Entry("why", "Explain an item's links", "web#7"),
-        Entry("demo", "Try ecos, without GitHub"),
-        Entry("serve", "Run the bot"),
-        Entry("doctor", "Check the set-up"),
+        Entry("why", "Explain an item's links", "web#7", "plans.why"),
+        Entry("demo", "Try ecos, without GitHub", "", "lab.demo"),
+        Entry("serve", "Run the bot", "", "admin.serve"),
+        Entry("doctor", "Check the set-up", "", "checkup.doctor"),
     ),
     "Plans and links": (
         Entry("track", "Make an issue a master issue", "api#12", COMMENT),
         Entry("untrack", "Take that back, and delete the roll-up", "api#12", COMMENT),
         Entry("unlink", "Remove the links between two items", "api#12 from web#7", COMMENT),
         Entry("confirm", "Count a mention as a link", "api#12 from web#7", COMMENT),
-        Entry("graph", "Draw an item with its links", "api#12 --out plan.svg"),
+        Entry("graph", "Draw an item with its links", "api#12 --out plan.svg", "plans.graph"),
         Entry("plan", "List pull requests in merge order", "api#12", COMMENT),
-        Entry("check", "Say what a pull request waits for, without the App", "acme/web#8"),
+        Entry(
+            "check",
+            "Say what a pull request waits for, without the App",
+            "acme/web#8",
+            "plans.check",
+        ),
         Entry("undo", "Take back what ecos did last at an item", "web#7", COMMENT),
         Entry("silence", "Hide a signal of the brief", "unowned web#7 for 14d", COMMENT),
         Entry("unsilence", "Show it again", "unowned web#7", COMMENT),
@@ -68,47 +73,79 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("release", "Give up your claim", "web#7", TOOL),
         Entry("done", "Finish the issue that you hold", "web#7 --pull-request web#8", TOOL),
         Entry("inbox", "List your claims and offers", "--follow", TOOL),
-        Entry("session", "Share notes and tasks with all who work on one goal", "list"),
+        Entry(
+            "session",
+            "Share notes and tasks with all who work on one goal",
+            "list",
+            "agents.session",
+        ),
     ),
     "Agents and teams": (
-        Entry("agent", "Register coding agents, and set up their clients", "add ada --as octocat"),
-        Entry("mcp", "Offer the tools of agents over MCP"),
-        Entry("team", "Set skills and capacity", "list"),
-        Entry("crewai", "Form a team, assign work, or measure it", "--assign-tasks"),
+        Entry(
+            "agent",
+            "Register coding agents, and set up their clients",
+            "add ada --as octocat",
+            "agents.agent",
+        ),
+        Entry("mcp", "Offer the tools of agents over MCP", "", "agents.mcp"),
+        Entry("team", "Set skills and capacity", "list", "agents.team"),
+        Entry(
+            "crewai", "Form a team, assign work, or measure it", "--assign-tasks", "agents.crewai"
+        ),
     ),
     "Drafts": (
         Entry("docs", "Propose a section for an issue", "--link-theory --issue api#12", COMMENT),
-        Entry("research", "Check the papers that an issue cites", "--papers-sync --issue api#12"),
+        Entry(
+            "research",
+            "Check the papers that an issue cites",
+            "--papers-sync --issue api#12",
+            "plans.research",
+        ),
         Entry("drafts", "List the drafts that await approval", "", COMMENT),
         Entry("approve", "Insert a draft into its issue", "1f0c7a2e", COMMENT),
         Entry("reject", "Discard a draft", "1f0c7a2e", COMMENT),
     ),
     "Running the bot": (
-        Entry("setup", "Make the GitHub App", "--url https://ecos.example.org"),
+        Entry("setup", "Make the GitHub App", "--url https://ecos.example.org", "new_app.setup"),
         Entry("adopt", "Let ecos write roll-ups, labels and checks", "", COMMENT),
-        Entry("leave", "Remove what ecos put on GitHub"),
-        Entry("config", "Check a configuration file", "check ecosystem.yml"),
-        Entry("backup", "Copy the ledger", "backup.sqlite", "log"),
-        Entry("erase", "Erase the texts of an item or a person", "web#7"),
-        Entry("parked", "Retry or drop webhooks that could not be handled", "list"),
-        Entry("log", "Check or export the log", "verify"),
-        Entry("rebuild", "Rebuild the state from the log, and compare", "--check", "log"),
-        Entry("events", "Print what changed", "--follow"),
-        Entry("token", "Let other programs read events or take jobs", "add ci --everything"),
+        Entry("leave", "Remove what ecos put on GitHub", "", "admin.leave"),
+        Entry("config", "Check a configuration file", "check ecosystem.yml", "admin.config"),
+        Entry("backup", "Copy the ledger", "backup.sqlite", "admin.log"),
+        Entry("erase", "Erase the texts of an item or a person", "web#7", "admin.erase"),
+        Entry("parked", "Retry or drop webhooks that could not be handled", "list", "admin.parked"),
+        Entry("log", "Check or export the log", "verify", "admin.log"),
+        Entry("rebuild", "Rebuild the state from the log, and compare", "--check", "admin.log"),
+        Entry("events", "Print what changed", "--follow", "admin.events"),
+        Entry(
+            "token",
+            "Let other programs read events or take jobs",
+            "add ci --everything",
+            "admin.token",
+        ),
     ),
     "Several processes or machines": (
         Entry("orchestrate", "Run a group of replicas on this machine", "", "orchestrate.command"),
-        Entry("group", "Set up a group on several machines", "status"),
-        Entry("executor", "Run the executor of a PBFT group", "--group executor.yml"),
-        Entry("worker", "Run crews and imports for a bot"),
-        Entry("jobs", "List, retry or drop the jobs of workers", "list"),
-        Entry("wazaa", "Check the design of a set-up", "--theory-mode --validate-architecture"),
+        Entry("group", "Set up a group on several machines", "status", "admin.group"),
+        Entry(
+            "executor", "Run the executor of a PBFT group", "--group executor.yml", "admin.executor"
+        ),
+        Entry("worker", "Run crews and imports for a bot", "", "admin.worker"),
+        Entry("jobs", "List, retry or drop the jobs of workers", "list", "admin.jobs"),
+        Entry(
+            "wazaa",
+            "Check the design of a set-up",
+            "--theory-mode --validate-architecture",
+            "checkup.wazaa",
+        ),
     ),
     "Developing ecos": (
-        Entry("sandbox", "Run a simulated GitHub"),
-        Entry("simulate", "Simulate a group of replicas under faults"),
+        Entry("sandbox", "Run a simulated GitHub", "", "lab.sandbox"),
+        Entry("simulate", "Simulate a group of replicas under faults", "", "lab.simulate"),
         Entry(
-            "receive", "Send a webhook's payload to the bot", "--event issues --payload opened.json"
+            "receive",
+            "Send a webhook's payload to the bot",
+            "--event issues --payload opened.json",
+            "admin.receive",
         ),
     ),
     "Help": (

@@ -38,7 +38,7 @@ class Commands(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         entry = ENTRIES.get(cmd_name)
         if entry is None or entry.module == COMMENT:
-            from bot.cli.comment_commands import catalogue_command  # noqa: PLC0415
+            from bot.cli.plans.comment_commands import catalogue_command  # noqa: PLC0415
 
             return catalogue_command(cmd_name)
         command: click.Command = getattr(import_module(entry.path), f"{cmd_name}_command")

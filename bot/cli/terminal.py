@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
 
 import click
 
-from bot.cli.running_demo import beside_demo
+from bot.cli.client.running_demo import beside_demo
 from bot.config.given import as_given
 from bot.config.saved import with_saved
 from bot.errors import UserMistake
 
 if TYPE_CHECKING:
-    from bot.cli.redaction import Redaction
+    from bot.cli.output.redaction import Redaction
 
 Given = ParamSpec("Given")
 Result = TypeVar("Result")
@@ -38,14 +38,14 @@ class Terminal:
     def redaction(self) -> "Redaction":
         """It knows the secrets of all settings that were read."""
         if self._redaction is None:
-            from bot.cli.redaction import Redaction, secrets_of  # noqa: PLC0415
+            from bot.cli.output.redaction import Redaction, secrets_of  # noqa: PLC0415
 
             self._redaction = Redaction(secrets_of(self.environment))
             self._redaction.add_settings(self._settings)
         return self._redaction
 
     def start_logs(self) -> None:
-        from bot.cli.logs import configure_logs  # noqa: PLC0415
+        from bot.cli.output.logs import configure_logs  # noqa: PLC0415
 
         configure_logs(self.redaction)
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.agent_setup import END, SECTION, START
+from bot.cli.agents.agent_setup import END, SECTION, START
 from bot.cli.main import main
 
 URL = "https://ecos.example.org/mcp"

@@ -5,7 +5,7 @@ from contextlib import nullcontext
 
 import pytest
 
-from bot.cli.opened import Opened
+from bot.cli.client.ledger import Opened
 from tests.cli.conftest import Ecos
 from tests.features.awareness.team import Team
 from tests.features.awareness.test_digest import stalled
@@ -16,7 +16,7 @@ def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.M
     stalled(team := Team())
     team.skip(2)
     log = nullcontext(Opened(team.history, team.state))
-    monkeypatch.setattr("bot.cli.brief.opened", lambda _: log)
+    monkeypatch.setattr("bot.cli.plans.brief.opened", lambda _: log)
     assert "12h or 7d" in ecos("brief", "--since", "soon").err
     (line,) = json.loads(ecos("brief", "--json").out)["lines"]
     told = ecos("brief", "--since", "3d")

@@ -13,8 +13,7 @@ from typing import Any
 
 import pytest
 
-from bot.cli import doctor
-from bot.cli.checkup import deliveries, gates, machine
+from bot.cli.checkup import deliveries, doctor, gates, machine
 from bot.config.folder import address_in, ledger_in, settings_in
 from bot.github.check_run import DEPENDENCIES
 from bot.log.reader import LedgerReader

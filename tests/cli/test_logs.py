@@ -9,8 +9,8 @@ from typing import Any, cast
 import pytest
 import structlog
 
-from bot.cli.logs import configure_logs
-from bot.cli.redaction import Redaction, secrets_of
+from bot.cli.output.logs import configure_logs
+from bot.cli.output.redaction import Redaction, secrets_of
 from bot.crews.settings import HIDDEN
 from bot.github.port import GitHub
 from bot.log.history import Reading

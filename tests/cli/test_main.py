@@ -11,9 +11,9 @@ import click
 import pytest
 
 from bot.cli import main as terminal
-from bot.cli.comment_commands import catalogue_command
+from bot.cli.client.ledger import app_of
 from bot.cli.index import COMMENT, ENTRIES, Entry
-from bot.cli.opened import app_of
+from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_line
@@ -75,7 +75,7 @@ def test_a_new_row_of_the_catalogue_is_a_command_without_another_edit(
     # "mute" is for threads only; here it is a row for the terminal, too, with the texts of that command
     mute = replace(row, value=type("Mute", (), {"__module__": mute_commands.__name__}))
     rows = (mute, *catalogue.catalogue())
-    monkeypatch.setattr("bot.cli.comment_commands.catalogue", lambda: rows)
+    monkeypatch.setattr("bot.cli.plans.comment_commands.catalogue", lambda: rows)
 
     made = catalogue_command("mute")
 

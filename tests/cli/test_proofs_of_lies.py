@@ -12,7 +12,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 from bot.app import open_ledger
-from bot.cli.group_init import init_pbft, seat_of
+from bot.cli.admin.group_init import init_pbft, seat_of
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.advice import after_lies

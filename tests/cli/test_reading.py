@@ -8,8 +8,8 @@ from xml.etree import ElementTree as ET
 import apsw
 import pytest
 
-from bot.cli.opened import Opened
-from bot.cli.status import _overview
+from bot.cli.client.ledger import Opened
+from bot.cli.plans.status import _overview
 from bot.log.memory import Memory
 from bot.log.reader import LedgerReader
 from bot.record import codec

@@ -11,7 +11,7 @@ import click
 import pytest
 
 from bot.cli import main as terminal
-from bot.cli.running_demo import NEVER, OF_A_SCAN, Demo, announced, beside_demo
+from bot.cli.client.running_demo import NEVER, OF_A_SCAN, Demo, announced, beside_demo
 from bot.config.folder import key_in, ledger_in, local_group_in, settings_in, token_in
 from bot.config.variables import data_dir
 from tests.end_to_end.process import ROOT
@@ -130,7 +130,7 @@ def test_a_command_waits_while_the_demo_loads(
 
 def test_a_killed_demo_is_ignored_and_its_file_is_removed(user: User, tmp_path: Path) -> None:
     code = (
-        "import os; from bot.cli.running_demo import *\n"
+        "import os; from bot.cli.client.running_demo import *\n"
         "with announced(os.environ, Demo(os.environ['HOME'], '', '')) as ready: ready(); print(flush=True); input()"
     )
     pipe = subprocess.PIPE

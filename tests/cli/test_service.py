@@ -10,8 +10,8 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.cli.opened import Opened
-from bot.cli.status import _document
+from bot.cli.client.ledger import Opened
+from bot.cli.plans.status import _document
 from bot.lab.demo.theatre import theatre
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status

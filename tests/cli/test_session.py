@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.cli.agents.session_text import shown
 from bot.cli.main import main
-from bot.cli.session_text import shown
 from bot.running import Running
 from tests.cli.conftest import Told
 from tests.cli.living import STORY, lived_in, sandbox, settled

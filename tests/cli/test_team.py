@@ -8,8 +8,8 @@ import pytest
 import uvloop
 
 from bot.agents import tools
+from bot.cli.lab.stories import TEAM, read_story, story_path
 from bot.cli.main import main
-from bot.cli.stories import TEAM, read_story, story_path
 from bot.lab.audit.teamwork import audit_team, ref_named
 from bot.lab.demo.demo_report import scene_of
 from bot.lab.demo.team import PLAN, Team

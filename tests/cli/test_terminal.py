@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli import styled
+from bot.cli.output import styled
 from bot.cli.scan import screen
 from tests.cli.conftest import Ecos, unstyled
 from tests.cli.played import Played

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
+from bot.cli.admin.group_init import seat_of
 from bot.cli.checkup.design.model import SOURCES
 from bot.cli.checkup.design.work import APPEND
-from bot.cli.group_init import seat_of
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.member import PATIENCE

@@ -21,7 +21,7 @@ from tests.pauses import shorten_pauses_of_uvicorn
 
 def serve(address: str) -> int:
     """Until standard input ends. Returns in the fork that ran a command, too, with its exit code."""
-    for module in (*(one.path for one in ENTRIES.values()), "bot.cli.logs", "httpcore"):
+    for module in (*(one.path for one in ENTRIES.values()), "bot.cli.output.logs", "httpcore"):
         import_module(module)
     for file in Path(bot.__file__).parent.rglob("texts.en.md"):
         Texts(str(file))[Language("en")]

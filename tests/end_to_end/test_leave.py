@@ -11,7 +11,7 @@ from signal import SIGINT
 
 import pytest
 
-from bot.cli.loopback import speak
+from bot.cli.client.loopback import speak
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer

@@ -11,7 +11,7 @@ from itertools import takewhile
 import httpx
 import pytest
 
-from bot.cli.stories import SHOWCASE, read_story, story_path
+from bot.cli.lab.stories import SHOWCASE, read_story, story_path
 from tests.end_to_end.test_demo import demo, report, staying
 
 

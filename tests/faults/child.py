@@ -24,7 +24,7 @@ from httpcore import AsyncHTTP11Connection
 
 from bot.agents.registry import AgentRow
 from bot.app import Bot
-from bot.cli import serve
+from bot.cli.admin import serve
 from bot.cli.main import main
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.raft.engine import Raft

@@ -12,7 +12,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from bot.cli.group_init import init, seat_of
+from bot.cli.admin.group_init import init, seat_of
 from bot.cluster.group.founding import GroupFolder
 from bot.config.group import EtcdAddress
 from bot.consensus.quorum import NodeId

@@ -7,7 +7,7 @@ from pathlib import Path
 import httpx
 
 from bot.api.event_stream import Stream
-from bot.cli.events import line
+from bot.cli.admin.events import line
 from bot.github.port import Call, Outcome
 from bot.messaging.access import Access
 from bot.messaging.events.event import Event

@@ -14,7 +14,7 @@ import httpx
 from mcp import ClientSession
 from mcp.client.streamable_http import streamable_http_client
 
-from bot.cli import local_bot
+from bot.cli.client import local_bot
 from bot.running import Running
 from bot.vocabulary import Duration
 from tests.cli.living import PATIENT, Life, lived_in, sandbox, settled

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from bot.cli.erase import texts_at
+from bot.cli.admin.erase import texts_at
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.lab.sandbox import acts

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.cli import check
+from bot.cli.plans import check
 from bot.config.settings import read_settings
 from bot.github.check_run import Conclusion
 from bot.github.port import Answer, Call, Outcome

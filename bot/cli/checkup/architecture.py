@@ -9,13 +9,13 @@ from pathlib import Path
 from typing import Any
 
 from bot.api.admin import LIST_JOBS
+from bot.cli.agents.session import accepted, call
 from bot.cli.checkup.design.model import Finding, Group, Queues, Setup, unchecked
 from bot.cli.checkup.design.plans import divergent
-from bot.cli.opened import opened_or_empty
-from bot.cli.remote import as_operator
-from bot.cli.running_demo import is_demo
-from bot.cli.service import told_by_the_bot
-from bot.cli.session import accepted, call
+from bot.cli.client.ledger import opened_or_empty
+from bot.cli.client.remote import as_operator
+from bot.cli.client.running_demo import is_demo
+from bot.cli.client.service import told_by_the_bot
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.group.roster import Roster
 from bot.cluster.group.status import UP, GroupStatus

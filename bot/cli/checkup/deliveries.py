@@ -5,7 +5,7 @@ from typing import Any
 
 from bot.cli.checkup.finding import Finding, ok, skip, warn
 from bot.cli.checkup.registration import Ask, answered
-from bot.cli.formatting import counted
+from bot.cli.output.formatting import counted
 from bot.errors import Outage
 from bot.github.port import Answer
 from bot.github.reconcile import IGNORED, Attempt, read_attempts

@@ -5,8 +5,8 @@ import shutil
 from collections.abc import Callable, Iterator, Mapping
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
-from bot.cli.formatting import counted
-from bot.cli.loopback import ready
+from bot.cli.client.loopback import ready
+from bot.cli.output.formatting import counted
 from bot.config.folder import ledger_to_read
 from bot.config.settings import misspelt, read_settings
 from bot.config.variables import KEY, KEY_PATH, VARIABLES, data_dir

@@ -5,8 +5,8 @@ from contextlib import suppress
 from typing import Any
 
 from bot.cli.checkup.finding import Finding, warn, wrong
-from bot.cli.opened import opened_ledger
-from bot.cli.service import told_by_the_bot
+from bot.cli.client.ledger import opened_ledger
+from bot.cli.client.service import told_by_the_bot
 from bot.config.folder import ledger_to_read
 from bot.config.programs import refuse_tracked
 from bot.config.variables import data_dir

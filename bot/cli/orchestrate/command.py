@@ -11,15 +11,21 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from bot.api.server import listen, url_of
-from bot.cli import group
+from bot.cli.admin import group
+from bot.cli.admin.group_init import (
+    algorithm_of,
+    algorithm_option,
+    etcd_of,
+    etcd_options,
+    tolerance,
+)
 from bot.cli.checkup.messaging import before_start
-from bot.cli.formatting import show
-from bot.cli.group_init import algorithm_of, algorithm_option, etcd_of, etcd_options, tolerance
+from bot.cli.client.running_demo import Demo, demo_beside
 from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.child import logs_in
 from bot.cli.orchestrate.pbft import PbftSupervisor
 from bot.cli.orchestrate.supervisor import ROUND_S, Supervisor, add
-from bot.cli.running_demo import Demo, demo_beside
+from bot.cli.output.formatting import show
 from bot.cli.terminal import Terminal
 from bot.cluster.group.local import LocalGroup, Shared
 from bot.cluster.untrusted import advice

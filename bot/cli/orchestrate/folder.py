@@ -11,7 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.app import open_ledger
-from bot.cli.group_init import NO_ETCD, init, init_pbft
+from bot.cli.admin.group_init import NO_ETCD, init, init_pbft
 from bot.cluster.etcd.founding import check
 from bot.cluster.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
 from bot.cluster.group.local import LocalGroup, local_seats

@@ -9,9 +9,9 @@ from pathlib import Path
 from secrets import token_hex
 from tempfile import TemporaryDirectory
 
-from bot.cli import sandbox_folder as files
-from bot.cli.running_demo import Demo
-from bot.cli.stories import read_story
+from bot.cli.client.running_demo import Demo
+from bot.cli.lab import sandbox_folder as files
+from bot.cli.lab.stories import read_story
 from bot.config.saved import with_saved
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.seed import Identity, public_half, seed

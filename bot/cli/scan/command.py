@@ -7,8 +7,8 @@ from urllib.parse import urlsplit
 
 import click
 
-from bot.cli.formatting import counted, show, show_json
-from bot.cli.opened import Opened, opened
+from bot.cli.client.ledger import Opened, opened
+from bot.cli.output.formatting import counted, show, show_json
 from bot.cli.scan.github import RateLimited, ReadOnly, token_for
 from bot.cli.scan.replica import check_folder
 from bot.cli.scan.report import Data, Report

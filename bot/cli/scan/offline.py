@@ -6,7 +6,7 @@ from bot.agents import tools
 from bot.agents.backlog import Backlog
 from bot.agents.caller import caller_of
 from bot.agents.ready import ready
-from bot.cli.opened import Opened
+from bot.cli.client.ledger import Opened
 from bot.cli.scan.report import trusted
 from bot.github.port import Call, NoAnswer
 from bot.log.memory import Memory

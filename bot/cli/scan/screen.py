@@ -7,10 +7,10 @@ from functools import partial
 from rich.progress import BarColumn, Progress, SpinnerColumn, TaskID, TextColumn, TimeElapsedColumn
 from rich.text import Text
 
-from bot.cli.formatting import counted, one_line, show, visible
-from bot.cli.output import on_terminal
+from bot.cli.output.formatting import counted, one_line, show, visible
+from bot.cli.output.markdown import on_terminal
+from bot.cli.output.styled import cell, console, print_table
 from bot.cli.scan.report import Data
-from bot.cli.styled import cell, console, print_table
 
 Row = tuple[str | Text, ...]
 PLANS, BLOCKED, READY = 12, 3, 5

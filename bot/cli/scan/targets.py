@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from ipaddress import ip_address
 from urllib.parse import urlsplit
 
-from bot.cli.formatting import bare
+from bot.cli.output.formatting import bare
 from bot.config.programs import output_of
 from bot.config.values import quoted
 from bot.errors import Misconfigured

@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from bot.api.server import Server, listen, url_of
-from bot.cli.formatting import show
-from bot.cli.opened import Opened
+from bot.cli.client.ledger import Opened
+from bot.cli.output.formatting import show
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
 from bot.dashboard.pages import agents, masters

@@ -10,7 +10,7 @@ from itertools import cycle
 from pathlib import Path
 
 from bot.app import Ground, Tempo
-from bot.cli.group_init import init, seat_of
+from bot.cli.admin.group_init import init, seat_of
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.service import GroupService
 from bot.config.group import EtcdAddress, read_group_file

@@ -7,8 +7,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.cli.group import add, ask
-from bot.cli.group_init import seat_of
+from bot.cli.admin.group import add, ask
+from bot.cli.admin.group_init import seat_of
 from bot.cli.main import main
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts

@@ -9,7 +9,7 @@ from bot.agents import tools
 from bot.agents.roster import ProfileChange
 from bot.agents.staffing import AssignTasks, FormTeam
 from bot.api.admin import Named
-from bot.cli.staffing import _team
+from bot.cli.agents.staffing import _team
 from bot.config.policy import policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.offers import OFFERS, ROUNDS

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from bot.agents.tools import Claim, Done, Release
-from bot.cli.performance import _lines
+from bot.cli.agents.performance import _lines
 from bot.features.claims.performance.progress import Progress
 from bot.features.claims.performance.report import WORK, Report, Values, report
 from bot.features.claims.performance.samples import Samples

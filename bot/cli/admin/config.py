@@ -1,0 +1,107 @@
+"""``ecos config check``: says what is wrong in a configuration file, before ecos reads it."""
+
+from dataclasses import dataclass
+from pathlib import Path
+
+import click
+
+from bot.cli.output.formatting import show, show_json
+from bot.config.document import Mistake, Mistakes, contents, read_document
+from bot.config.file_keys import NOWHERE
+from bot.config.policy import doubts, policy_in
+from bot.config.repository_file import read_file
+from bot.record.policy import OWNERS_HOME, PATHS, FileKind
+from bot.vocabulary import RepoName
+
+_ABOUT = {
+    FileKind.SERVER: "the file of the server",
+    FileKind.OWNER: "the file of an owner",
+    FileKind.REPOSITORY: "the file of a repository",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Remark:
+    """``line``: 0 if it is about the whole file. ``level``: ``error`` or ``warning``."""
+
+    line: int
+    level: str
+    message: str
+
+
+@click.group("config")
+def config_command() -> None:
+    """Check configuration files: ecosystem.yml and .github/ecos.yml."""
+
+
+@config_command.command("check")
+@click.argument("file", type=click.Path(path_type=Path))
+@click.option(
+    "--kind",
+    type=click.Choice([kind.value for kind in FileKind]),
+    help="Where ecos will read it. Without this option, its name and folder decide.",
+)
+@click.option(
+    "--repository", metavar="OWNER/NAME", help="The repository that it is in, to check names, too."
+)
+@click.option("--json", "as_json", is_flag=True, help="One JSON object.")
+def check_command(file: Path, kind: str | None, repository: str | None, as_json: bool) -> int:
+    """Say what is wrong in FILE, with the line and what to write instead. The exit code is 1 if there are errors."""
+    meant = FileKind(kind) if kind else kind_of(file)
+    found = remarks(file, meant, _home(repository))
+    wrong = any(one.level == "error" for one in found)
+    if as_json:
+        show_json({"file": str(file), "kind": meant, "valid": not wrong, "remarks": found})
+        return int(wrong)
+    for one in found:
+        place = f"{file}:{one.line}" if one.line else str(file)
+        show(f"{place}: {one.level}: {one.message}")
+    if not wrong:
+        show(f"{file}: no errors, read as {_ABOUT[meant]}")
+    return int(wrong)
+
+
+def kind_of(file: Path) -> FileKind:
+    """From its name and folder. Raises UsageError if they do not say it."""
+    path = file.absolute()
+    if path.stem.casefold() == "ecos":
+        return FileKind.REPOSITORY
+    if path.stem.casefold() == "ecosystem":
+        return FileKind.OWNER if path.parent.name == OWNERS_HOME else FileKind.SERVER
+    raise click.UsageError(
+        f"the name {file.name} does not say which kind of file this is: add --kind server, owner or repository"
+    )
+
+
+def remarks(file: Path, kind: FileKind, home: RepoName = NOWHERE) -> list[Remark]:
+    """Everything to say about the file, in the order of its lines."""
+    if kind is not FileKind.SERVER:
+        mistakes = read_file(contents(file), kind, home).mistakes
+        return [*_misnamed(file, kind), *map(_error, mistakes)]
+    try:
+        policy = policy_in(read_document(file))
+    except Mistakes as wrong:
+        return [_error(one) for one in wrong.found]
+    except Mistake as wrong:
+        return [_error(wrong)]
+    return [Remark(0, "warning", doubt) for doubt in doubts(policy)]
+
+
+def _error(mistake: Mistake) -> Remark:
+    return Remark(mistake.line, "error", mistake.words)
+
+
+def _misnamed(file: Path, kind: FileKind) -> list[Remark]:
+    path = PATHS[kind]
+    if file.name == Path(path).name:
+        return []
+    return [Remark(0, "warning", f"ecos reads this file only under the name {path}")]
+
+
+def _home(repository: str | None) -> RepoName:
+    if repository is None:
+        return NOWHERE
+    owner, _, name = repository.partition("/")
+    if not owner or not name or "/" in name:
+        raise click.BadParameter(f"{repository!r} is not owner/name", param_hint="--repository")
+    return RepoName(owner, name)

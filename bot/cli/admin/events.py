@@ -1,0 +1,92 @@
+"""``ecos events``: prints what changed, and follows it."""
+
+import asyncio
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
+
+import click
+
+from bot.api.event_client import Follower
+from bot.cli.client import remote
+from bot.cli.client.service import told_by_the_bot
+from bot.cli.output.formatting import show
+from bot.cli.terminal import pass_settings
+from bot.config.folder import bus_in, local_group_in
+from bot.config.messaging import redis_url
+from bot.config.variables import data_dir, texts_of
+from bot.errors import Misconfigured
+from bot.messaging.bus.choice import open_bus
+from bot.messaging.events.event import Event, all_types, types_named
+from bot.messaging.events.formats import FORMATS, timestamp
+from bot.messaging.tokens import check_name
+from bot.record import codec
+
+
+@click.command("events")
+@click.option("-f", "--follow", is_flag=True, help="Wait for new events, also across restarts.")
+@click.option("--after", metavar="CURSOR", help="An event's id, an index of the log, or 'now'.")
+@click.option("--type", "types", multiple=True, help=f"Only these: {', '.join(all_types())}.")
+@click.option("--repository", "names", multiple=True, help="Only those with an item there.")
+@click.option("--json", "as_json", is_flag=True, help="One CloudEvent on each line.")
+@click.option("--format", "form", type=click.Choice([*FORMATS]), help="JSON lines of this kind.")
+@click.option("--group", metavar="NAME", help="Go on where this consumer group stopped.")
+@pass_settings
+def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
+    """Print what changed, the oldest first: links, blockers, plans, drafts and checks.
+
+    On another machine, set ECOS_URL and ECOS_TOKEN. docs/reference/events.md describes the events.
+    """
+    types, names = (
+        [one.strip() for listed in options[name] for one in listed.split(",")]
+        for name in ("types", "names")
+    )
+    form = options["form"] or ("cloudevents" if options["as_json"] else None)
+    wanted, group = types_named(types), options["group"]
+
+    def handle(event: Event) -> None:
+        if not wanted or event.type in wanted:
+            show(FORMATS[form].write(event).decode() if form else line(event))
+
+    follower = Follower(handle, partial(click.echo, err=True), options["follow"])
+    if group is None:
+        query = [("after", options["after"] or "")]
+        query += [("type", one) for one in types] + [("repository", one) for one in names]
+        asyncio.run(follower.stream(partial(remote.address, environment), query))
+    elif options["after"] or names:
+        raise click.UsageError("--group goes with neither --after nor --repository.")
+    else:
+        asyncio.run(_as_group(environment, follower, group))
+
+
+async def _as_group(environment: Mapping[str, str], follower: Follower, group: str) -> None:
+    check_name(group)
+    text, folder = texts_of(environment), data_dir(environment)
+    url = redis_url(text["ECOS_REDIS_URL"])
+    if text["ECOS_TOKEN"]:
+        raise Misconfigured("--group reads the whole bus and takes no ECOS_TOKEN: use --after")
+    if url is None and (members := local_group_in(folder)).exists():
+        raise Misconfigured(
+            f"each member has its own bus: set ECOS_DATA_DIR to {members}/members/NAME, or use Redis"
+        )
+    if url is None and not bus_in(folder).exists():
+        raise Misconfigured(
+            f"--group finds no bus in {folder}: set ECOS_REDIS_URL or ECOS_DATA_DIR as for `ecos serve`"
+        )
+    if url is None and told_by_the_bot(environment).get("messaging", {}).get("bus") == "Redis":
+        raise Misconfigured("the bot publishes in Redis: set ECOS_REDIS_URL here, too")
+    bus = await open_bus(url, folder)
+    try:
+        await follower.group(bus, group)
+    finally:
+        await bus.close()
+
+
+def line(event: Event) -> str:
+    data = dict(event.data)
+    words = [str(event.item)]
+    if event.other is not None:
+        between = data.pop("relation", {"blocked": "by", "free": "of"}.get(event.type, "with"))
+        words += [str(between), str(event.other)]
+    words += [f"{name}={codec.dump(one).decode().strip(chr(34))}" for name, one in data.items()]
+    return f"{timestamp(event.time)[:19]}Z  {event.type:<15}  {' '.join(words)}"

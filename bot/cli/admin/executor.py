@@ -1,0 +1,34 @@
+"""``ecos executor``: runs the process of a PBFT group that has the App's key."""
+
+from collections.abc import Mapping
+from pathlib import Path
+
+import click
+
+from bot.cli.admin.serve import serve
+from bot.cli.terminal import pass_settings
+from bot.config.pbft import PbftFile, read_member_file
+from bot.errors import Misconfigured
+
+
+@click.command("executor")
+@click.option(
+    "--group",
+    metavar="FILE",
+    required=True,
+    help="executor.yml, from `ecos group init --consensus-algorithm pbft`.",
+)
+@click.option("--shared", type=int, multiple=True, hidden=True)
+@pass_settings
+def executor_command(environment: Mapping[str, str], group: str, shared: tuple[int, ...]) -> None:
+    """Run the executor of a PBFT group until SIGTERM or Ctrl-C.
+
+    It alone has the App's key. It writes on GitHub what a quorum of the replicas has committed, and gives them tokens
+    that only read. Whoever runs it is trusted. The settings are those of `ecos serve`. See docs/machines.md#pbft.
+    """
+    file = read_member_file(Path(group))
+    if not isinstance(file, PbftFile) or not file.executes:
+        raise Misconfigured(
+            f"{group} is a replica's: start it with `ecos serve --group {group}`; the executor needs executor.yml"
+        )
+    serve(environment, file, shared)

@@ -1,0 +1,221 @@
+"""``ecos log`` and ``ecos rebuild``: is the log intact, and does it still give the same state? They only read."""
+
+import os
+import sys
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing, suppress
+from pathlib import Path
+from typing import BinaryIO
+
+import apsw
+import click
+
+from bot.cli.client.ledger import opened_ledger
+from bot.cli.output.formatting import counted, show
+from bot.cli.terminal import pass_environment
+from bot.cluster.group.roster import has_joined
+from bot.config.folder import ledger_to_read, sessions_in
+from bot.config.pbft import EXECUTOR_NAME, pbft_name
+from bot.config.variables import data_dir
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.log.exchange import verify_export
+from bot.log.history import LogCheck
+from bot.log.reader import LedgerReader
+from bot.orchestrator.decide.replay import Outcome, Replayed, replay
+from bot.orchestrator.runtime.recovery import recover
+from bot.state.evolve import FOLD_VERSION, evolve
+from bot.state.model import State
+from bot.state.snapshot import state_hash
+from bot.system.private_files import make_private
+
+_SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
+NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_ONE}"
+
+
+@click.group("log")
+def log_command() -> None:
+    """Check the log, export it, or back it up."""
+
+
+@log_command.command("verify")
+@click.option("--export", metavar="FILE", help="Check an exported log instead of the ledger.")
+@pass_environment
+def verify_command(environment: Mapping[str, str], export: str | None) -> int:
+    """Check order, gaps, times and hashes; in a ledger also every text."""
+    if export is not None:
+        with _opened(export, "rb") as lines:
+            return _tell(verify_export(lines))
+    with opened_ledger(environment) as history:
+        return _tell(history.verify())
+
+
+@log_command.command("export")
+@click.option("--to", metavar="FILE", help="Where to write it; standard output otherwise.")
+@pass_environment
+def export_command(environment: Mapping[str, str], to: str | None) -> None:
+    """Write the log as JSON lines: without texts, and the same bytes each time."""
+    with opened_ledger(environment) as history:
+        if to is None:
+            history.export(sys.stdout.buffer.write)
+            sys.stdout.buffer.flush()
+            return
+        with _opened(to, "wb") as file:
+            lines = history.export(file.write)
+    show(f"{lines} entries written to {to}")
+
+
+@log_command.command("backup")
+@click.argument("file")
+@pass_environment
+def backup_command(environment: Mapping[str, str], file: str) -> int:
+    """Copy the ledger into a new FILE, also while the bot runs, and check the copy.
+
+    The documents of sessions, if there are any, go into FILE.sessions.
+    """
+    target = Path(file)
+    sessions = sessions_in(ledger_to_read(data_dir(environment)).parent)
+    beside = sessions_beside(target)
+    with opened_ledger(environment) as history:
+        for path in filter(os.path.lexists, (target, beside)):
+            raise Misconfigured(f"{path} exists already: name a new file")
+        owner = history.meta("group")
+        member = pbft_name(owner)
+        if owner is not None and not member and not has_joined(history.meta("member"), history):
+            raise Outage(f"{owner} has not copied the log yet: back up another member")
+        lost = None
+        try:
+            if sessions.exists():  # first, so that the log knows every session and writer in it
+                copy_sessions(sessions, beside)
+        except Outage as error:
+            lost = error
+        try:
+            copy_ledger(history, target)
+        except Outage:
+            with suppress(OSError):
+                beside.unlink()
+            raise
+    with LedgerReader(target) as copy:
+        if owner is not None:
+            show(
+                f"The log of {owner} ends in term {copy.tip().term} with entry {copy.tip().index}."
+            )
+        code = _tell(copy.verify())
+    if member not in (None, EXECUTOR_NAME):
+        show("A replica has no documents of eventual sessions: back up the executor for those.")
+    if lost is not None:
+        raise Outage(f"the ledger is saved, but not the sessions: {lost}")
+    if beside.exists():
+        show(f"The sessions are in {beside}: keep both files together.")
+    return code
+
+
+def sessions_beside(backup: Path) -> Path:
+    return Path(f"{backup}.sessions")
+
+
+def copy_sessions(source: Path, target: Path) -> None:
+    """Others may write ``source`` meanwhile. Raises Outage."""
+
+    def write(part: Path) -> None:
+        try:
+            with closing(apsw.Connection(str(source), flags=apsw.SQLITE_OPEN_READONLY)) as db:
+                db.set_busy_timeout(10_000)
+                db.execute("VACUUM INTO ?", (str(part),))
+        except apsw.Error as error:
+            raise apsw.Error(f"copying {source}: {error}") from None
+
+    _write_whole(write, target)
+
+
+def copy_ledger(history: LedgerReader, target: Path) -> None:
+    _write_whole(history.copy_to, target)
+
+
+def _write_whole(write: Callable[[Path], None], target: Path) -> None:
+    """``target`` appears whole or not at all. Raises Outage."""
+    part = target.with_name(f"{target.name}.part")
+    try:
+        part.unlink(missing_ok=True)
+        make_private(part)
+        write(part)
+        with part.open("rb") as written:
+            os.fsync(written.fileno())
+        part.rename(target)
+    except (OSError, apsw.Error) as error:
+        part.unlink(missing_ok=True)
+        reason = getattr(error, "strerror", None) or error
+        raise Outage(f"{target} cannot be written: {reason}. Name another file") from None
+
+
+@click.command("rebuild")
+@click.option("--check", is_flag=True, required=True, help="Only compare; nothing is written.")
+@pass_environment
+def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
+    """Verify the log, rebuild the state and all decisions from it, and compare them with what is stored.
+
+    What an earlier version stored cannot be compared; that is said, and is no failure. A ledger without any snapshot
+    or decision fails.
+    """
+    assert check
+    with opened_ledger(environment) as history:
+        damaged = _tell(history.verify())
+        same_state = _compare_states(history)
+        counts = Counter(one.outcome for one in _told(history))
+        stored = history.newest_fold() or counts.total()
+    show(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in Outcome))
+    if not stored:
+        raise UserMistake(NOTHING_COMPARED)
+    if same_state is None:
+        show(f"not compared: the state, which has no snapshot of this version; {_SAVE_ONE}")
+    if earlier := counts[Outcome.OTHER_RULES]:
+        show(f"not compared: {counted(earlier, 'decision')} by the rules of an earlier version")
+    return 1 if damaged or same_state is False or counts[Outcome.DIFFERS] else 0
+
+
+def _compare_states(history: LedgerReader) -> bool | None:
+    """Whether the log gives the same state as the newest snapshot, both at the snapshot's entry and at the end.
+
+    ``None``: there is no snapshot of this version.
+    """
+    kept = history.latest_snapshot(FOLD_VERSION)
+    state, end, there = State(), history.head().index, None
+    for committed in history.read(limit=end):
+        state = evolve(state, committed)
+        if kept is not None and state.applied == kept.index:
+            there = state_hash(state)
+    rebuilt = state_hash(state)
+    show(f"entry {end}: state {rebuilt}")
+    if kept is None:
+        show("no snapshot to compare with")
+        return None
+    live = state_hash(recover(history, end))
+    same = there == kept.state_hash and live == rebuilt
+    show(f"snapshot at entry {kept.index}: {'same' if same else f'DIFFERS ({live} at the end)'}")
+    return same
+
+
+def _told(history: LedgerReader) -> Iterator[Replayed]:
+    for one in replay(history.read(), history.text):
+        if one.outcome is Outcome.DIFFERS:
+            show(f"entry {one.index}: {one.cause} would be decided differently today")
+        yield one
+
+
+def _tell(verdict: LogCheck) -> int:
+    if verdict.holds:
+        show(f"{verdict.checked} entries, all intact")
+        return 0
+    show(
+        f"entry {verdict.bad} is damaged: {verdict.reason} ({verdict.checked} before it are intact)"
+    )
+    return 1
+
+
+def _opened(path: str, mode: str) -> BinaryIO:
+    try:
+        if mode == "wb" and not Path(path).exists():
+            make_private(Path(path))
+        return Path(path).open(mode)  # type: ignore[return-value]
+    except OSError as error:
+        raise Misconfigured(f"{path}: {error.strerror}. Check the path") from None

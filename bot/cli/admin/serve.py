@@ -1,0 +1,105 @@
+"""``ecos serve``: runs the bot until it is stopped."""
+
+import asyncio
+import signal
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+
+import click
+import structlog
+
+from bot.app import Ground
+from bot.cli.admin.supervised import end_with_parent, supervised
+from bot.cli.terminal import pass_settings
+from bot.cluster.group.local import Shared
+from bot.config.folder import make_folder
+from bot.config.group import GroupFile
+from bot.config.pbft import PbftFile, read_member_file
+from bot.config.policy import doubts
+from bot.config.settings import Settings, misspelt, read_settings
+from bot.errors import BrokenInvariant, Misconfigured, Outage
+from bot.github.app_auth import load_key
+from bot.running import Running, running
+from bot.system.event_loop import new_event_loop
+from bot.system.garbage_collector import calm_collector
+
+log = structlog.get_logger()
+
+
+@click.command("serve")
+@click.option(
+    "--group",
+    metavar="FILE",
+    help="Run as a member of a group, with its file from `ecos group init`.",
+)
+@click.option("--shared", type=int, multiple=True, hidden=True)
+@click.option("--child", is_flag=True, hidden=True)
+@pass_settings
+def serve_command(
+    environment: Mapping[str, str], group: str | None, shared: tuple[int, ...], child: bool
+) -> None:
+    """Run the bot until SIGTERM or Ctrl-C.
+
+    The settings come from the environment (see docs/reference/configuration.md). A write to GitHub that is under way
+    is finished first, within ten seconds; everything else is in the log and continues at the next start.
+    """
+    file = None if group is None else read_member_file(Path(group))
+    if isinstance(file, PbftFile) and file.executes:
+        raise Misconfigured(
+            f"{group} is the executor's: start it with `ecos executor --group {group}`"
+        )
+    if child:  # of `ecos orchestrate`, without its sockets and token
+        end_with_parent()
+    serve(environment, file, shared)
+
+
+def serve(
+    environment: Mapping[str, str], file: GroupFile | PbftFile | None, shared: tuple[int, ...]
+) -> None:
+    pbft = file if isinstance(file, PbftFile) else None
+    settings = read_settings(environment, load_key, make_folder, pbft=pbft)
+    if isinstance(file, GroupFile):
+        settings = replace(settings, group=file)
+    for name, advice in misspelt(environment):
+        log.warning(name, doubt=advice)
+    for doubt in doubts(settings.policy) if settings.policy else ():
+        log.warning("ECOS_ECOSYSTEM", doubt=doubt)
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        runner.run(_serve(settings, supervised(shared) if shared else None))
+
+
+async def _serve(settings: Settings, shared: Shared | None) -> None:
+    stop = asyncio.Event()
+    for sign in (signal.SIGTERM, signal.SIGINT):
+        asyncio.get_running_loop().add_signal_handler(sign, stop.set)
+    started, ground = False, Ground(dashboard=shared.dashboard if shared else None)
+    try:
+        async with running(settings, ground=ground, shared=shared) as replica:
+            started = True
+            calm_collector()
+            click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
+            if replica.dashboard:
+                click.echo(f"Dashboard: {replica.dashboard}")
+            await _until(stop, replica)
+    except (Outage, OSError) as error:
+        if not started:
+            raise
+        cause = error.__cause__
+        while isinstance(cause, Outage):
+            cause = cause.__cause__
+        if isinstance(cause, Misconfigured):  # a restart does not help
+            raise cause from None
+        raise BrokenInvariant(f"the bot stopped: {error}") from error
+
+
+async def _until(stop: asyncio.Event, replica: Running) -> None:
+    """Return when ``stop`` is set; raise the error if the replica ends before that."""
+    told = asyncio.create_task(stop.wait())
+    broken = asyncio.create_task(replica.broken())
+    await asyncio.wait({told, broken}, return_when=asyncio.FIRST_COMPLETED)
+    told.cancel()
+    if broken.done() and not stop.is_set():
+        await broken
+        raise BrokenInvariant("the bot ended by itself")
+    broken.cancel()

@@ -1,0 +1,90 @@
+"""``ecos worker``: does slow work for a bot on another machine."""
+
+import asyncio
+import re
+import signal
+import socket
+from collections.abc import Callable, Mapping
+from contextlib import AsyncExitStack, aclosing, suppress
+from dataclasses import replace
+from functools import lru_cache
+
+import click
+
+from bot.api.jobs import QUEUES, RemoteSource
+from bot.api.rpc.client import Client
+from bot.cli.client import remote
+from bot.cli.output.formatting import show
+from bot.cli.terminal import pass_settings
+from bot.config.crews import read_crew_settings
+from bot.config.messaging import CREWS, IMPORTS
+from bot.config.variables import texts_of
+from bot.crews.shell import CrewPool
+from bot.errors import Misconfigured, Outage
+from bot.github.app_auth import given_token
+from bot.github.client import GithubkitClient
+from bot.messaging.jobs import crews, pages
+from bot.messaging.jobs.worker import SLOTS, Worker, pause
+from bot.messaging.jsonrpc import Nothing
+
+
+@click.command("worker")
+@click.option(
+    "--slots",
+    type=click.IntRange(1, 16),
+    default=SLOTS,
+    show_default=True,
+    help="Jobs of each queue that run at once.",
+)
+@pass_settings
+def worker_command(environment: Mapping[str, str], slots: int) -> None:
+    """Run crews and read pages of imports for a bot, until SIGTERM or Ctrl-C.
+
+    It needs ECOS_URL, and ECOS_TOKEN from `ecos token add NAME --work crews`; not the App's key. See docs/machines.md.
+    """
+    if not texts_of(environment)["ECOS_TOKEN"]:
+        raise Misconfigured(
+            "ECOS_TOKEN is not set: `ecos token add NAME --work crews` on the bot's machine makes one"
+        )
+    with suppress(asyncio.CancelledError):
+        asyncio.run(_work(environment, slots))
+
+
+async def _work(environment: Mapping[str, str], slots: int) -> None:
+    main = asyncio.current_task()
+    assert main is not None
+    for sign in (signal.SIGTERM, signal.SIGINT):
+        asyncio.get_running_loop().add_signal_handler(sign, main.cancel)
+    async with AsyncExitStack() as stack:
+        client = await stack.enter_async_context(aclosing(remote.client(environment)))
+        tell = lru_cache(1)(show)  # a line that repeats the last one is left out
+        queues = await _queues(client, tell)
+        performers = {IMPORTS: pages.performer(_github)}
+        if CREWS in queues:
+            settings = read_crew_settings(texts_of(environment), environment)
+            if not settings.python.exists():
+                raise Misconfigured("CrewAI is missing: run `make setup`, or set ECOS_CREW_PYTHON")
+            pool = CrewPool(replace(settings, at_once=slots, background=False))
+            stack.push_async_callback(pool.close)
+            performers[CREWS] = crews.performer(pool, settings.model)
+        host = re.sub(r"[^A-Za-z0-9.-]", "", socket.gethostname()).strip(".-")[:40] or "worker"
+        tell(f"ecos worker takes jobs for {' and '.join(queues)}")
+        try:
+            async with asyncio.TaskGroup() as group:
+                for queue in queues * slots:
+                    worker = Worker(host, RemoteSource(client, queue), performers[queue], tell)
+                    group.create_task(worker.run())
+        except ExceptionGroup as failed:
+            raise failed.exceptions[0] from None
+
+
+async def _queues(client: Client, tell: Callable[[str], None]) -> list[str]:
+    while True:
+        try:
+            return await client.call(QUEUES, Nothing())
+        except Outage as outage:
+            await pause(outage, tell)
+
+
+def _github(api: str, token: str) -> GithubkitClient:
+    return GithubkitClient(api, given_token(token, "the job's token"))

@@ -1,0 +1,1 @@
+"""The commands about agents, their work and their sessions."""

@@ -1,0 +1,48 @@
+"""``ecos mcp``: an MCP server on standard input and output, which passes each call on to the bot."""
+
+import asyncio
+import signal
+from collections.abc import Mapping
+from contextlib import aclosing
+from functools import partial
+from typing import Any
+
+import click
+
+from bot.agents.mcp_route import TOO_LARGE
+from bot.agents.tools import Arguments, Result
+from bot.api.rpc.server import SMALL
+from bot.cli.client import remote
+from bot.cli.terminal import pass_environment
+from bot.config.messaging import TOOL_DEADLINE, read_remote
+from bot.config.variables import texts_of
+from bot.errors import Misconfigured, UserMistake
+from bot.messaging import jsonrpc
+
+
+@click.command("mcp")
+@pass_environment
+def mcp_command(environment: Mapping[str, str]) -> None:
+    """Offer the tools of agents to an MCP client over stdio.
+
+    It needs an agent's token in ECOS_TOKEN, and the bot's address in ECOS_URL or its folder in ECOS_DATA_DIR.
+    """
+    if not read_remote(texts_of(environment)).token:  # else the terminal's own would be used
+        raise Misconfigured(
+            "ECOS_TOKEN is not set: `ecos agent add` on the bot's machine makes one"
+        )
+    from bot.agents.mcp_server import over_stdio  # noqa: PLC0415 `ecos --help` does not need it
+
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
+    asyncio.run(over_stdio(partial(_forward, environment)))
+
+
+async def _forward(
+    environment: Mapping[str, str], method: jsonrpc.Method[Any, Result], arguments: Arguments
+) -> Result:
+    """Finds the bot again for each call: after a restart it may have another port."""
+    if len(jsonrpc.packed(arguments, zipped=False)[0]) > SMALL:
+        raise UserMistake(TOO_LARGE)
+    async with aclosing(remote.client(environment)) as bot:
+        bot.seconds = max(bot.seconds, TOOL_DEADLINE / 1000)
+        return await bot.call(method, arguments)

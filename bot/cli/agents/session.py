@@ -1,0 +1,288 @@
+"""``ecos session``: the tools for sessions as one command. A refusal exits with 1."""
+
+import re
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from difflib import get_close_matches
+from typing import Any
+
+import click
+
+from bot.agents.tools import TOOLS, Result, failure
+from bot.cli.agents.session_text import LISTS, contents, listed, said, show_sessions, shown
+from bot.cli.agents.work import read_text
+from bot.cli.client import remote
+from bot.cli.client.default_issue import chosen, first_master
+from bot.cli.index import LOST_ITEM, starting
+from bot.cli.output.formatting import marked, show, show_json
+from bot.cli.terminal import confirm_erasure, pass_settings
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.record.plain import from_plain
+from bot.record.session import NoteKind, Strategy
+from bot.state.sessions import instant_in
+
+Given = dict[str, Any]
+"""The options that were typed, by their names without the two dashes."""
+
+CREATE, RESTORE = "create-distributed", "restore-from-events"
+KINDS = tuple(kind.value for kind in NoteKind)
+ACTIONS = (CREATE, "join", *KINDS, "show", "list", "close", "erase", RESTORE)
+VERBS = {one.partition("-")[0]: one for one in ACTIONS}
+"""Each action can also be the first word: ``ecos session list``."""
+WITH_TEXT = (*KINDS, "erase")
+GOES_WITH = {
+    "replicas": (CREATE,),
+    "sync-strategy": (CREATE,),
+    "timestamp": (RESTORE, "show"),
+    "as-new": (RESTORE,),
+    "size": ("show", "join", RESTORE),
+    "yes": ("erase",),
+}
+LARGEST = 10_000_000
+_NAME = re.compile(r"[0-9a-fA-F]{8}|\S*[#/]\S*")
+_START = "Start one with `ecos session --create-distributed --issue 'REPO#12'`."
+_MEANINGS = {
+    Strategy.EVENTUAL: "every replica accepts notes, also while it is cut off, and Yjs clients can join",
+    Strategy.STRONG: "every note goes through the log, so all see one order. A replica that is cut off accepts none",
+}
+
+
+@click.command("session")
+@click.argument(
+    "session", required=False, metavar="[ACTION] [SESSION]", shell_complete=starting(VERBS)
+)
+@click.argument("more", nargs=-1, metavar="[TEXT]")
+@click.option("--issue", metavar="ITEM", help="The session's issue, in place of SESSION.")
+@click.option(f"--{CREATE}", is_flag=True, help="Start a session, or join the issue's open one.")
+@click.option("--replicas", type=click.IntRange(1, 100), metavar="N", help="Copies, at least.")
+@click.option(
+    "--sync-strategy",
+    type=click.Choice([one.value for one in Strategy]),
+    help="A Yjs document (the default), or through the log.",
+)
+@click.option("--join", is_flag=True, help="Take part, and read it.")
+@click.option("--note", multiple=True, help="Write a note. TEXT may be - for standard input.")
+@click.option("--finding", multiple=True, help="Write down what you found out.")
+@click.option("--decision", multiple=True, help="Write down what was decided.")
+@click.option("--todo", multiple=True, help="Add a task.")
+@click.option("--doing", multiple=True, help="Take the task with this text.")
+@click.option("--done", multiple=True, help="Finish the task with this text.")
+@click.option("--show", is_flag=True, help="Read it, and see which replica is ahead.")
+@click.option("--size", type=click.IntRange(2_000, LARGEST), metavar="N", help="Characters: 16000.")
+@click.option("--list", is_flag=True, help="List all sessions, or those of an issue.")
+@click.option("--close", is_flag=True, help="Close it, and propose its findings for the issue.")
+@click.option("--erase", metavar="ID|pad|all", multiple=True, help="Erase permanently.")
+@click.option("--yes", is_flag=True, help="Erase without a question.")
+@click.option(f"--{RESTORE}", is_flag=True, help="Read it as it was at --timestamp.")
+@click.option("--timestamp", metavar="TIME", help="Such as 2025-11-05T20:00:00Z.")
+@click.option("--as-new", is_flag=True, help="Copy what is restored into a new session.")
+@click.option("--json", is_flag=True, help="One JSON object.")
+@pass_settings
+def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
+    """Share notes, findings, decisions and tasks with all who work on one goal.
+
+    \b
+    ecos session list
+    ecos session create 'api#12'
+    ecos session note 'The cache is the cause'    also finding, decision, todo, doing, done
+    ecos session show                             also join, close
+    ecos session restore --timestamp 2025-11-05T20:00:00Z
+    ecos session erase ID
+
+    Each ACTION is an option, too. SESSION is an id or an issue. Leave it out if you can see only one open session;
+    `create` then takes the first master issue.
+
+    An agent sets ECOS_TOKEN, and on another machine ECOS_URL.
+    """  # noqa: D301 click's mark for lines that stay as they are
+    given = _typed(options)
+    if given.keys() - {"json", "session", "replicas"} == {"sync-strategy"}:
+        action, result = "", _explained(environment, given)
+    else:
+        action = _action(given)
+        try:
+            result = _run(environment, action, given)
+        except (UserMistake, Outage) as error:
+            if "json" not in given:
+                raise
+            result = failure(error)
+    if "json" in given:
+        show_json(result)
+    else:
+        show("\n".join(_lines(environment, action, result)))
+        if result.get("sessions"):
+            show_sessions(result["sessions"])
+    return 0 if result["ok"] else 1
+
+
+def call(environment: Mapping[str, str], tool: str, **given: Any) -> Result:
+    method = TOOLS[f"session_{tool}"]
+    try:
+        asked = from_plain(
+            method.params, {key: one for key, one in given.items() if one is not None}
+        )
+    except ValueError as error:
+        raise click.UsageError(str(error)) from None
+    return remote.request(environment, method, asked)
+
+
+def accepted(result: Result) -> Result:
+    """Raises UserMistake for a refusal."""
+    if not result["ok"]:
+        raise UserMistake(result["message"])
+    return result
+
+
+def _typed(options: Mapping[str, Any]) -> Given:
+    given = {
+        name.replace("_", "-"): one for name, one in options.items() if one not in (None, False, ())
+    }
+    if "session" in given:
+        _read_words(given, given.pop("session"), *given.pop("more", ()))
+    for name in given.keys() & {*WITH_TEXT}:
+        given[name], *more = given[name]
+        if more:
+            raise click.UsageError(f"Give --{name} once, and run the command again for the next.")
+    if "issue" in given:
+        if "session" in given:
+            raise click.UsageError("Give SESSION or --issue, not both. Put quotes around a text.")
+        given["session"] = given.pop("issue")
+    return given
+
+
+def _read_words(given: Given, *words: str) -> None:
+    """Add to ``given`` the options that the words stand for."""
+    rest = [*words]
+    if action := VERBS.get(verb := rest[0].lower()):
+        del rest[0]
+        if action not in WITH_TEXT:
+            given[action] = True
+        elif not rest or (len(rest) == 1 and "issue" not in given and _is_issue(rest[0])):
+            text = "ID" if action == "erase" else "'TEXT'"
+            raise click.UsageError(
+                f"Something is missing: write `ecos session {verb} [SESSION] {text}`."
+            )
+        else:
+            given[action] = (*given.get(action, ()), rest.pop())
+        if action in WITH_TEXT and rest and not _NAME.fullmatch(rest[0]):
+            raise click.UsageError("Put quotes around a text.")
+    elif not _NAME.fullmatch(rest[0]) and not given.keys() & {*ACTIONS}:
+        near = " or ".join(get_close_matches(rest[0].lower(), VERBS, 2))
+        advice = f"Did you mean {near}?" if near else f"Use one of {', '.join(VERBS)}."
+        raise click.UsageError(f"{rest[0]!r} is no action and no session. {advice}")
+    if rest[1:]:
+        raise click.UsageError("Give one SESSION. Put quotes around a text.")
+    if rest:
+        given["session"] = rest[0]
+
+
+def _is_issue(word: str) -> bool:
+    return re.fullmatch(r"\S+#[0-9]+", word) is not None
+
+
+def _action(given: Given) -> str:
+    default = "show" if given.keys() & {"session", "timestamp"} else "list"
+    action, *others = [one for one in ACTIONS if one in given] or [default]
+    if others:
+        raise click.UsageError(f"Give --{action} or --{others[0]}, one at a time.")
+    for name, actions in GOES_WITH.items():
+        if name in given and action not in actions:
+            raise click.UsageError(f"--{name} goes with --{' or --'.join(actions)}.")
+    if action == RESTORE and "timestamp" not in given:
+        raise click.UsageError("Add the time, such as --timestamp 2025-11-05T20:00:00Z.")
+    return action
+
+
+def _explained(environment: Mapping[str, str], given: Given) -> Result:
+    """With the open sessions, if a bot runs."""
+    strategy, issue = given["sync-strategy"], given.get("session", "")
+    replicas = f" --replicas {given['replicas']}" if "replicas" in given else ""
+    message = (
+        f"{strategy}: {_MEANINGS[strategy]}.\n"
+        "Nothing was changed: a session keeps the strategy that it starts with. To start one:\n"
+        f"  ecos session --{CREATE}{replicas} --sync-strategy {strategy} "
+        f"--issue '{issue if '#' in issue else 'REPO#12'}'"
+    )
+    with suppress(Misconfigured, Outage, UserMistake):
+        sessions = accepted(call(environment, "list", item=issue if "#" in issue else None))[
+            "sessions"
+        ]
+        return {"ok": True, "message": message, "sessions": [*filter(_is_open, sessions)]}
+    return {"ok": True, "message": message, "sessions": []}
+
+
+def _is_open(session: Result) -> bool:
+    return bool(session["status"] == "open")
+
+
+def _run(environment: Mapping[str, str], action: str, given: Given) -> Result:
+    name, time, size = map(given.get, ("session", "timestamp", "size"))
+    if action == "list":
+        return call(environment, "list", item=name)
+    if action == CREATE:
+        strategy, replicas = given.get("sync-strategy"), given.get("replicas")
+        name = name or _default_issue(environment)
+        return call(environment, "create", item=name, sync_strategy=strategy, replicas=replicas)
+    if name is None:
+        name = _only(environment, time, reading=action in ("show", RESTORE))
+    if action in KINDS:
+        return call(environment, "note", session=name, kind=action, text=read_text(given[action]))
+    if action == "erase":
+        name = name if "yes" in given else _confirmed(environment, name, given["erase"])
+        return call(environment, "erase", session=name, note=given["erase"])
+    if "as-new" in given:
+        return call(environment, "restore", session=name, timestamp=time)
+    tool = "show" if action == RESTORE else action
+    return call(environment, tool, session=name, timestamp=time, size=size)
+
+
+def _default_issue(environment: Mapping[str, str]) -> str:
+    remote.address(environment)  # raises if no bot runs, which is to be corrected first
+    if master := first_master(environment):
+        return chosen(master)
+    raise click.UsageError(f"A session needs an issue: add --issue 'REPO#12'.\n{LOST_ITEM}")
+
+
+def _only(environment: Mapping[str, str], time: str | None, *, reading: bool) -> str:
+    """The only open session. Raises UserMistake.
+
+    For ``reading`` also an only closed one, or that of the first master issue; if it can, one that existed at ``time``.
+    """
+    sessions = accepted(call(environment, "list"))["sessions"]
+    if time and (at := instant_in(time)) is not None:
+        sessions = [one for one in sessions if (instant_in(one["opened"]) or 0) <= at] or sessions
+    fit = [*filter(_is_open, sessions)] or (sessions if reading else [])
+    if len(fit) == 1:
+        return str(fit[0]["session"])
+    master = first_master(environment) if fit and reading else None
+    if master and any(one["item"] == master for one in fit):
+        return chosen(master)
+    if not sessions:
+        raise UserMistake(f"There is no session. {_START}")
+    head = "Which session? Add its id or its issue:" if fit else f"No session is open. {_START}"
+    raise UserMistake("\n  ".join((head, *listed(fit or sessions))))
+
+
+def _confirmed(environment: Mapping[str, str], name: str, what: str) -> str:
+    """Show what would be erased, and ask. Returns the id: an issue may have another session by then."""
+    seen = accepted(call(environment, "show", session=name, size=LARGEST))
+    texts = {one["id"]: one["text"] for kind in LISTS for one in seen[kind]}
+    texts["pad"] = seen.get("pad")
+    meant = {"all": contents(seen) or "no notes", "pad": "the pad"}.get(what, f"the note {what}")
+    show(f"Session {seen['session']} of {seen['item']}: {meant}", err=True)
+    if texts.get(what):
+        show(marked(texts[what], "  "), err=True)
+    confirm_erasure()
+    return str(seen["session"])
+
+
+def _lines(environment: Mapping[str, str], action: str, result: Result) -> Iterator[str]:
+    if result["ok"] and action == "list":
+        yield result["message"] if result["sessions"] else f"There is no session. {_START}"
+    elif result["ok"] and "tasks" in result:
+        if action != "show" and "as_of" not in result:
+            yield result["message"]
+        yield from shown(result, remote.address(environment).url)
+    else:
+        yield from said(result)
+        if result.get("sessions"):
+            yield "\nOpen sessions, with their strategies:"

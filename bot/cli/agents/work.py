@@ -1,0 +1,289 @@
+"""The tools of agents as commands: ``ecos ready``, ``ecos claim`` and so on. A refusal exits with 1.
+
+An agent starts a process for each call, so what only some of them need is imported there.
+"""
+
+import asyncio
+import json
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+from textwrap import indent
+from typing import Any
+
+import click
+
+from bot.agents.tools import TOOLS, Ready, Result, failure
+from bot.cli.client import remote
+from bot.cli.output.formatting import marked, minute, one_line, show, show_json
+from bot.cli.output.markdown import on_terminal, show_table
+from bot.cli.terminal import pass_settings
+from bot.config.variables import texts_of
+from bot.errors import Outage, UserMistake
+from bot.messaging.jsonrpc import Method
+from bot.record.plain import from_plain
+
+READ = 30_000
+"""Characters that are read from standard input; more than any text may have."""
+WITHHELD = "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
+
+
+def _text(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
+    return value and read_text(value)
+
+
+def read_text(value: str) -> str:
+    """``value``, or standard input for ``-``."""
+    text = (
+        sys.stdin.buffer.read(4 * READ + 1).decode("utf-8-sig", "replace")
+        if value == "-"
+        else value
+    )
+    if len(text) > READ:
+        raise UserMistake(
+            f"nothing was done: this text has over {READ:,} characters; send a summary"
+        )
+    return text
+
+
+ITEM = click.Argument(["item"])
+TOKEN = click.Option(["--token"], type=click.IntRange(1, 2**53), help="From `next` or `claim`.")
+FOR = click.Option(["--for", "lasting"], metavar="TIME", help="Longest silence: 30m, 2h, 3d.")
+NOTE = click.Option(["--note"], callback=_text, help="For the next worker; - reads standard input.")
+SCOPE = (
+    click.Argument(["plan"], required=False),
+    click.Option(["--repository"], metavar="REPO", help="Only work in this repository."),
+    click.Option(["--label"], metavar="NAME", multiple=True, help="Only issues with all of these."),
+    click.Option(
+        ["--without-label"], metavar="NAME", multiple=True, help="None with one of these."
+    ),
+)
+
+
+def _command(
+    name: str, lines: Callable[[Result], Iterator[str]], *parameters: click.Parameter
+) -> click.Command:
+    method = TOOLS[name]
+
+    def run(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> int:
+        if given.pop("follow", False):
+            _follow(environment, given["after"], as_json)
+        try:
+            asked = from_plain(
+                method.params, {key: one for key, one in given.items() if one not in (None, ())}
+            )
+        except ValueError as error:
+            raise click.UsageError(str(error)) from None
+        try:
+            result = _asked(environment, method, asked)
+        except (UserMistake, Outage) as error:
+            if not as_json:
+                raise
+            result = failure(error)
+        if as_json:
+            show_json(result)
+        else:
+            rows = result["ready"] if isinstance(asked, Ready) and _is_operator(environment) else []
+            if on_terminal():
+                _add_titles(environment, rows)
+            if on_terminal() and isinstance(asked, Ready):
+                _ready_table(result)
+            else:
+                show("\n".join(lines(result)))
+            if not on_terminal() and any(one["title"] is None for one in rows):
+                show(WITHHELD, err=True)
+        return 0 if result["ok"] else 1
+
+    as_json = click.Option(["--json", "as_json"], is_flag=True, help="One JSON object.")
+    plan = "With PLAN, an issue, only work for it. " if SCOPE[0] in parameters else ""
+    about = f"{method.params.__doc__}\n\n{plan}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
+    return click.Command(
+        name, callback=pass_settings(run), params=[*parameters, as_json], help=about
+    )
+
+
+def _is_operator(environment: Mapping[str, str]) -> bool:
+    """Whether this is the person at the data folder's terminal; an agent has a token."""
+    return not any(texts_of(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN"))
+
+
+def _asked(environment: Mapping[str, str], method: Method[Any, Result], asked: object) -> Result:
+    """The bot's answer; for ``ready`` after a scan, that of the data folder."""
+    try:
+        return remote.request(environment, method, asked)
+    except Outage:
+        from bot.cli.client.ledger import is_scanned, opened  # noqa: PLC0415
+
+        if not (isinstance(asked, Ready) and _is_operator(environment) and is_scanned(environment)):
+            raise
+    from bot.cli.scan.offline import ready_in  # noqa: PLC0415
+
+    with opened(environment) as found:
+        return ready_in(found, asked)
+
+
+def _add_titles(environment: Mapping[str, str], rows: list[Result]) -> None:
+    """A person may read the titles of outsiders, which are withheld from agents."""
+    if untitled := [one for one in rows if one["title"] is None]:
+        from bot.cli.client.ledger import opened  # noqa: PLC0415
+
+        with opened(environment, quiet=True) as found:
+            for one in untitled:
+                one["title"] = found.audience().title_words(found.meant(one["item"]))
+
+
+def _follow(environment: Mapping[str, str], after: str | None, as_json: bool) -> None:
+    from bot.api.event_client import Follower  # noqa: PLC0415
+    from bot.messaging.events.event import Event  # noqa: PLC0415
+    from bot.messaging.events.inbox import brief  # noqa: PLC0415
+
+    def handle(event: Event) -> None:
+        show(json.dumps(brief(event)) if as_json else _event(brief(event)))
+
+    follower = Follower(handle, partial(click.echo, err=True), follow=True)
+    query = (("inbox", "true"), ("after", after or "now"))
+    asyncio.run(follower.stream(partial(remote.address, environment), query))
+
+
+def _said(result: Result) -> Iterator[str]:
+    yield result["message"]
+    if "why" in result:
+        yield _ranked(result)
+    if result["ok"] and "until" in result:
+        yield f"Without a sign of life, the claim ends at {minute(result['until'])}."
+    if result.get("next"):
+        yield f"Next best: {_ranked(result['next'])}"
+
+
+def _ready_table(result: Result) -> None:
+    show(_counts(result))
+    ready = [(one["item"], _title(one), _why(one)) for one in result["ready"]]
+    taken = [(one["item"], _status({**one, "item": ""})) for one in result["taken"]]
+    for name, head, rows in (("ready", ("title", "why"), ready), ("taken", ("taken",), taken)):
+        if rows:
+            show("")
+            show_table(("item", *head), rows)
+        if more := result["counts"][name] - len(rows):
+            show(f"… and {more} more (--limit)")
+
+
+def _counts(result: Result) -> str:
+    return ", ".join(f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
+
+
+def _ready(result: Result) -> Iterator[str]:
+    yield _counts(result)
+    for name, line in (("ready", _ranked), ("taken", _status)):
+        if result[name]:
+            yield f"\n{name.capitalize()}"
+            yield from (f"  {line(one)}" for one in result[name])
+        if more := result["counts"][name] - len(result[name]):
+            yield f"  … and {more} more (--limit)"
+
+
+def _inbox(result: Result) -> Iterator[str]:
+    yield from [*map(_status, result["claims"])] or ["You hold no claims."]
+    for one in result.get("offers", ()):
+        yield f"{one['item']}  {_title(one)}  offered to you until {minute(one['offered_until'])}"
+    yield from [*map(_event, result["events"])] or ["Nothing new."]
+    if result["more"]:
+        yield "There is more: ask again."
+
+
+def _context(result: Result) -> Iterator[str]:
+    yield from _entry(result)
+    if result["status"] or result.get("reasons"):
+        yield _status(result)
+    for name, entries in result.items():
+        if isinstance(entries, list) and entries and name != "reasons":
+            yield f"\n{name.replace('_', ' ').capitalize()}"
+            yield from (indent(line, "  ") for one in entries for line in _entry(one))
+    if result["left_out"]:
+        counts = "; ".join(f"{name}: {count}" for name, count in result["left_out"].items())
+        yield f"\nLeft out (see --size and --untrusted): {counts}"
+
+
+def _entry(one: Result) -> Iterator[str]:
+    about = ", ".join(filter(None, (one.get("state"), one.get("by"), minute(one.get("at", "")))))
+    if "session" in one:
+        yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
+    else:
+        yield f"{one['item']}  {_title(one)}  ({about})" if "item" in one else about
+    if one.get("text"):
+        yield marked(one["text"] + (" … (cut)" if one.get("cut") else ""))
+
+
+def _ranked(one: Result) -> str:
+    return f"{one['item']}  {_title(one)}  ({_why(one)})"
+
+
+def _why(one: Result) -> str:
+    offer = f"offered to {one['offered_to']}, " if "offered_to" in one else ""
+    return f"{offer}{one['why']}"
+
+
+def _title(one: Result) -> str:
+    return one_line(one.get("title") or "[untrusted title]")
+
+
+def _status(one: Result) -> str:
+    words = [one[name] for name in ("item", "status", "holder", "pull_request") if one.get(name)]
+    if not one.get("status") and one.get("reasons"):
+        words += [one["work_status"], "; ".join(one["reasons"])]
+    words += [f"token {one['token']}"] if "token" in one else []
+    words += [
+        f"{name.replace('_', ' ')} {minute(one[name])}"
+        for name in ("last_seen", "until")
+        if name in one
+    ]
+    return "  ".join(words)
+
+
+def _event(one: Result) -> str:
+    rest = (
+        f"{key}={value}"
+        for key, value in one.items()
+        if key not in ("id", "time", "type", "item", "message")
+    )
+    return f"{minute(one['time'])}  {one['type']}  {one['item']}  {' '.join(rest)}  {one.get('message', '')}".rstrip()
+
+
+ready_command = _command(
+    "ready",
+    _ready,
+    *SCOPE,
+    click.Option(["--limit"], type=click.IntRange(1, 100), help="Lines: 10."),
+)
+next_command = _command("next", _said, *SCOPE, FOR)
+claim_command = _command("claim", _said, ITEM, FOR, TOKEN)
+release_command = _command("release", _said, ITEM, TOKEN, NOTE)
+done_command = _command(
+    "done",
+    _said,
+    ITEM,
+    TOKEN,
+    NOTE,
+    click.Option(["--pull-request"], metavar="ITEM", help="The one that does the work."),
+)
+note_command = _command("note", _said, ITEM, click.Argument(["text"], callback=_text), TOKEN)
+context_command = _command(
+    "context",
+    _context,
+    ITEM,
+    click.Option(["--size"], type=click.IntRange(2_000, 1_000_000), help="Characters: 16000."),
+    click.Option(["--untrusted"], is_flag=True, help="Add texts of people without triage rights."),
+)
+discovered_command = _command(
+    "discovered",
+    _said,
+    click.Argument(["title"]),
+    click.Option(["--body"], callback=_text, help="Its description; - reads standard input."),
+    click.Option(["--item"], help="Where you found it, if that is not your only claim."),
+    TOKEN,
+)
+inbox_command = _command(
+    "inbox",
+    _inbox,
+    click.Option(["--after"], metavar="ID", help="Read again after this event; 0 for all."),
+    click.Option(["-f", "--follow"], is_flag=True, help="Wait for new events. No sign of life."),
+)

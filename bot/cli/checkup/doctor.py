@@ -1,0 +1,235 @@
+"""``ecos doctor``: what is wrong and how to fix it, one line each. It only reads."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import cache, partial
+from pathlib import Path
+from typing import Any
+
+import click
+
+from bot.cli.checkup import deliveries, machine, registration
+from bot.cli.checkup.crews import crews
+from bot.cli.checkup.dashboard import dashboard
+from bot.cli.checkup.files import files
+from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
+from bot.cli.checkup.gates import gates
+from bot.cli.checkup.group import first_start, group
+from bot.cli.checkup.messaging import before_start, messaging
+from bot.cli.checkup.policy import policy
+from bot.cli.checkup.registration import Ask, Registered, registered
+from bot.cli.checkup.runtime import runtime
+from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
+from bot.cli.client.loopback import speak
+from bot.cli.client.service import served, told_by_the_bot, unserved
+from bot.cli.output.formatting import counted, show
+from bot.cli.terminal import Terminal
+from bot.config.folder import ledger_in
+from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
+from bot.config.variables import data_dir
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.github.notices import without
+from bot.log.history import Reading
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
+from bot.state.backlog import What
+from bot.state.model import State
+from bot.system.clock import wall_clock
+from bot.vocabulary import Duration
+
+_NEED_A_START = ("ledger", "replica", "service", "waits")
+STALLED = Duration(15 * 60_000)
+"""Work that has waited for longer, for no known reason, gives a warning."""
+
+
+@click.command("doctor")
+@click.option(
+    "--group",
+    "file",
+    metavar="FILE",
+    help="Also check this member's file. A PBFT replica needs it before its first start.",
+)
+@click.option("--all", "everything", is_flag=True, help="Also show each check that passed.")
+@click.pass_obj
+def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> int:
+    """Check the settings, the ledger, the disk, the running bot, the App on GitHub, the policy and the crews.
+
+    A line for each problem (wrong or warn) says how to fix it. Then comes what cannot be checked (skip), and how many
+    checks passed (ok). Exits with 1 if anything is wrong.
+    """
+    environment, fault = terminal.environment, None
+    try:
+        environment = terminal.settings()
+    except Misconfigured as error:
+        fault = wrong("settings", str(error))
+    own = None if file is None else read_member_file(Path(file))
+    member = own.name if isinstance(own, PbftFile) else pbft_member(environment)
+    found = list(_findings(environment, fault, member))
+    if isinstance(own, PbftFile) and not pbft_member(environment):  # it has never run here
+        found = [one for one in found if one.about not in _NEED_A_START]
+        found += first_start(own, Path(str(file)), ledger_in(data_dir(environment)))
+    show(terminal.redaction("\n".join(_lines(found, everything=everything))))
+    return 1 if any(one.verdict is Status.WRONG for one in found) else 0
+
+
+def _lines(found: Sequence[Finding], *, everything: bool) -> Iterator[str]:
+    """The worst first."""
+    for status in Status:
+        lines = [str(one) for one in found if one.verdict is status]
+        if status is Status.OK and lines and not everything:
+            yield f"{status:<5}  {counted(len(lines), 'check')} passed: `ecos doctor --all` shows them"
+        else:
+            yield from lines
+
+
+def _findings(
+    environment: Mapping[str, str], fault: Finding | None, member: str | None
+) -> Iterator[Finding]:
+    """``fault``: why the settings file cannot be used. Most settings would only seem to be missing then.
+
+    ``member``: its name in a PBFT group.
+    """
+    yield machine.disk(environment)
+    if _needs_no_app(environment):
+        yield from _of_scan(environment)
+        return
+    keyless = member not in (None, EXECUTOR_NAME)
+    replica = list(machine.replica(environment))
+    running = all(one.verdict is Status.OK for one in replica)
+    yield from [fault] if fault else machine.settings(environment, running, keyless=keyless)
+    ask, app = cache(partial(_ask, environment)), None
+    with suppress(Outage, UserMistake):  # `_github` says why
+        app = registered(ask, keyless=keyless) if running else None
+    yield from dashboard(environment, app)
+    state, grouped = None, False
+    try:
+        with opened_ledger(environment) as history:
+            state, grouped = recover(history), history.meta("group") is not None and not member
+            told = told_by_the_bot(environment)
+            yield from machine.ledger(history, state)
+            yield from _service(state, told, app)
+            yield from _report(state, history, told, running=running)
+    except (Misconfigured, Outage) as error:
+        yield wrong("ledger", str(error))
+    yield from files(environment)
+    yield from replica
+    yield from runtime(environment)
+    yield from _github(environment, ask, state, keyless) if running else before_start(environment)
+    if keyless:
+        there = "deliveries, webhook, installations, policy and crews"
+        yield skip("executor", f"run `ecos doctor` there for {there}")
+        return
+    file = environment.get("ECOS_ECOSYSTEM", "").strip()
+    found = policy(state or State(), file, running=running, grouped=grouped, app=app)
+    yield from _problems(found) if fault or state is None else found
+    yield from () if fault else crews(environment, state, wall_clock())
+
+
+def _problems(found: Iterable[Finding]) -> Iterator[Finding]:
+    """For checks that lacked the settings or the log: what they find in order may not be."""
+    return (one for one in found if one.verdict is not Status.OK)
+
+
+def _github(
+    environment: Mapping[str, str], ask: Ask, state: State | None, keyless: bool
+) -> Iterator[Finding]:
+    owners = name_lookup.owners(state or State())
+    try:
+        yield from registration.registration(ask, owners, wall_clock, keyless=keyless)
+        app = registered(ask, keyless=keyless)
+        if app is not None and state is not None and not keyless:
+            yield from gates(ask, app.number, state)
+            with opened_ledger(environment) as history:
+                yield from deliveries.listed(ask, app.number, history, state)
+    except (Misconfigured, Outage, UserMistake) as error:
+        yield warn("GitHub", f"not all was checked: {error}")
+
+
+def _needs_no_app(environment: Mapping[str, str]) -> bool:
+    with suppress(Misconfigured, Outage):  # the usual checks say what is wrong
+        return not environment.get("ECOS_APP_ID") and is_scanned(environment)
+    return False
+
+
+def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
+    yield skip("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
+    try:
+        with opened_ledger(environment) as history:
+            state = recover(history)
+            if state.imports:
+                yield warn(
+                    "scan", "only a part was read; `ecos scan` of the repositories reads all"
+                )
+            yield from machine.ledger(history, state)
+    except (Misconfigured, Outage) as error:
+        yield wrong("log", str(error))
+    yield from files(environment)
+
+
+def _service(state: State, told: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:
+    """Those whom the log names are served only if GitHub lists them too."""
+    nobody = unserved(state, told)
+    if nobody is not None:
+        say = warn if told.get("surveyed") is False else wrong
+        yield say("service", f"nobody is served: {nobody}")
+    elif app is not None and app.installed is not None:
+        gone = ", ".join(one for one in served(state) if one.casefold() not in app.installed)
+        if gone:
+            yield warn("service", f"GitHub lists no working installation for {gone} any more")
+        else:
+            yield ok("service", f"for {', '.join(served(state))}")
+
+
+def _report(
+    state: State, history: Reading, told: Mapping[str, Any], *, running: bool
+) -> Iterator[Finding]:
+    """``told``: the report of the running bot."""
+    if running and told in ({}, STOPPED):
+        yield warn(
+            "replica",
+            "it gave no report, so signatures, events, queues and its group were not checked",
+        )
+    yield from deliveries.noted(state, told)
+    yield from _signatures(told)
+    yield from group(told)
+    yield from messaging(told)
+    if told.get("ending"):
+        yield warn("GitHub", told["ending"])
+    for what, problem in told.get("missing", {}).items():
+        yield warn("GitHub", without(what, problem))
+    for wait in waits(state, history, told):
+        if wait.what is not What.PARKED:  # they have a line of their own
+            yield _wait(wait, wall_clock())
+
+
+def _wait(wait: Wait, now: int) -> Finding:
+    if wait.why != AT_WORK:
+        return warn("waits", str(wait))
+    if now - wait.since > STALLED:
+        return warn("waits", f"{wait}; if `ecos status` shows no progress, read the bot's log")
+    return ok("waits", str(wait))
+
+
+def _signatures(told: Mapping[str, Any]) -> Iterator[Finding]:
+    known = told.get("signatures")
+    if known is None:
+        return
+    if not known["valid"] and not known["wrong"]:
+        yield skip("signatures", "no webhook came since the start, so the secret was not tried")
+        return
+    if known["last_valid"]:
+        yield ok("signatures", f"{known['valid']} valid since the start, {known['wrong']} wrong")
+        return
+    refused = f"{known['wrong']} webhooks had a wrong signature since the start"
+    compare = "compare ECOS_WEBHOOK_SECRET with the webhook secret in the App's settings"
+    if known["valid"]:
+        yield warn(
+            "signatures", f"{refused}: anybody can send such; if others are missing, {compare}"
+        )
+    else:
+        yield wrong("signatures", f"{refused}, and none a valid one: {compare}")
+
+
+def _ask(environment: Mapping[str, str], path: str, installation: int | None) -> Mapping[str, Any]:
+    return speak(environment, {"ask": path, "installation": installation})

@@ -1,0 +1,162 @@
+"""Opens the ledger for commands that read: read-only, whether the bot runs or not, now or at an earlier time."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+import apsw
+
+from bot.cli.index import FIRST_STEPS
+from bot.cli.output.formatting import bare, show
+from bot.config.folder import ledger_to_read
+from bot.config.messaging import LOOPBACK, host_in
+from bot.config.pbft import pbft_name
+from bot.config.programs import refuse_tracked
+from bot.config.variables import data_dir
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.log.file_guard import refuse_lost
+from bot.log.history import Reading
+from bot.log.memory import Memory
+from bot.log.reader import LedgerReader
+from bot.log.schema import damage
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.runtime.recovery import recover, refuse_newer
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import when
+from bot.orchestrator.scan_view import scan_view
+from bot.orchestrator.sync.earlier_entries import with_entries
+from bot.record import codec
+from bot.record.observed import AppSeen
+from bot.record.payload import Decided
+from bot.state.imports import scanned
+from bot.state.model import State
+from bot.system.garbage_collector import resting_collector
+from bot.text.mentions import read_reference
+from bot.vocabulary import Index, Instant, IssueId, UserId
+
+
+@dataclass(frozen=True, slots=True)
+class Opened:
+    """A log and the state at one of its entries."""
+
+    history: Reading
+    state: State
+
+    def audience(self) -> Audience:
+        """The terminal: its users may read everything."""
+        host = app_of(self.state).host
+        scheme = "http" if host_in(host) in LOOPBACK else "https"
+        return Audience(self.state, self.history.text, f"{scheme}://{host}")
+
+    def meant(self, words: str) -> IssueId:
+        """The item that ``words`` name: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or its URL. Raises UserMistake."""
+        grammar = name_lookup.grammar_of(self.state, app_of(self.state), None)
+        mention = read_reference(bare(words), 0, grammar)
+        if mention is None:
+            raise UserMistake(
+                f"{words!r} names no item of a repository that ecos knows: write REPO#12, owner/repo#12 or its URL"
+            )
+        if mention.repo is None:
+            raise UserMistake(f"{words} names no repository: write REPO{bare(words)}")
+        found = name_lookup.look_up(mention, None, self.state)
+        if found is None:
+            raise UserMistake(
+                f"ecos knows no repository as {words} names it: check the name, or read it with `ecos scan OWNER/REPO`"
+            )
+        return found[1]
+
+
+@contextmanager
+def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
+    """The ledger in the data folder. Raises Misconfigured if there is none."""
+    path = ledger_to_read(data_dir(environment))
+    if not _exists(path):
+        refuse_lost(path)
+        raise Misconfigured(
+            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS}"
+            if environment.get("ECOS_DATA_DIR")
+            else f"ecos has no data in this folder: {FIRST_STEPS}. For a bot's folder elsewhere, set ECOS_DATA_DIR."
+        )
+    refuse_tracked(data_dir(environment))
+    with LedgerReader(path) as history:
+        try:
+            refuse_newer(history.newest_fold(), history.newest("decided"))
+            yield history
+        except apsw.Error as error:
+            raise Misconfigured(f"{path}: {damage(error)}") from error
+
+
+def pbft_member(environment: Mapping[str, str]) -> str | None:
+    """The name of the PBFT member that owns the ledger in the data folder, if one does."""
+    path = ledger_to_read(data_dir(environment))
+    with suppress(Misconfigured, Outage, apsw.Error):
+        if _exists(path):
+            with LedgerReader(path) as history:
+                return pbft_name(history.meta("group"))
+    return None
+
+
+def is_scanned(environment: Mapping[str, str]) -> bool:
+    """Whether a scan filled the data folder, and no server has gone on with it."""
+    if not _exists(ledger_to_read(data_dir(environment))):
+        return False
+    with opened_ledger(environment) as history:
+        newest = history.newest("decided")
+    decided = codec.decode(newest.entry) if newest else None
+    return isinstance(decided, Decided) and decided.observed.app.scans
+
+
+@contextmanager
+def opened(
+    environment: Mapping[str, str], at: Instant | None = None, *, quiet: bool = False
+) -> Iterator[Opened]:
+    """What ecos knows now, or what it knew ``at`` a time. Raises UserMistake for a time before the first entry.
+
+    Unless ``quiet``, it says so if a scan has read only a part.
+    """
+    with opened_ledger(environment) as history:
+        index = None if at is None else history.at(at)
+        if index == 0:
+            raise UserMistake(
+                f"ecos had no data at that time: {_beginning(history)}. Give a later time"
+            )
+        with resting_collector():
+            state = recover(history, index)
+        if scanned(state) and state.imports and not quiet:
+            names = sorted(str(state.repositories[one].snapshot.name) for one in state.imports)
+            more = f" and {len(names) - 1} more" if names[1:] else ""
+            show(
+                f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.",
+                err=True,
+            )
+        yield Opened(history, scan_view(with_entries(state, history)))
+
+
+def _beginning(history: Reading) -> str:
+    first = next(iter(history.page(Index(0), 1)), None)
+    return f"its log starts at {when(first.entry.recorded_at)}" if first else "its log is empty"
+
+
+@contextmanager
+def opened_or_empty(environment: Mapping[str, str]) -> Iterator[Opened]:
+    """What ecos knows now; an empty state if it never ran."""
+    if _exists(ledger_to_read(data_dir(environment))):
+        with opened(environment) as found:
+            yield found
+    else:
+        yield Opened(Memory(), State())
+
+
+def _exists(ledger: Path) -> bool:
+    try:
+        return ledger.exists()
+    except OSError as error:
+        raise Misconfigured(
+            f"ECOS_DATA_DIR: cannot look into {ledger.parent} ({error.strerror}): name the bot's folder"
+        ) from None
+
+
+def app_of(state: State) -> AppSeen:
+    """The App's own account on GitHub, if it is in the log; else a default."""
+    return state.app or AppSeen("ecos", UserId(0), "github.com")

@@ -1,0 +1,59 @@
+"""Where the bot of the data folder listens, and the terminal's token for it."""
+
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+from urllib.parse import urlsplit, urlunsplit
+
+from bot.cli.index import FIRST_STEPS
+from bot.config.folder import address_in, ledger_to_read, local_group_in, token_in
+from bot.config.variables import data_dir
+from bot.errors import Misconfigured, Outage
+
+_ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
+
+
+def address(environment: Mapping[str, str]) -> str:
+    """Where the bot of the data folder listens. Raises Outage if it does not run."""
+    folder = data_dir(environment)
+    parts = urlsplit(_read(address_in(folder), folder).strip())
+    host = _ANY.get(parts.hostname or "")
+    return urlunsplit(parts._replace(netloc=f"{host}:{parts.port}")) if host else parts.geturl()
+
+
+def token(environment: Mapping[str, str]) -> str:
+    """The terminal's token for the bot of the data folder. Raises Outage if it never ran."""
+    folder = data_dir(environment)
+    return _read(token_in(folder), folder).strip()
+
+
+def _advice(folder: Path) -> str:
+    from bot.cli.client.ledger import is_scanned, pbft_member  # noqa: PLC0415 only this error needs the ledger
+    from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
+
+    if local_group_in(folder).exists():
+        return "start it with `ecos orchestrate`"
+    if name := pbft_member({"ECOS_DATA_DIR": str(folder)}):
+        command = "executor" if name == EXECUTOR_NAME else "serve"
+        return f"start it with `ecos {command} --group {name}.yml`"
+    if ledger_to_read(folder).exists():
+        with suppress(Misconfigured):
+            if is_scanned({"ECOS_DATA_DIR": str(folder)}):
+                return "a scan only reads. Edit the issue on GitHub and scan again, or make an App with `ecos setup`"
+        return "start it with `ecos serve`"
+    return f"start it with `ecos serve`. Without an App, {FIRST_STEPS}"
+
+
+def _read(path: Path, folder: Path) -> str:
+    try:
+        return path.read_text("ascii")
+    except FileNotFoundError:
+        raise Outage(f"no bot runs in {folder} (ECOS_DATA_DIR): {_advice(folder)}") from None
+    except PermissionError as error:
+        raise Outage(
+            f"{path}: {error.strerror}: only the bot's own user may speak to it; run this as that user"
+        ) from None
+    except OSError as error:
+        raise Misconfigured(
+            f"ECOS_DATA_DIR: {path} cannot be read ({error.strerror}): name the bot's folder"
+        ) from None

@@ -1,0 +1,81 @@
+"""Finds the bot for commands that also work on other machines, and sends their requests.
+
+httpx and the ledger are imported only where they are needed: an agent starts ``ecos`` for each call.
+"""
+
+import asyncio
+from collections.abc import Mapping
+from contextlib import aclosing
+from typing import TYPE_CHECKING
+
+from bot.api.rpc.caller import Address
+from bot.api.rpc.local import LocalCaller
+from bot.cli.client import local_bot
+from bot.config.messaging import read_remote
+from bot.config.variables import texts_of
+from bot.errors import EcosError, Misconfigured, UserMistake
+from bot.messaging.jsonrpc import Method, Params, Result
+
+if TYPE_CHECKING:
+    from bot.api.rpc.client import Client
+
+
+def address(environment: Mapping[str, str]) -> Address:
+    """``ECOS_URL`` and ``ECOS_TOKEN``; without them the bot of the data folder, and the terminal's own token."""
+    given = read_remote(texts_of(environment))
+    if given.url and not given.token:
+        raise Misconfigured(
+            "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
+        )
+    url = given.url or local_bot.address(environment)
+    return Address(url, given.token or local_bot.token(environment))
+
+
+def client(environment: Mapping[str, str]) -> "Client":
+    from bot.api.rpc.client import Client  # noqa: PLC0415
+
+    given = read_remote(texts_of(environment))
+    if not given.url:
+        _refuse_replica(environment)
+    return Client(address(environment), given.deadline)
+
+
+def _refuse_replica(environment: Mapping[str, str]) -> None:
+    from bot.cli.client.ledger import pbft_member  # noqa: PLC0415
+    from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
+
+    if (name := pbft_member(environment)) not in (None, EXECUTOR_NAME):
+        raise UserMistake(f"{name} is a replica of a PBFT group: run this at the executor")
+
+
+def patient(environment: Mapping[str, str]) -> Mapping[str, str]:
+    """For requests that may take a minute."""
+    return {"ECOS_REQUEST_DEADLINE": "60", **environment}
+
+
+def request(
+    environment: Mapping[str, str], method: Method[Params, Result], params: Params
+) -> Result:
+    async def elsewhere() -> Result:
+        async with aclosing(client(environment)) as bot:
+            return await bot.call(method, params)
+
+    given = read_remote(texts_of(environment))
+    if given.url:
+        return asyncio.run(elsewhere())
+    try:
+        return asyncio.run(LocalCaller(address(environment), given.deadline).call(method, params))
+    except EcosError:
+        _refuse_replica(environment)  # which has no /rpc
+        raise
+
+
+def as_operator(
+    environment: Mapping[str, str], method: Method[Params, Result], params: Params
+) -> Result:
+    """To the bot of the data folder."""
+    if texts_of(environment)["ECOS_TOKEN"]:
+        raise Misconfigured(
+            "ECOS_TOKEN is set, and this is for the operator: use a terminal without it"
+        )
+    return request({**environment, "ECOS_URL": ""}, method, params)

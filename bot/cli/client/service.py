@@ -1,0 +1,51 @@
+"""Who is served, and what the running bot reports: for ``ecos status`` and ``ecos doctor``."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from bot.cli.client.loopback import speak
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.why.waits import STOPPED, SURVEY
+from bot.state.model import State
+
+PATIENCE = 5.0
+"""Seconds that these commands wait for the running bot: what the log says is shown without it, too."""
+
+
+def told_by_the_bot(environment: Mapping[str, str]) -> Mapping[str, Any]:
+    """What only the running bot knows: delays, limits, what GitHub refused. :data:`STOPPED` if it does not run."""
+    try:
+        return speak(environment, {"report": True}, PATIENCE)
+    except UserMistake:  # an older one, which has no report
+        return {}
+    except (Outage, Misconfigured):
+        return STOPPED
+
+
+def served(state: State) -> tuple[str, ...]:
+    """The accounts that ecos works for."""
+    owners = name_lookup.owners(state)
+    accounts = (one for one in state.installations.values() if not one.suspended)
+    return tuple(sorted(one.login for one in accounts if one.login.casefold() in owners))
+
+
+def unserved(state: State, told: Mapping[str, Any]) -> str | None:
+    """Why ecos works for nobody, if so, and how to change that."""
+    if served(state):
+        return None
+    owners = name_lookup.owners(state)
+    suspended = sorted(
+        one.login for one in state.installations.values() if one.login.casefold() in owners
+    )
+    if suspended:
+        return f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account"
+    why = told.get("delays", {}).get(SURVEY)
+    if why is not None:
+        return f"GitHub did not say where the App is installed ({why['why']})"
+    if told.get("surveyed") is False:
+        return "GitHub is being asked where the App is installed"
+    if state.policy.owners:
+        named = ", ".join(state.policy.owners)
+        return f"the App is installed for none of the policy's owners ({named}): install it there, or correct `owners`"
+    return "the App is installed nowhere: install it on GitHub"

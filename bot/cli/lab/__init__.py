@@ -1,0 +1,1 @@
+"""The commands that try ecos without GitHub."""

@@ -1,0 +1,317 @@
+"""``ecos setup``: makes the GitHub App in the browser, and writes its key and the settings into the data folder."""
+
+import asyncio
+import dataclasses
+import os
+import re
+import socket
+import sys
+import webbrowser
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from threading import Thread
+from typing import Any
+from urllib.parse import parse_qs, urlsplit
+
+import click
+
+from bot.api.server import Server, url_of
+from bot.cli.new_app import files
+from bot.cli.new_app.account import Account, account_kind
+from bot.cli.new_app.exchange import Made
+from bot.cli.new_app.manifest import LONGEST_NAME, NewApp, api_at, hook_at, why_public
+from bot.cli.new_app.site import Site
+from bot.cli.output.formatting import show
+from bot.cli.terminal import Terminal
+from bot.config import dashboard
+from bot.config.folder import key_in, settings_in
+from bot.config.saved import read_saved
+from bot.config.settings import Settings, read_settings
+from bot.config.variables import KEY, KEY_PATH, data_dir
+from bot.errors import Misconfigured, Outage, UserMistake
+
+PORT = 8027
+CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
+OF_THE_APP = ("ECOS_APP_ID", KEY, KEY_PATH, "ECOS_WEBHOOK_SECRET", "ECOS_GITHUB_API_URL", *CLIENT)
+_RULESET = (
+    "To hold back pull requests, require ecos's check in a ruleset (docs/checks.md). "
+    "On GitHub's free plan, private repositories cannot require checks"
+)
+_CODE = re.compile(r"[\w-]{8,100}")
+
+
+@dataclass(frozen=True, slots=True)
+class Options:
+    """The options of the command."""
+
+    url: str | None
+    org: str
+    name: str
+    github: str | None
+    public: bool
+    port: int
+    replace: bool
+    dashboard: str | None = None
+
+
+@click.command("setup")
+@click.option("--url", help="Where the internet reaches ecos: https://ecos.example.org")
+@click.option(
+    "--dashboard", metavar="URL", help="Turn on the dashboard, for browsers at this address."
+)
+@click.option(
+    "--org",
+    default="",
+    metavar="NAME",
+    help="An organization owns the App, not you.",
+)
+@click.option("--name", default="", help="The App's name, which nobody else on GitHub has.")
+@click.option("--github", metavar="URL", help="GitHub Enterprise: its address.")
+@click.option(
+    "--public",
+    is_flag=True,
+    help="Let other accounts install it, and sign in to the dashboard.",
+)
+@click.option("--port", type=click.IntRange(0, 65_535), default=PORT, show_default=True,
+              help="Port of the page on this machine.")  # fmt: skip
+@click.option("--replace", is_flag=True, help="Replace the key and the settings of an earlier App.")
+@click.pass_obj
+def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
+    """Make a GitHub App for ecos in the browser, and write its key and the settings.
+
+    They go to the data folder (ECOS_DATA_DIR), where `ecos serve` finds them.
+    """
+    options, environment = Options(**chosen), terminal.settings()
+    if options.github:
+        environment = {**environment, "ECOS_GITHUB_API_URL": api_at(options.github)}
+    settings = read_settings(environment, complete=False)
+    present = files.present(settings.data_dir)
+    if present and not options.replace:
+        raise Misconfigured(
+            f"{' and '.join(map(str, present))} exist{'s' if len(present) == 1 else ''} already, and nothing was "
+            "changed: name another folder in ECOS_DATA_DIR, or replace the App with --replace"
+        )
+    address, turned_on = _dashboard(options, environment)
+    new = dataclasses.replace(_planned(options, settings), dashboard=address)
+    new = dataclasses.replace(new, kind=_kind_of_owner(new))
+    if (why := why_public(new.owners, options.org)) and not options.public:
+        show(
+            f"The App will be public, since {why}: a private one can be installed only on its owner's account. "
+            "ecos ignores accounts that ecosystem.yml does not list.\n"
+        )
+    made = asyncio.run(_register(new, options, settings, environment, turned_on))
+    _tell_next(made, new, settings, terminal.environment)
+
+
+def _planned(options: Options, settings: Settings) -> NewApp:
+    owners = settings.policy.owners if settings.policy else ()
+    pages = f"{urlsplit(settings.github_api_url).scheme}://{settings.github_host}"
+    if len(options.name) > LONGEST_NAME:
+        raise Misconfigured(
+            f"--name has {len(options.name)} characters: GitHub takes {LONGEST_NAME} at most"
+        )
+    owner = options.org or next(iter(owners), "")
+    return NewApp(
+        settings.github_api_url,
+        pages,
+        hook_at(options.url or _ask_url(), pages),
+        options.org,
+        options.name or f"ecos-{owner}"[:LONGEST_NAME].rstrip("-"),
+        options.public or bool(why_public(owners, options.org)),
+        tuple(owners),
+    )
+
+
+def _kind_of_owner(new: NewApp) -> Account:
+    """Raises Misconfigured if ``--org`` names a person: GitHub would show a page that says only 404."""
+    login = new.org or next(iter(new.owners), "")
+    kind = asyncio.run(account_kind(new.api, login)) if login else Account.UNKNOWN
+    if new.org and kind is Account.PERSON:
+        raise Misconfigured(
+            f"--org: {new.org} is a personal account, not an organization: leave out --org, "
+            f"and sign in on GitHub as {new.org}"
+        )
+    return kind
+
+
+def _dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, dict[str, str]]:
+    """Its address, to which GitHub leads users back, and the settings that turn it on."""
+    port = environment.get(dashboard.PORT) or dashboard.USUAL_PORT
+    if not options.dashboard:
+        url = environment.get(dashboard.URL) or f"http://127.0.0.1:{port}"
+        return dashboard.public_url(dashboard.URL, url), {}
+    url = dashboard.public_url("--dashboard", options.dashboard)
+    direct = url.startswith("http:") and urlsplit(url).port
+    return url, {dashboard.URL: url, dashboard.PORT: str(direct or port)}
+
+
+def _ask_url() -> str:
+    if not sys.stdin.isatty():
+        raise click.UsageError("--url is missing: the address at which the internet reaches ecos")
+    answer: str = click.prompt("Where will the internet reach ecos (https://ecos.example.org)")
+    return answer.strip()
+
+
+async def _register(
+    new: NewApp,
+    options: Options,
+    settings: Settings,
+    environment: Mapping[str, str],
+    more: Mapping[str, str],
+) -> Made:
+    """Serve the page until the App is made and stored."""
+    more = {**_further(new, environment), **more}
+    keep = partial(_keep, settings.data_dir, more, replace=options.replace)
+    with _listen(options.port) as listening:
+        site = Site(new, url_of(listening), settings.data_dir.absolute(), keep, show)
+        server = Server(site.app())
+        serving = asyncio.create_task(server.serve(sockets=[listening]))
+        _invite(site, environment)
+        loop = asyncio.get_running_loop()
+        pasted: set[asyncio.Task[None]] = set()
+        reads = _read_lines(loop, lambda line: pasted.add(loop.create_task(_paste(site, line))))
+        try:
+            return await site.made
+        finally:
+            if reads:
+                loop.remove_reader(sys.stdin.fileno())
+            files.link_in(settings.data_dir).unlink(missing_ok=True)
+            server.should_exit = True
+            await serving
+
+
+def _further(new: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
+    """Settings that do not come with the App. The policy's path is relative in the data folder, which may move."""
+    text, folder = environment.get("ECOS_ECOSYSTEM", "").strip(), data_dir(environment).absolute()
+    policy = Path(text).absolute()
+    policy = policy.relative_to(folder) if policy.is_relative_to(folder) else policy
+    named = {"ECOS_ECOSYSTEM": str(policy)} if text else {}
+    return {"ECOS_GITHUB_API_URL": new.api, **named}
+
+
+def _keep(folder: Path, more: Mapping[str, str], made: Made, *, replace: bool) -> None:
+    try:
+        files.write(folder, made, more, replace=replace)
+    except (OSError, Misconfigured) as error:
+        why = f"{error.filename}: {error.strerror}" if isinstance(error, OSError) else error
+        raise Outage(
+            f"{made.name} is registered, but its key cannot be written ({why}): "
+            "mend this, and try again on the page while this command runs"
+        ) from None
+
+
+def _listen(port: int) -> socket.socket:
+    try:
+        return socket.create_server(("127.0.0.1", port))
+    except OSError as error:
+        reason = os.strerror(error.errno or 0)  # Python adds the address to the error's own words
+        raise Misconfigured(
+            f"--port: cannot listen on port {port} ({reason}): name another one"
+        ) from None
+
+
+def _invite(site: Site, environment: Mapping[str, str]) -> None:
+    page, port = site.url + site.path, urlsplit(site.url).port
+    for note in filter(None, (site.new.doubt, site.new.privacy)):
+        show(f"{note}.\n")
+    show(f"Open this page in your browser, and follow it to GitHub:\n\n    {page}\n")
+    if _has_screen(environment):
+        with suppress(OSError):  # the address is shown above
+            link = files.write_link(site.folder, page)
+            # Some browsers return only when they are closed.
+            Thread(target=webbrowser.open, args=(link,), daemon=True).start()
+        return
+    server = (environment.get("SSH_CONNECTION", "").split() or ["", "", socket.gethostname()])[2]
+    user = environment.get("SUDO_USER") or environment.get("USER") or "USER"
+    show(
+        "If your browser is on another machine, run this there first, and keep it open:\n\n"
+        f"    ssh -L {port}:127.0.0.1:{port} {user}@{server}\n\n"
+        f"If GitHub then leads to a page that does not open, paste its address here."
+    )
+
+
+def _has_screen(environment: Mapping[str, str]) -> bool:
+    """Without one, Python may start a browser that takes over the terminal."""
+    if environment.keys() & {"SSH_CONNECTION", "SUDO_USER"}:
+        return False
+    return bool(environment.get("DISPLAY") or environment.get("WAYLAND_DISPLAY")) or (
+        sys.platform == "darwin" and sys.stdin.isatty()
+    )
+
+
+def _read_lines(loop: asyncio.AbstractEventLoop, use: Any) -> bool:
+    """Call ``use`` with what is typed. False if standard input cannot be waited for, such as a file."""
+
+    def read() -> None:
+        text = os.read(sys.stdin.fileno(), 65_536).decode("utf-8", "replace")
+        if not text:
+            loop.remove_reader(sys.stdin.fileno())
+        for line in filter(None, map(str.strip, text.splitlines())):
+            use(line)
+
+    try:
+        loop.add_reader(sys.stdin.fileno(), read)
+    except (OSError, ValueError):
+        return False
+    return True
+
+
+async def _paste(site: Site, line: str) -> None:
+    """Take the address to which GitHub led the browser, or the code in it."""
+    query = parse_qs(urlsplit(line).query)
+    code, state = query.get("code", [""])[0], query.get("state", [""])[0]
+    try:
+        if code:
+            await site.returned(code, state)
+        elif _CODE.fullmatch(line):
+            await site.take(line)  # who types here has started this set-up
+        else:
+            show("This is not the address of that page: it has `code=` in it.")
+    except (UserMistake, Outage) as wrong:
+        show(f"{wrong}.")
+
+
+def _tell_next(made: Made, new: NewApp, settings: Settings, exported: Mapping[str, str]) -> None:
+    folder = settings.data_dir
+    first = _exported_otherwise(exported, folder)
+    steps = [*filter(None, [new.out_of_reach(made.owner, made.slug)])]
+    if first:
+        steps.append(
+            f"Remove {' and '.join(first)} from the environment (`unset {' '.join(first)}`): "
+            f"what it sets comes before {settings_in(folder)}"
+        )
+    steps.append(f"Install it on your repositories: {made.install}")
+    if settings.policy is None:
+        steps.append(
+            "Write an ecosystem.yml with your owners and master issues (docs/running.md), and add the line "
+            f"ECOS_ECOSYSTEM=/its/path to {settings_in(folder)}"
+        )
+    if not made.webhook_secret:
+        steps.append(f"Set a webhook secret on {made.page}, and in {settings_in(folder)}")
+    kept = f"ECOS_DATA_DIR={folder} " if exported.get("ECOS_DATA_DIR") else ""
+    steps += [
+        f"Start ecos: {kept}ecos serve",
+        f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all: {kept}ecos doctor",
+        _RULESET,
+    ]
+    show(
+        f"\n{made.name} is registered for {made.owner}. Only you can read these files:\n"
+        f"    {key_in(folder)}   its private key\n    {settings_in(folder)}  the settings\n\nNext:"
+    )
+    show("\n".join(_numbered(steps)))
+
+
+def _exported_otherwise(exported: Mapping[str, str], folder: Path) -> list[str]:
+    """The variables of this App that the environment sets, and not as the settings file does."""
+    saved = read_saved(folder)
+    given = {name: exported.get(name, "").strip() for name in OF_THE_APP}
+    if given[KEY_PATH]:
+        given[KEY_PATH] = str(Path(given[KEY_PATH]).absolute())
+    return [name for name, value in given.items() if value and value != saved.get(name)]
+
+
+def _numbered(steps: Iterable[str]) -> Iterable[str]:
+    return (f" {number}. {step}" for number, step in enumerate(steps, start=1))

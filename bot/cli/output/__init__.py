@@ -1,0 +1,1 @@
+"""What a terminal shows: values, Markdown, tables and logs, without secrets."""

@@ -1,0 +1,52 @@
+"""Sets up logging: JSON lines for machines, readable ones on a terminal, and secrets removed from both.
+
+Logs of other libraries are handled in the same way. Every line about a delivery has its GUID as ``trace``.
+"""
+
+import logging
+import re
+import sys
+
+import structlog
+from structlog.typing import EventDict, Processor, WrappedLogger
+
+from bot.cli.output.redaction import Redaction
+
+_DELIVERY = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", re.IGNORECASE)
+
+
+def configure_logs(redaction: Redaction) -> None:
+    """Send all logs to standard error. Call it once per process."""
+    steps: list[Processor] = [
+        structlog.stdlib.add_log_level,
+        structlog.processors.TimeStamper(fmt="iso", utc=True),
+        structlog.processors.format_exc_info,
+        structlog.processors.StackInfoRenderer(),
+        _traced,
+        lambda _, __, event: redaction.cleaned(event),
+    ]
+    render: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
+    if sys.stderr.isatty():
+        render = structlog.dev.ConsoleRenderer(colors=False)
+    handler = logging.StreamHandler(sys.stderr)
+    handler.setFormatter(
+        structlog.stdlib.ProcessorFormatter(
+            foreign_pre_chain=steps,
+            processors=[structlog.stdlib.ProcessorFormatter.remove_processors_meta, render],
+        )
+    )
+    logging.basicConfig(handlers=[handler], level=logging.WARNING, force=True)
+    structlog.configure(
+        processors=[*steps, render],
+        logger_factory=structlog.PrintLoggerFactory(sys.stderr),
+    )
+
+
+def _traced(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
+    """Add the delivery that a line is about, so that all lines about one webhook can be found."""
+    for name in ("delivery", "cause", "key", "event"):
+        found = _DELIVERY.search(str(event.get(name, "")))
+        if found is not None:
+            event.setdefault("trace", found[0])
+            break
+    return event

@@ -1,0 +1,1 @@
+"""The commands about plans, links and drafts."""

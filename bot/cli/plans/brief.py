@@ -1,0 +1,75 @@
+"""``ecos brief``: at most seven lines on what needs a person. It only reads."""
+
+from collections.abc import Mapping
+
+import click
+
+from bot.cli.client.ledger import opened
+from bot.cli.output.formatting import read_since, show, show_json
+from bot.cli.output.markdown import show_table
+from bot.cli.terminal import pass_environment
+from bot.features.awareness.ranking import brief, sentence, signals, silenced, silencing
+from bot.features.awareness.signal import FIGURES, Line
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import day, minute
+from bot.state.views import ref_of
+from bot.system.clock import wall_clock
+from bot.vocabulary import DAY, Instant
+
+
+@click.command("brief")
+@click.option(
+    "--since",
+    metavar="[TIME]",
+    is_flag=False,
+    flag_value="1d",
+    help="Only what began since then, such as 2026-11-05 or 7d. Alone: 1d.",
+)
+@click.option("--all", "everything", is_flag=True, help="A line for each signal.")
+@click.option("--json", "as_json", is_flag=True, help="Print JSON, with all evidence.")
+@pass_environment
+def brief_command(
+    environment: Mapping[str, str], since: str | None, everything: bool, as_json: bool
+) -> None:
+    """Say in at most seven lines what needs a person, the most urgent first.
+
+    Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it. docs/plans.md explains the rules.
+    """
+    with opened(environment) as known:
+        audience, now = known.audience(), known.state.recorded_at
+        start = Instant(0) if since is None else read_since(since, now)
+        if now and wall_clock() - now > DAY:
+            show(f"As of {minute(now)}, when the log ends.", err=True)
+        found = [one for one in signals(audience) if one.since >= start]
+        lines = [*map(Line, found)] if everything else brief(found)
+        quiet = len(silenced(audience))
+        if as_json:
+            data = [_data(one, audience) for one in lines]
+            show_json({"as_of": now, "signals": len(found), "silences": quiet, "lines": data})
+        elif lines:
+            rows = [_row(one, audience) for one in lines]
+            piped = "\n".join(f"{rule:13}  since {since}  {text}" for rule, since, text in rows)
+            show_table(("rule", "since", "what"), rows, piped)
+        else:
+            show("Nothing new needs a person." if since else "Nothing needs a person.")
+        if quiet and not as_json:
+            show(f"Silences in force: {quiet}. `ecos silenced` lists them.", err=True)
+
+
+def _row(line: Line, audience: Audience) -> tuple[str, str, str]:
+    signal = line.signal
+    return signal.rule, day(signal.since), sentence(signal, audience, line.more)
+
+
+def _data(line: Line, audience: Audience) -> dict[str, object]:
+    signal = line.signal
+    return {
+        "rule": signal.rule,
+        "item": ref_of(audience.state, signal.item),
+        "since": signal.since,
+        "evidence": [ref_of(audience.state, one) for one in signal.evidence],
+        "figures": dict(zip(FIGURES[signal.rule], signal.figures, strict=True)),
+        "text": sentence(signal, audience),
+        "more": line.more,
+        "silence": silencing(signal, audience),
+    }

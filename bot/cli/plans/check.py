@@ -1,0 +1,188 @@
+"""``ecos check``: what the checks of a pull request say, read from GitHub with any token, without the App."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from functools import cache
+from time import sleep
+
+import click
+
+from bot.cli.client.dry_run import Ask, Rehearsal, asking
+from bot.cli.output.formatting import bare, show, unmarked
+from bot.cli.plans.thread_reader import ThreadReader
+from bot.cli.plans.workflow import annotate, pull_of, summarize
+from bot.cli.terminal import pass_settings
+from bot.config.policy import policy_hash
+from bot.config.settings import Settings, read_settings
+from bot.errors import Misconfigured, UserMistake
+from bot.github.app_auth import given_token
+from bot.github.check_run import CheckRun, Conclusion
+from bot.github.client import GithubkitClient
+from bot.github.limits import is_limit
+from bot.github.port import Answer, Call, Outcome
+from bot.github.task import Task
+from bot.orchestrator.act.write_kind import Urgency
+from bot.orchestrator.act.write_table import writes
+from bot.orchestrator.say.audience import Audience
+from bot.record.action import ActionId, Refresh
+from bot.record.inbound import RepositorySnapshot
+from bot.record.observed import AppSeen
+from bot.record.policy import Policy
+from bot.state.model import State
+from bot.system.clock import wall_clock
+from bot.text.escape import inert
+from bot.text.mentions import read_reference
+from bot.text.relations import grammar
+from bot.vocabulary import (
+    CheckLevel,
+    IssueId,
+    IssueRef,
+    ItemKind,
+    RepoName,
+    UserId,
+)
+
+Environment = Mapping[str, str]
+PAUSES = (1, 5)
+"""Seconds before a call that failed is made again."""
+UNREAD = "What is named and not found may be hidden from this token: docs/checks.md says which one can read it"
+"""It does not depend on what the token can read, so it tells nobody what exists."""
+
+
+@click.command("check")
+@click.argument("pull", required=False, metavar="[OWNER/REPO#12]")
+@click.option(
+    "--level",
+    type=click.Choice([*CheckLevel], case_sensitive=False),
+    help="Take this level, whatever the settings say.",
+)
+@click.option("--github", is_flag=True, help="Write annotations and a summary for GitHub Actions.")
+@pass_settings
+def check_command(
+    environment: Environment, /, pull: str | None, level: CheckLevel | None, github: bool
+) -> int:
+    """Say what a pull request waits for, without the App.
+
+    It says the same as the App's check `ecos / dependencies`, needs only a token in GITHUB_TOKEN, and writes nothing.
+    In a workflow, the pull request is that of the event. The exit code is 1 if the level is `gate` and something is
+    open. docs/checks.md#without-the-app has the GitHub Action.
+    """
+    settings = _settings(environment)
+    token = given_token(environment.get("GITHUB_TOKEN", ""), "GITHUB_TOKEN")
+    ref = _meant(pull, settings) if pull else pull_of(environment)
+    with asking(GithubkitClient(settings.github_api_url, token)) as ask:
+        runs, notes = _checked(ref, level, settings, _patient(ask))
+    if github or environment.get("GITHUB_ACTIONS") == "true":
+        _tell_workflow(runs, notes, environment)
+    else:
+        _tell(runs, notes)
+    if not runs:
+        show(f"{ref} waits for nothing.")
+    return 1 if any(run.conclusion is Conclusion.FAILURE for run in runs) else 0
+
+
+def _settings(environment: Environment) -> Settings:
+    """Those that need no App. A runner names the address of GitHub in a variable of its own."""
+    api = environment.get("GITHUB_API_URL", "").strip()
+    named = {"ECOS_GITHUB_API_URL": api} if api else {}
+    return read_settings({**environment, **named}, complete=False)
+
+
+def _meant(words: str, settings: Settings) -> IssueRef:
+    mention = read_reference(bare(words), 0, grammar(hosts=(settings.github_host,)))
+    if mention is None or mention.owner is None or mention.repo is None:
+        raise click.UsageError(f"{words!r} names no pull request: write 'OWNER/REPO#12' or its URL")
+    return IssueRef(RepoName(mention.owner, mention.repo), mention.number)
+
+
+def _patient(ask: Ask) -> Ask:
+    """Asks for everything once, or again after a failure of GitHub's.
+
+    Who may do what elsewhere is often hidden from a token; then nobody has rights there. What only an App may ask
+    counts as missing.
+    """
+
+    @cache
+    def answer(method: str, path: str, query: tuple[tuple[str, str], ...]) -> Outcome:
+        if path.startswith("/app/"):
+            return Answer(404)
+        call = Call(None, method, path, query)
+        outcome = ask(call)
+        for seconds in PAUSES:
+            if isinstance(outcome, Answer) and outcome.status < 500:
+                break
+            sleep(seconds)
+            outcome = ask(call)
+        if not isinstance(outcome, Answer) or is_limit(outcome):
+            return outcome
+        if outcome.status == 401:
+            raise Misconfigured(
+                "GITHUB_TOKEN: GitHub refuses it; it may have expired, so give a new one"
+            )
+        if outcome.status == 403 and path.endswith("/permission"):
+            return Answer(404)
+        return outcome
+
+    return lambda call: answer(call.method, call.path, call.query)
+
+
+def _checked(
+    ref: IssueRef, level: CheckLevel | None, settings: Settings, ask: Ask
+) -> tuple[list[CheckRun], list[str]]:
+    """The checks that the App would write, were it installed; and what may be missing in them."""
+    policy = settings.policy or Policy()
+    policy = replace(policy, adopted=(*policy.adopted, ref.repo.owner))
+    state = State(policy=policy, policy_hash=policy_hash(policy))
+    app = AppSeen("ecos", UserId(0), settings.github_host)
+    rehearsal = Rehearsal(state, lambda _: None, ask, wall_clock(), settings.github_host, app)
+    threads = ThreadReader(rehearsal)
+    home = threads.repository(ref.repo)
+    wrong = threads.settings(home, level) if home else []
+    item = threads.thread(home, ref.number) if home else None
+    if home is None or item is None:
+        raise UserMistake(
+            f"GitHub shows this token no {ref}: check the name, and whether the token may read pull requests there"
+        )
+    if item.kind is not ItemKind.PULL_REQUEST:
+        raise UserMistake(
+            f"{ref} is an issue, and only pull requests have checks: name a pull request"
+        )
+    threads.dependencies(item.id)
+    audience = Audience(rehearsal.state, rehearsal.text, settings.pages, home)
+    runs = [*_wanted(item.id, home, audience)]
+    notes = [f"{path} has mistakes, so nothing in it counts: correct it" for path in wrong]
+    return runs, [*notes, *([UNREAD] if any(run.annotations for run in runs) else [])]
+
+
+def _wanted(item: IssueId, home: RepositorySnapshot, audience: Audience) -> Iterator[CheckRun]:
+    """Every check run that a feature would write at ``item`` now."""
+    state = audience.state
+    installation = state.repositories[home.id].installation
+    assert installation is not None, "it counts as installed"
+    for row in writes().values():
+        if row.urgency is Urgency.GATE and row.aspect is not None:
+            refresh = Refresh(item, row.aspect)
+            task = Task(
+                ActionId("check"), refresh, home.name, installation, UserId(0), state.applied
+            )
+            plan = row.worded(task, refresh, audience).plan
+            if isinstance(plan, CheckRun):
+                yield plan
+
+
+def _tell(runs: list[CheckRun], notes: list[str]) -> None:
+    for run in runs:
+        show(f"{run.name}: {run.title} ({run.conclusion.value})\n\n{unmarked(run.summary)}\n")
+    for note in notes:
+        show(f"{note}.")
+
+
+def _tell_workflow(runs: list[CheckRun], notes: list[str], environment: Environment) -> None:
+    for run in runs:
+        for remark in run.annotations:
+            annotate(remark.level, remark.title, remark.message)
+        level = "error" if run.conclusion is Conclusion.FAILURE else "notice"
+        annotate(level, run.name, run.title)
+        summarize(environment, f"### {run.name}: {inert(run.title)}\n\n{run.summary}\n")
+    for note in notes:
+        annotate("warning", "ecos check", note)

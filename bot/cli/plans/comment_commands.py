@@ -1,0 +1,131 @@
+"""Makes the commands of comments available on the terminal, one for each row of the catalogue.
+
+Commands that act are sent to the running bot. Those that only answer read the ledger, so they work without it.
+"""
+
+import re
+import shlex
+from collections.abc import Container, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+import click
+
+from bot.cli.client.ledger import app_of, opened_or_empty
+from bot.cli.client.loopback import speak
+from bot.cli.index import FIRST_STEPS, LOST_ITEM
+from bot.cli.output.formatting import show
+from bot.cli.output.markdown import show_markdown
+from bot.cli.plans.drafting import docs
+from bot.cli.terminal import pass_environment
+from bot.commands.arguments import Slot
+from bot.commands.catalogue import catalogue
+from bot.commands.command import Mistake
+from bot.commands.parser import parse_line
+from bot.commands.row import Place, Row
+from bot.errors import UserMistake
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.command_answer import Speaker
+from bot.orchestrator.inputs.quoted_input import TYPED, noted, with_typed
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.rules.command_table import answer
+from bot.orchestrator.say import replies
+from bot.record.link import Provenance
+from bot.record.message import Message
+from bot.record.observed import Observed
+from bot.system.clock import wall_clock
+from bot.vocabulary import Permission, UserId
+
+_ITEMS = {Slot.TARGET, Slot.SOURCE, Slot.ISSUE}
+_STOP = re.compile(r"(?<=[0-9])[.,;:!?]+$")
+"""What a sentence has behind an item."""
+_HERE = "WAZAA"
+_PLACES = {Slot.SOURCE: "from", Slot.ISSUE: "--issue"}
+"""The arguments that name an item in place of the thread's."""
+_PLACEHOLDER = re.compile(r"<([^>]+)>")
+
+
+def catalogue_command(name: str) -> click.Command | None:
+    """The click command for the row with this name, if there is one."""
+    for row in catalogue():
+        if row.name == name:
+            return _command(row) if Place.TERMINAL in row.said_in else _elsewhere(row)
+    return None
+
+
+def _elsewhere(row: Row[Any]) -> click.Command:
+    """Says where a command belongs that means the thread it is written in."""
+    where = f"`{row.name}` is for comments: write {row.examples[0]} in the issue or pull request that it is about"
+
+    def refuse(words: Sequence[str]) -> None:
+        raise UserMistake(where)
+
+    words = click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)
+    return click.Command(
+        row.name, callback=refuse, params=[words], help=f"{row.help()}\n\n{where}."
+    )
+
+
+def _command(row: Row[Any]) -> click.Command:
+    def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
+        say = _act if row.acting else _answer
+        if not _ITEMS & {*row.slots}:
+            return say(environment, (row.name, *words))
+        code = say(environment, (row.name, *(_STOP.sub("", word) for word in words)))
+        if code and not any("#" in word or "/" in word for word in words):
+            click.echo(LOST_ITEM, err=True)
+        return code
+
+    usage = _PLACEHOLDER.sub(lambda found: found[1].upper(), row.usage.removeprefix("/ecos "))
+    lines = (
+        *(_typed(one, ()) for one in row.natural if one.split()[1] == row.name),
+        *(_typed(one, row.slots) for one in row.examples),
+    )
+    examples = "\n".join(f"  {line}" for line in lines)
+    return click.Command(
+        row.name,
+        callback=pass_environment(run),
+        params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
+        help=f"{row.help()}\n\n\b\necos {usage}",
+        epilog=f"\b\nExamples:\n{examples}",
+        options_metavar="",
+        context_settings={"ignore_unknown_options": True},
+    )
+
+
+def _typed(example: str, slots: Container[Slot]) -> str:
+    """An example of a comment as it is written on a terminal: there is no thread, and shells read ``#`` and ``*``."""
+    words = [f"{_HERE}{word}" if word[0] == "#" else word for word in example.split()[1:]]
+    for slot, place in _PLACES.items():
+        if slot in slots and place not in words:
+            words += [place, f"{_HERE}#29"]
+    return f"ecos {shlex.join(words)}"
+
+
+def _act(environment: Mapping[str, str], words: Sequence[str]) -> int:
+    if words[0] == "docs":
+        return docs(environment, words)
+    told = speak(environment, {"words": list(words)})
+    show_markdown(str(told.get("text", "")))
+    return 0 if told.get("done") else 1
+
+
+def _answer(environment: Mapping[str, str], words: Sequence[str]) -> int:
+    with opened_or_empty(environment) as found:
+        app = app_of(found.state)
+        meant = parse_line(words, name_lookup.grammar_of(found.state, app, None))
+        message: Message | None
+        if isinstance(meant, Mistake):
+            message = noted(meant, TYPED)
+        else:
+            observed = Observed(wall_clock(), app)
+            situation = Situation("terminal", observed, found.state)
+            by = Provenance(UserId(0), "operator", Permission.ADMIN)
+            speaker = Speaker(by, observed.at, TYPED)
+            message = answer(meant, speaker, situation).message
+        assert message is not None, "what only answers says something"
+        audience = replace(found.audience(), words=with_typed(words, found.history.text))
+        show_markdown(replies.reply((message,), audience))
+        if not found.state.applied:
+            show(f"ecos has no data here: {FIRST_STEPS}.", err=True)
+        return 1 if message.failed else 0

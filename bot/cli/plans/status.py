@@ -1,0 +1,217 @@
+"""``ecos status``: what ecos knows, now or at an earlier time. It only reads."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import click
+
+from bot.cli.checkup.policy import mistaken_files
+from bot.cli.client.ledger import Opened, opened
+from bot.cli.client.service import served, told_by_the_bot, unserved
+from bot.cli.output.formatting import plain, read_time, show, show_json
+from bot.cli.output.markdown import on_terminal, show_markdown
+from bot.cli.scan.report import Report
+from bot.cli.scan.screen import show_plans, show_roll_up
+from bot.cli.terminal import pass_environment
+from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.runtime.recovery import received
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.log_text import when
+from bot.orchestrator.why.sentences import Sentences
+from bot.orchestrator.why.waits import STOPPED, waits
+from bot.record.message import StatusShown, WhyShown
+from bot.state.imports import scanned
+from bot.state.repo_settings import masters
+from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
+from bot.vocabulary import IssueId, RepoId
+from bot.work.plan import progress
+from bot.work.texts import as_data
+
+Line = tuple[str, bool]
+"""A line of the overview, and whether a terminal shows it without ``--all``."""
+
+
+@click.command("status")
+@click.argument("item", required=False)
+@click.option("--at", metavar="TIME", help="What ecos knew then, e.g. 2026-11-05T20:00:00Z.")
+@click.option(
+    "--all", "everything", is_flag=True, help="All work and links; without ITEM, the bot's figures."
+)
+@click.option("--json", "as_json", is_flag=True, help="One JSON object.")
+@pass_environment
+def status_command(
+    environment: Mapping[str, str],
+    item: str | None,
+    at: str | None,
+    everything: bool,
+    as_json: bool,
+) -> None:
+    """Show all plans with their progress, or one ITEM: api#12, acme/api#12, or its URL.
+
+    Of a plan it shows as much of the open work as fits on the screen. A pipe always gets all. It works whether the
+    bot runs or not.
+    """
+    whole = everything or not on_terminal()
+    with opened(environment, read_time(at) if at else None) as found:
+        if item is not None:
+            if as_json:
+                show_json(_item_document(found, found.meant(item)))
+            else:
+                _show_item(found, found.meant(item), whole)
+            return
+        told = None if at else told_by_the_bot(environment)
+        if as_json:
+            show_json(_document(found, told) | {"plans": plain(_report(found).plans())})
+            return
+        first, *rows = _overview(overview(found.state), found, told)
+        shown = (line for line, notable in rows if whole or notable)
+        show("\n".join((first[0], *shown)))
+        show_plans(_report(found).plans())
+
+
+def _report(found: Opened) -> Report:
+    return Report(found.audience(), found.state.repositories)
+
+
+def _document(found: Opened, told: Mapping[str, Any] | None) -> Any:
+    more = {
+        "served": served(found.state),
+        "unserved": unserved(found.state, told or {}),
+        "waits": tuple(waits(found.state, found.history, told)),
+        "mistakes": dict(mistaken_files(found.state)),
+    }
+    return _with_words(plain(overview(found.state)) | plain(more), found)
+
+
+def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> Iterator[Line]:
+    yield (
+        f"ecos knows {_count(now.items, 'item')} in {_count(now.repositories, 'repository')}",
+        True,
+    )
+    if scanned(found.state):
+        yield from _of_scan(now, found)
+        return
+    nobody = unserved(found.state, told or {})
+    serves = f"nobody: {nobody}" if nobody else ", ".join(served(found.state))
+    yield f"  serves      {serves}", bool(nobody)
+    if told and "group" in told:
+        yield f"  group       {told['group_summary']}", True
+    yield f"  links       {now.links}, {now.confirmed} of them confirmed", False
+    installed = f"{_count(now.installed, 'repository')} that ecos is installed in"
+    yield f"  imported    {now.imported} of {installed}", now.imported < now.installed
+    yield f"  undecided   {now.waiting}, and {now.parked} parked", bool(now.parked)
+    for row in parked(found.state):
+        yield f"              {row.cause}: {row.parked}", True
+    for wait in waits(found.state, found.history, told):
+        yield f"  waits       {wait}", True
+    for cycle in now.circles:
+        path = " → ".join(map(Sentences(found.audience()).item, cycle.path))
+        label = "cycle " if on_terminal() else "circle"  # which scripts may look for
+        yield f"  {label}      {path} ({cycle.relation.value})", True
+    outbox = ", ".join(f"{number} {kind}" for kind, number in now.outbox)
+    yield f"  to be done  {outbox or 'nothing'}", False
+    yield f"  batched     {now.saved} roll-up edits so far were merged into later ones", False
+    if now.missed:
+        yield f"  missing     {_count(len(now.missed), 'webhook')}; requested again", True
+    for cause in now.missed:
+        yield f"              {cause}", False
+    for login in now.suspended:
+        yield f"  suspended   {login}: its events wait until its owner unsuspends ecos", True
+    mistakes = [*mistaken_files(found.state)]
+    yield f"  policy      {now.policy_hash[:12] or 'none: the first owner counts'}", bool(mistakes)
+    for what, problem in mistakes:
+        yield f"              {what}: {problem}", True
+    stopped = told is None or told is STOPPED
+    yield f"  as of       entry {now.applied}, {when(now.recorded_at)}, term {now.term}", stopped
+
+
+def _of_scan(now: Overview, found: Opened) -> Iterator[Line]:
+    repositories = f"{_count(now.installed, 'repository')}, of {', '.join(served(found.state))}"
+    yield f"  scanned     {now.imported} of {repositories}", now.imported < now.installed
+    yield f"  links       {now.links}, {now.confirmed} of them count", False
+    yield f"  plans       {len(masters(found.state))}", False
+    for row in parked(found.state):
+        yield f"  parked      {row.cause}: {row.parked}", True
+    yield f"  as of       {when(now.recorded_at)}: `ecos scan` reads what changed since", True
+
+
+def _row(found: Opened, item: IssueId) -> ItemStatus:
+    concerns = {
+        cause: lane
+        for cause in found.state.waiting
+        if (lane := lane_of(received(found.history, cause))) is not None
+    }
+    return item_status(found.state, item, concerns)
+
+
+def _item_document(found: Opened, item: IssueId) -> Any:
+    row, audience = _row(found, item), found.audience()
+    done = progress(item, audience.work)
+    work = as_data(audience.work.standing(item), audience.short) if row.seen else {}
+    counts = {"progress": {"done": done.done, "total": done.total, "dropped": done.dropped}}
+    return _with_words(plain(row), found) | {"status": None, "reasons": []} | work | counts
+
+
+def _show_item(found: Opened, item: IssueId, whole: bool) -> None:
+    """A pipe gets the links first, and a terminal the roll-up."""
+    row, audience = _row(found, item), found.audience()
+    is_plan = bool(row.seen) and (
+        item in masters(found.state) or bool(progress(item, audience.work).pieces)
+    )
+    if on_terminal() and is_plan:
+        show_roll_up(_report(found).roll_up(item), whole=whole)
+        if not whole:
+            return
+        show("")
+    sources = (WhyShown(item),) if row.links and whole else ()
+    show_markdown(replies.reply((StatusShown(item), *sources), audience))
+    if whole:
+        show("\n".join(("", *_rest(row, found))))
+    if is_plan and not on_terminal():
+        show("")
+        show_roll_up(_report(found).roll_up(item))
+
+
+def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
+    for pending in row.pending:
+        due = f", due {when(pending.due)}" if pending.due else ""
+        yield f"to be done: {pending.kind} ({pending.action}), tried {pending.attempts} times{due}"
+    for cause in row.waiting:
+        reason = f"parked: {cause.parked}" if cause.parked else "not decided yet"
+        yield f"waiting: {cause.cause}, received as entry {cause.received}; {reason}"
+    if row.comment:
+        yield f"my comment here is {row.comment}"
+    name = ref_of(found.state, row.item) or row.item
+    changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
+    yield f"{name}, {changed}; as of entry {found.state.applied}"
+
+
+def _with_words(document: Any, found: Opened) -> Any:
+    """Add people's words where the log only refers to them: ``quote`` for a span, and ``title_words``.
+
+    An item gets its current name, too, as ``ref``.
+    """
+    match document:
+        case {"repo": int(repo), "number": int(number), **rest} if not rest:
+            item = IssueId(RepoId(repo), number)
+            seen, ref = found.state.items.get(item), ref_of(found.state, item)
+            title = None if seen is None else found.history.text(seen.title)
+            return {**document, "ref": plain(ref), "title_words": title}
+        case {"text": str(text), "start": int(start), "end": int(end)}:
+            words = found.history.text(text)  # type: ignore[arg-type]
+            return {**document, "quote": None if words is None else words[start:end]}
+        case dict():
+            told = {name: _with_words(value, found) for name, value in document.items()}
+            if isinstance(title := document.get("title"), str):
+                told["title_words"] = found.history.text(title)  # type: ignore[arg-type]
+            return told
+        case list():
+            return [_with_words(value, found) for value in document]
+        case _:
+            return document
+
+
+def _count(number: int, noun: str) -> str:
+    if number == 1:
+        return f"1 {noun}"
+    return f"{number} {noun[:-1]}ies" if noun.endswith("y") else f"{number} {noun}s"

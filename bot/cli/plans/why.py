@@ -1,0 +1,139 @@
+"""``ecos why``: explains the history of one cause, or an item's links and causes, from the log. It only reads."""
+
+import json
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import click
+
+from bot.cli.client.ledger import Opened, opened
+from bot.cli.output.formatting import bare, plain, show, show_json
+from bot.cli.output.markdown import show_markdown
+from bot.cli.terminal import pass_environment
+from bot.errors import UserMistake
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.log_text import Trace, when
+from bot.orchestrator.why.cause_history import Event, find_cause, life_of, names, touching
+from bot.orchestrator.why.sentences import Sentences
+from bot.orchestrator.why.story import Story
+from bot.record.action import Refresh
+from bot.record.features import with_features
+from bot.record.message import StatusShown, WhyShown
+from bot.record.payload import (
+    Decided,
+)
+from bot.state.views import ref_of
+from bot.vocabulary import IssueId
+
+
+@click.command("why")
+@click.argument("subject")
+@click.option("--json", "as_json", is_flag=True, help="The entries as the log spells them.")
+@pass_environment
+def why_command(environment: Mapping[str, str], subject: str, as_json: bool) -> None:
+    """Explain a delivery (its GUID), an action (its id), a draft (its name), or an item (WAZAA#29) from the log."""
+    subject = bare(subject)
+    with opened(environment) as found:
+        if "#" in subject or "://" in subject:
+            item = found.meant(subject)
+            _explain_item(item, subject, found, as_json)
+            return
+        if _explain_named(subject, found, as_json):
+            return
+        cause = find_cause(subject, found.history)
+        if cause is None:
+            raise UserMistake(
+                f"the log holds no delivery, action, draft or cause {subject!r}. "
+                "A delivery's GUID stands in the App's settings on GitHub, under Advanced; an action's id where "
+                "`ecos why` tells its delivery, and while it is to be done in `ecos status ITEM`; an item is "
+                "written as REPO#12."
+            )
+        life = life_of(cause, found.history)
+        if as_json:
+            show_json([_document(event) for event in life])
+        else:
+            show("\n".join(_told(cause, life, found)))
+
+
+def _told(cause: str, life: tuple[Event, ...], found: Opened) -> Iterator[str]:
+    story = Story(Sentences(found.audience()), found.history)
+    yield cause
+    for entry, lines in story.steps(life):
+        yield f"\nentry {entry.index}, {when(entry.recorded_at)}: {next(lines)}"
+        yield from (f"    {line}" for line in lines)
+    yield from (f"\n{line}" for line in story.outlook(cause))
+
+
+def _explain_item(item: IssueId, subject: str, found: Opened, as_json: bool) -> None:
+    causes = list(touching(item, found.history))
+    if not causes and item not in found.state.items:
+        raise UserMistake(f"ecos does not know {subject}; check the number")
+    if as_json:
+        show_json(
+            {"item": ref_of(found.state, item), "causes": [cause for cause, _, _ in causes]}
+            | {
+                "links": plain(
+                    [(link, found.state.links[link]) for link in found.state.links_at(item)]
+                )
+            }
+        )
+        return
+    show_markdown(replies.reply((StatusShown(item), WhyShown(item)), found.audience()))
+    say = Sentences(found.audience())
+    for trace in _traces():
+        if lines := list(trace.at(item, found.history, say)):
+            show("\n".join(lines))
+    show("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
+    looked = 0
+    for cause, received, decided in causes:
+        lines = _touches(item, decided, say)
+        looked += not lines
+        if lines:
+            heard = say.received(received.inbound) if received else "an older ecos knew"
+            show("\n    ".join((f"- {cause}: {heard}", *lines)))
+    if looked:
+        show(
+            f"\nAnd {looked} more that only led to a check of what ecos keeps here: "
+            f"`ecos why {subject} --json` lists them too."
+        )
+
+
+def _touches(item: IssueId, decided: Decided, say: Sentences) -> list[str]:
+    """The facts about ``item`` itself, or else the actions; repeated checks of what ecos keeps there are left out."""
+    found = [say.fact(fact) for fact in decided.facts if names(fact, item)]
+    return found or [
+        f"to do: {say.action(action)}"
+        for action in decided.actions
+        if names(action, item) and not isinstance(action, Refresh)
+    ]
+
+
+def _explain_named(subject: str, found: Opened, as_json: bool) -> bool:
+    """If ``subject`` names something of a feature, describe it and return True."""
+    say = Sentences(found.audience())
+    for trace in _traces():
+        if (life := trace.named(subject, found.history, say)) is not None:
+            if as_json:
+                documents = (_document(Event(entry, None)) for entry in life.entries)
+                show_json([document | {"repeated": False} for document in documents])
+            else:
+                show("\n".join(life.lines))
+            return True
+    return False
+
+
+def _traces() -> tuple[Trace, ...]:
+    return with_features((), "traces")
+
+
+def _document(event: Event) -> dict[str, Any]:
+    entry = event.entry
+    payload = json.loads(entry.payload) if entry.payload else None
+    return {
+        "index": entry.index,
+        "term": entry.term,
+        "recorded_at": entry.recorded_at,
+        "kind": entry.kind,
+        "repeated": event.payload is None,
+        "payload": payload,
+    }
