@@ -26,7 +26,7 @@ from bot.record import codec
 from bot.record.entry import Committed, Entry, EntryRow, Proposal
 from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS
-from bot.state import evolve, facts
+from bot.state.fold import evolve, facts
 from bot.state.model import State
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import Index, Instant, ReplicaId, Term

@@ -19,9 +19,9 @@ from benchmarks.size import Size
 from bot.lab import sandbox
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.journal import Delivered
-from bot.lab.sandbox.seed import Identity, public_half, seed
 from bot.lab.sandbox.stage import Names, play
-from bot.lab.sandbox.story import Story, load_story
+from bot.lab.sandbox.stories.seed import Identity, public_half, seed
+from bot.lab.sandbox.stories.story import Story, load_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import Instant
 

@@ -18,8 +18,8 @@ from bot.log.reader import LedgerReader
 from bot.record.fact import Fact, RepositoryObserved
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Payload, Received
-from bot.state.claims import CLAIMS, Holder
-from bot.state.evolve import fold_to
+from bot.state.feature_tables.claims import CLAIMS, Holder
+from bot.state.fold.evolve import fold_to
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import HOUR
 

@@ -11,7 +11,7 @@ from benchmarks.report import Rows
 from benchmarks.size import Size
 from bot.commands.parser import parse
 from bot.text.links import read_links
-from bot.text.reader import LENGTH_LIMIT, read
+from bot.text.markdown.reader import LENGTH_LIMIT, read
 from bot.text.relations import grammar
 
 TEXTS = {

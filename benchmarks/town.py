@@ -10,8 +10,8 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from bot.lab.sandbox.limits import Limits
-from bot.lab.sandbox.seed import Identity, public_half, seed
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.seed import Identity, public_half, seed
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName

@@ -30,8 +30,8 @@ from bot.record.inbound import Inbound
 from bot.record.payload import PolicyAdopted, Received, Reconciled, cause_of
 from bot.record.policy import Policy
 from bot.record.text import Place
-from bot.state.agents import bot_works_in
 from bot.state.backlog import What, backlog
+from bot.state.feature_tables.agents import bot_works_in
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, IssueId, TextId
 from bot.webhooks.endpoint import Door, Hook, Lag

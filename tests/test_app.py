@@ -13,7 +13,7 @@ from bot.log import snapshots
 from bot.log.history import Snapshot
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import State
 from bot.state.snapshot import state_hash
 from bot.system.clock import wall_clock

@@ -19,7 +19,7 @@ from bot.record.fact import Fact, OperatorAnswered
 from bot.record.features import features, with_features
 from bot.record.inbound import FeatureInbound, Inbound, OperatorSpoke
 from bot.record.message import Message
-from bot.state.facts import FOLDS
+from bot.state.fold.facts import FOLDS
 from bot.state.kept import kept
 from tests.orchestrator.decider import Decider
 from tests.record.nouns import nouns_of

@@ -48,7 +48,7 @@ from bot.record.observed import AppSeen
 from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.record.text import Span
-from bot.state import facts
+from bot.state.fold import facts
 from bot.state.model import State
 from bot.vocabulary import (
     CommentId,

@@ -9,7 +9,7 @@ from bot.agents.caller import Caller
 from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.offers import OFFERS
 from bot.record.payload import Decided, Payload
-from bot.state.claims import CLAIMS, TERMINAL
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import Board

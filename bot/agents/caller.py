@@ -16,8 +16,8 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
-from bot.state.agents import bot_works_in
-from bot.state.claims import CLAIMS, TERMINAL, Claim, Holder, taken
+from bot.state.feature_tables.agents import bot_works_in
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Claim, Holder, taken
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.text.mentions import read_reference

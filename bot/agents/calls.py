@@ -23,7 +23,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.payload import Decided, Done, Erased, Failed, ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
 from bot.replica import Replica
-from bot.state.claims import CLAIMS, Holder
+from bot.state.feature_tables.claims import CLAIMS, Holder
 from bot.system.tasks import wait_for
 from bot.vocabulary import Index, IssueId, TextId
 

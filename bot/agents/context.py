@@ -17,7 +17,7 @@ from bot.github.port import Call
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
 from bot.record.session import TASK_KINDS, Note, NoteKind
-from bot.state.sessions import SESSIONS, board, sessions_at
+from bot.state.feature_tables.sessions import SESSIONS, board, sessions_at
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached
 

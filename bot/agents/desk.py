@@ -31,7 +31,7 @@ from bot.messaging.events.inbox import unread
 from bot.messaging.group import BRIEFLY, Group
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
-from bot.state.claims import TERMINAL, Claim, deciding_pull
+from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
 from bot.system.tasks import wait_for
 from bot.vocabulary import Duration, Index, IssueId
 from bot.work.order import Selection

@@ -6,7 +6,7 @@ from heapq import nsmallest
 from bot.agents import tools
 from bot.agents.backlog import Backlog
 from bot.agents.caller import Caller
-from bot.state.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId
 from bot.work.order import Selection

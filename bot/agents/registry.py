@@ -14,7 +14,7 @@ from bot.messaging.jsonrpc import Method, Nothing
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
 from bot.record.policy import AGENT_NAME, LOGIN, Agent
-from bot.state.agents import agent_named, agent_of_bot, all_agents, user_of
+from bot.state.feature_tables.agents import agent_named, agent_of_bot, all_agents, user_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,7 +21,7 @@ from bot.messaging.jsonrpc import Method, Nothing
 from bot.record.clients import Grant
 from bot.record.policy import LOGIN, Profile
 from bot.record.snapshots import Actor
-from bot.state.agents import PROFILES, profiles
+from bot.state.feature_tables.agents import PROFILES, profiles
 from bot.vocabulary import IssueId, Permission
 
 

@@ -23,7 +23,7 @@ from bot.messaging.events.formats import timestamp
 from bot.messaging.group import Group
 from bot.record.session import TASK_KINDS, NoteKind, SessionId, Strategy
 from bot.record.text import Span
-from bot.state.sessions import (
+from bot.state.feature_tables.sessions import (
     SESSIONS,
     Logged,
     Session,

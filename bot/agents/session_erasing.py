@@ -8,8 +8,8 @@ from bot.features.sessions.inbounds import SessionCalled
 from bot.features.sessions.yjs.service import Sessions
 from bot.frozen import replace
 from bot.record.session import TASK_KINDS, Note, SessionId
-from bot.state.claims import TERMINAL
-from bot.state.sessions import Session, sessions_at, task_name
+from bot.state.feature_tables.claims import TERMINAL
+from bot.state.feature_tables.sessions import Session, sessions_at, task_name
 from bot.vocabulary import Permission
 
 WHOLE = {"all": "Everything", "pad": "The pad"}

@@ -23,7 +23,7 @@ from bot.messaging.access import Access
 from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
 from bot.record.session import SessionId, Strategy
-from bot.state.sessions import SESSIONS, Session
+from bot.state.feature_tables.sessions import SESSIONS, Session
 from bot.webhooks.request_body import Refused
 
 PROTOCOL = "ecos"

@@ -8,7 +8,7 @@ from bot.agents.fitting import Entry
 from bot.features.sessions.yjs.service import Sessions, is_heard
 from bot.messaging.events.formats import timestamp
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
-from bot.state.sessions import Contents, Session, board, task_name
+from bot.state.feature_tables.sessions import Contents, Session, board, task_name
 from bot.vocabulary import Instant
 
 LISTS = ("tasks", "decisions", "findings", "notes", "participants")

@@ -32,7 +32,7 @@ from bot.messaging.events.formats import timestamp
 from bot.messaging.jsonrpc import Method
 from bot.record import codec
 from bot.record.clients import Grant
-from bot.state.agents import all_agents, profiles, user_of
+from bot.state.feature_tables.agents import all_agents, profiles, user_of
 from bot.state.model import State
 from bot.text.skills import digest, skill_in
 from bot.vocabulary import DAY, Instant, IssueId, IssueRef

@@ -11,8 +11,8 @@ from bot.features.claims.offers import ALL_WORK, OFFERS, offered_to
 from bot.features.claims.teams.fit import MOST_TASKS
 from bot.features.claims.teams.model import Distances, Task, Worker
 from bot.record.policy import TOP_LEVEL, Profile
-from bot.state.agents import PROFILES, profiles
-from bot.state.claims import CLAIMS, MARKS, deciding_pull, marked
+from bot.state.feature_tables.agents import PROFILES, profiles
+from bot.state.feature_tables.claims import CLAIMS, MARKS, deciding_pull, marked
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.state.visibility import may_know

@@ -50,7 +50,7 @@ def completion_command(context: click.Context, shell: str) -> None:
 def version_command() -> None:
     """Print the versions of ecos, its fold and its rules."""
     from bot.orchestrator.rules.ruleset import RULES_VERSION  # noqa: PLC0415 `ecos help` is quicker without them
-    from bot.state.evolve import FOLD_VERSION  # noqa: PLC0415
+    from bot.state.fold.evolve import FOLD_VERSION  # noqa: PLC0415
 
     python = platform.python_version()
     click.echo(f"ecos {__version__}, fold {FOLD_VERSION}, rules {RULES_VERSION}, Python {python}")

@@ -17,9 +17,9 @@ from bot.commands.words import Unclosed, Word, arguments, split, unpunctuated
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
 from bot.text.address import address, is_addressed, visible, whole_row
-from bot.text.document import Document
 from bot.text.escape import QUOTE_LIMIT
-from bot.text.reader import read
+from bot.text.markdown.document import Document
+from bot.text.markdown.reader import read
 from bot.text.relations import Grammar, folded
 
 COMMAND_LIMIT = 10

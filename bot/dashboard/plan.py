@@ -16,7 +16,7 @@ from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
 from bot.features.rollup.picture import picture
 from bot.features.rollup.runs import RUNS, failing
-from bot.state.claims import taken
+from bot.state.feature_tables.claims import taken
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId
 from bot.work.graph import reached

@@ -19,9 +19,9 @@ from bot.orchestrator.say.audience import Audience, other_end
 from bot.orchestrator.scan_view import counting_unknown
 from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.state import snapshot
+from bot.state.feature_tables.plans import TRACKED
 from bot.state.imports import scanned
 from bot.state.model import State
-from bot.state.plans import TRACKED
 from bot.vocabulary import Index, IssueId, RepoId
 from bot.work.changes import TABLES
 

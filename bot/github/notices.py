@@ -7,9 +7,9 @@ import re
 from collections import Counter
 from collections.abc import Callable
 
-from bot.github.classify import refusal
 from bot.github.port import Answer, Call, Outcome
 from bot.github.sunset import announced
+from bot.github.writes.classify import refusal
 
 _FEATURES = (
     ("reactions", re.compile(r"/reactions(/\d+)?$")),

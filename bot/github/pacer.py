@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from bot.github.limits import Limits, is_limit, named_wait, nearly_used_up, primary
 from bot.github.port import Answer, Call, Outcome
-from bot.state.owed import is_recent
+from bot.state.pending import is_recent
 from bot.vocabulary import Duration, InstallationId, Instant
 
 READ_POINTS = 1

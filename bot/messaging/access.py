@@ -12,7 +12,7 @@ from bot.github.port import GitHub
 from bot.record.clients import Grant
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor
-from bot.state.agents import agent_named, repositories_of, user_of
+from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility

@@ -20,9 +20,9 @@ from bot.orchestrator.say.reversal import Reversal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.state.events import EventSource
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
+from bot.state.fold.receipts import Receipt
 from bot.state.kept import Kept
-from bot.state.receipts import Receipt
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId
 

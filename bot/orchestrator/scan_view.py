@@ -9,10 +9,10 @@ from dataclasses import fields
 from itertools import product
 
 from bot.frozen import replace
-from bot.state.claims import marked
+from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.plans import ENTRIES
 from bot.state.imports import SCANS, scanned
 from bot.state.model import LinkRecord, Proof, State
-from bot.state.plans import ENTRIES
 from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.text.skills import digest

@@ -33,8 +33,8 @@ from bot.record.entry import ENTRY_LIMIT, Proposal
 from bot.record.inbound import InstallationChanged
 from bot.record.payload import Decided, Parked
 from bot.record.text import SALT_BYTES
-from bot.state import evolve
-from bot.state.owed import CLOCKS_DIFFER
+from bot.state.fold import evolve
+from bot.state.pending import CLOCKS_DIFFER
 from bot.vocabulary import Instant
 
 OUTDATED = "it is based on a state that has changed"

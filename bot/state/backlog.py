@@ -9,8 +9,8 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.action import Action, Desired
+from bot.state.feature_tables.silence import silent_until
 from bot.state.model import State
-from bot.state.silence import silent_until
 from bot.vocabulary import Index, InstallationId, Instant, RepoId
 
 

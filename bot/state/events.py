@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable, Mapping
 from bot.frozen import dataclass, field
 from bot.record.link import Link
 from bot.record.payload import Decided, Done, Payload, Received
-from bot.state import evolve, keys
+from bot.state import keys
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, RepoId
 

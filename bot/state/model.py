@@ -22,7 +22,7 @@ from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place, Span
 from bot.state.native import NOT_NATIVE, Native
-from bot.state.owed import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
+from bot.state.pending import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
 from bot.state.table import Table, Transient
 from bot.vocabulary import (
     Index,

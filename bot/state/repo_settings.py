@@ -20,8 +20,8 @@ from bot.record.policy import (
     Policy,
     RelationWords,
 )
+from bot.state.feature_tables.plans import TRACKED
 from bot.state.model import State
-from bot.state.plans import TRACKED
 from bot.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
 
 HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")

@@ -16,7 +16,7 @@ from bot.record.payload import Read
 from bot.state import keys, tables
 from bot.state.kept import kept
 from bot.state.model import FIELDS, NEVER, LinkRecord, State
-from bot.state.owed import Own
+from bot.state.pending import Own
 from bot.state.table import Table, Value, Window, part_of
 from bot.vocabulary import Index, IssueId
 

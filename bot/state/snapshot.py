@@ -24,9 +24,9 @@ from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place
 from bot.record.written import Tagged
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import FIELDS, TABLES, Account, LinkRecord, Repository, State, Statement
-from bot.state.owed import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
+from bot.state.pending import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable, declared
 from bot.vocabulary import (

@@ -13,7 +13,7 @@ from bot.record.action import ActionId
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, MirrorEnd, Origin, Provenance
 from bot.record.text import Span
-from bot.state.circles import all_circles
+from bot.state.cycles import all_circles
 from bot.state.kept import own_comment
 from bot.state.keys import item_key
 from bot.state.model import LinkRecord, State

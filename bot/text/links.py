@@ -9,23 +9,23 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from bot.frozen import dataclass, replace
-from bot.text.above import Above, Over
-from bot.text.clauses import Stated
-from bot.text.closing import as_pull_request, has_keyword, must_be_meant
-from bot.text.document import Block, Document, Line
-from bot.text.groups import Group, Named, named
-from bot.text.lookalikes import Likeness
+from bot.text.markdown.document import Block, Document, Line
+from bot.text.markdown.reader import read
+from bot.text.markdown.tasklists import unfenced
 from bot.text.mentions import Mention, Sighting, read_reference
 from bot.text.outline import Outline
 from bot.text.phrases import NEEDS
-from bot.text.reader import read
 from bot.text.relations import Grammar, RelationWord
-from bot.text.stacks import stacked
-from bot.text.statements import Told, is_unticked, told
-from bot.text.tables import Cell, noted, tables_of
-from bot.text.tasklists import unfenced
-from bot.text.trailers import Trailer, of_entries, of_row, says_none, trailers
-from bot.text.wrapped import unwrapped
+from bot.text.sentences.above import Above, Over
+from bot.text.sentences.clauses import Stated
+from bot.text.sentences.closing import as_pull_request, has_keyword, must_be_meant
+from bot.text.sentences.groups import Group, Named, named
+from bot.text.sentences.lookalikes import Likeness
+from bot.text.sentences.stacks import stacked
+from bot.text.sentences.statements import Told, is_unticked, told
+from bot.text.sentences.tables import Cell, noted, tables_of
+from bot.text.sentences.trailers import Trailer, of_entries, of_row, says_none, trailers
+from bot.text.sentences.wrapped import unwrapped
 from bot.vocabulary import Relation
 
 EVIDENCE_LIMIT = 120

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from bot import frozen
-from bot.text.document import Line
+from bot.text.markdown.document import Line
 from bot.text.relations import Grammar
 
 

@@ -15,18 +15,18 @@ from itertools import groupby
 
 from bot.text import headings
 from bot.text.address import is_addressed, whole_row
-from bot.text.document import Block, Document, Line, Piece
 from bot.text.headings import Topic, topic_of
-from bot.text.inline import ENTITY, Kind
+from bot.text.markdown.document import Block, Document, Line, Piece
+from bot.text.markdown.inline import ENTITY, Kind
+from bot.text.markdown.reader import LENGTH_LIMIT, read
+from bot.text.markdown.tasklists import unfenced
 from bot.text.mentions import Mention, most_mentions
 from bot.text.plain import plain
 from bot.text.plan_table import table_rows
-from bot.text.reader import LENGTH_LIMIT, read
 from bot.text.relations import Grammar
 from bot.text.relations import grammar as plain_grammar
 from bot.text.roles import Named, Role, is_statement, roles
-from bot.text.tables import tables_of
-from bot.text.tasklists import unfenced
+from bot.text.sentences.tables import tables_of
 
 
 class EntryKind(StrEnum):

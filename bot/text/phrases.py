@@ -1,6 +1,7 @@
 """Phrases that say how one item relates to another, in sentences of English and French. Tables only.
 
-Words are written as :func:`bot.text.tokens.tokens` returns them: no case, accents, hyphens or apostrophes. ``|``
+Words are written as :func:`bot.text.sentences.tokens.tokens` returns them: no case, accents, hyphens or apostrophes.
+``|``
 separates alternatives, and ``?`` follows a word that may be missing.
 """
 

@@ -5,11 +5,11 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.text.document import Line
+from bot.text.markdown.document import Line
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar, folded
 from bot.text.roles import Named, Role, roles
-from bot.text.tables import column_of
+from bot.text.sentences.tables import column_of
 
 _NUMBERS = re.compile(r"#|n[or°]?\.?|id|step|order|etape|ordre")
 _ISSUES = re.compile(

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from enum import Enum
 
-from bot.text.document import Line
+from bot.text.markdown.document import Line
 from bot.text.mentions import Mention, Sighting, sightings
 from bot.text.phrases import LABELS, LONGEST, PHRASES
 from bot.text.relations import LONGEST_WORD, Grammar, folded

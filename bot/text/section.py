@@ -13,7 +13,13 @@ from hashlib import sha256
 from itertools import chain
 
 from bot.errors import UserMistake
-from bot.text.blocks import LINE_LIMIT, Blocks, hides_what_follows, line_at, with_plain_ends
+from bot.text.markdown.blocks import (
+    LINE_LIMIT,
+    Blocks,
+    hides_what_follows,
+    line_at,
+    with_plain_ends,
+)
 
 _OPENING = "<!-- ecos:"
 MARKER_LIMIT = 64

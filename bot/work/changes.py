@@ -5,12 +5,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
 from bot.state import keys
-from bot.state.activity import moved_at
-from bot.state.branches import BRANCHES
-from bot.state.claims import CLAIMS, LAPSES, MARKS, marked
+from bot.state.feature_tables.activity import moved_at
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
+from bot.state.feature_tables.plans import DIGESTS, ENTRIES, TRACKED
+from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
-from bot.state.plans import DIGESTS, ENTRIES, TRACKED
-from bot.state.waivers import WAIVED
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 

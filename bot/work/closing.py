@@ -5,8 +5,8 @@ from enum import Enum
 from typing import Protocol
 
 from bot.record.link import Link, Origin
-from bot.state.branches import BRANCHES
-from bot.state.claims import closed_by, is_promised
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.claims import closed_by, is_promised
 from bot.state.model import State
 from bot.state.repo_settings import closes_issues
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId

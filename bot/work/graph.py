@@ -8,8 +8,8 @@ from typing import NamedTuple
 from bot.frozen import dataclass, replace
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
+from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import Proof, State
-from bot.state.plans import ENTRIES
 from bot.state.repo_settings import masters
 from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
 

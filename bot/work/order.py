@@ -6,10 +6,10 @@ from itertools import islice
 
 from bot.frozen import dataclass
 from bot.record.snapshots import USUAL_PRIORITY
-from bot.state.circles import components
-from bot.state.claims import marked
+from bot.state.cycles import components
+from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.plans import DIGESTS
 from bot.state.model import State
-from bot.state.plans import DIGESTS
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import reached
 from bot.work.plan import scope

@@ -13,13 +13,13 @@ from bot.frozen import dataclass
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link, Origin
 from bot.state import repo_settings
-from bot.state.activity import moved_at
-from bot.state.branches import has_change_of, is_on_side_branch
-from bot.state.claims import Stage, Taken, marked, taken
+from bot.state.feature_tables.activity import moved_at
+from bot.state.feature_tables.branches import has_change_of, is_on_side_branch
+from bot.state.feature_tables.claims import Stage, Taken, marked, taken
+from bot.state.feature_tables.plans import DIGESTS
+from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
-from bot.state.plans import DIGESTS
 from bot.state.visibility import may_know
-from bot.state.waivers import WAIVED
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.closing import closings

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from bot.state.claims import MOST_LAPSES, Taken
+from bot.state.feature_tables.claims import MOST_LAPSES, Taken
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 from bot.work.status import Reason, Standing, Status

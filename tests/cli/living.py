@@ -11,7 +11,7 @@ from bot.config.research import stand_ins_at
 from bot.config.settings import Settings, read_settings
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
 from bot.lab.sandbox import acts, shell
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
 from bot.running import Running, running

@@ -14,7 +14,7 @@ from bot.lab.audit.evidence import Scene
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.demo_report import scene_of
 from bot.lab.demo.theatre import journal_of, ledger_of, theatre
-from bot.lab.sandbox.story import Expectation, Story, load_story
+from bot.lab.sandbox.stories.story import Expectation, Story, load_story
 
 SMALL = Path(__file__).with_name("small.yml")
 DRAFTED = Path(__file__).with_name("drafted.yml")

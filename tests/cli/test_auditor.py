@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from bot.errors import Misconfigured, UserMistake
-from bot.lab.sandbox.story import Expectation
+from bot.lab.sandbox.stories.story import Expectation
 from tests.cli.played import Line, Played
 
 

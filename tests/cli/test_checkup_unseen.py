@@ -15,7 +15,7 @@ import pytest
 
 from bot.cli.checkup import deliveries, doctor, gates, machine
 from bot.config.folder import address_in, ledger_in, settings_in
-from bot.github.check_run import DEPENDENCIES
+from bot.github.writes.check_run import DEPENDENCIES
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait

@@ -16,7 +16,7 @@ from bot.record import codec
 from bot.record.action import action_id
 from bot.record.fact import InstallationObserved
 from bot.record.payload import Decided, DeliveryMissed
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.views import overview
 from bot.vocabulary import AttemptId, DeliveryId, InstallationId, UserId
 from tests.cli.conftest import Ecos

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from bot.lab.demo.scenes import in_haste
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 
 SMALL = (Path(__file__).parent / "small.yml").read_text("utf-8")
 

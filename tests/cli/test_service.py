@@ -15,7 +15,7 @@ from bot.cli.plans.status import _document
 from bot.lab.demo.theatre import theatre
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.lab.sandbox.story import load_story
+from bot.lab.sandbox.stories.story import load_story
 from bot.lab.sandbox.world import World
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.cli.played import SMALL

@@ -12,7 +12,7 @@ import pytest
 
 from bot.log.ledger import Ledger
 from bot.orchestrator.rules.ruleset import RULES_VERSION
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.conftest import Ecos
 from tests.cli.living import environment
 

@@ -10,7 +10,7 @@ from bot.config.group import read_group_file
 from bot.config.pbft import read_member_file
 from bot.config.policy import read_policy
 from bot.errors import Misconfigured
-from bot.lab.sandbox.story import load_story, parse_story
+from bot.lab.sandbox.stories.story import load_story, parse_story
 from tests.cli.living import STORY
 
 LEVELS = 6

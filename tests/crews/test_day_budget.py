@@ -13,7 +13,7 @@ from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
 from bot.record.draft import Spent
 from bot.running import Running
-from bot.state.spent import spent_today
+from bot.state.feature_tables.spent import spent_today
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.crews.provider import Messages, Provider, Reply

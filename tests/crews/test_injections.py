@@ -9,12 +9,12 @@ from bot.commands.parser import parse
 from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Finding, findings
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
-from bot.features.drafts.theory import section
+from bot.features.drafts.writers.theory import section
 from bot.record.draft import Engine
 from bot.text.address import is_hidden
+from bot.text.markdown.reader import read
 from bot.text.mentions import sightings
 from bot.text.plain import borrowed
-from bot.text.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import FactId, Language
 from tests.crews.injections import ACTS, INJECTIONS

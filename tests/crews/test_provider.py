@@ -9,7 +9,7 @@ import pytest
 from bot.crews.brief import Pair
 from bot.crews.findings import findings
 from bot.crews.matching import alike
-from bot.features.drafts.theory import section
+from bot.features.drafts.writers.theory import section
 from bot.record.draft import CrewFault, Engine, Spent
 from bot.vocabulary import Duration
 from tests.crews.answering import matching, review

@@ -14,7 +14,7 @@ from bot.orchestrator.why.cause_history import leader_of
 from bot.record.action import Withdraw
 from bot.record.inbound import SweepDue
 from bot.record.payload import Parked, Received, Refused
-from bot.state import refusals
+from bot.state.fold import refusals
 from bot.vocabulary import CommentId, Term
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
 from tests.features.claims.office import Office

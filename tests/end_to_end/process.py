@@ -21,7 +21,7 @@ from starlette.routing import Route
 
 from bot.api.server import Server, listen, url_of
 from bot.log.reader import LedgerReader
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.state.model import State
 from tests.cli.living import Life
 

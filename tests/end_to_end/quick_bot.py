@@ -7,7 +7,7 @@ import sys
 from bot.app import Tempo
 from bot.config.settings import read_settings
 from bot.github.limits import Limits as GitHubLimits
-from bot.github.task import Patience
+from bot.github.writes.task import Patience
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
 from bot.orchestrator.runtime.limits import Limits
 from bot.running import running

@@ -8,7 +8,7 @@ import pytest
 
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.theatre import Variant, theatre
-from bot.lab.sandbox.story import load_story
+from bot.lab.sandbox.stories.story import load_story
 from bot.vocabulary import Index
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_demo import SMALL, demo, report

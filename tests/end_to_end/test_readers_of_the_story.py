@@ -10,7 +10,7 @@ import pytest
 from bot.features.claims.events import OFFER
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.theatre import theatre
-from bot.lab.sandbox.story import load_story
+from bot.lab.sandbox.stories.story import load_story
 from bot.messaging.events.event import PREFIX, all_types
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.record.clients import Grant

@@ -15,7 +15,7 @@ from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.payload import Done
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.living import Life, environment, sandbox
 from tests.end_to_end.process import FRESH, begin, ecos, gate, serving, until
 from tests.webhooks.deliveries import comment_created, headers

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.drafts.draft_runner import DraftRunner
 from bot.features.drafts.table import OPEN
+from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import Terms
 from bot.messaging.jobs.spread import Taker

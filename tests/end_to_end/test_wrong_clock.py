@@ -10,8 +10,8 @@ import pytest
 
 from bot.app import Ground
 from bot.running import Running, running
-from bot.state.claims import CLAIMS
-from bot.state.sessions import SESSIONS
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.sessions import SESSIONS
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, HOUR, Instant
 from tests.cli.living import PATIENT, Life, sandbox, settled

@@ -14,7 +14,7 @@ from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.mentions import Mention

@@ -13,14 +13,14 @@ from bot.cluster.raft.engine import Raft
 from bot.features.claims import acts
 from bot.features.sessions.yjs.editor import Editor
 from bot.frozen import dataclass
-from bot.github import reply
-from bot.github.own_comments import Found
+from bot.github.writes import reply
+from bot.github.writes.own_comments import Found
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
 from bot.replica import Replica
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 
 Real = Callable[..., Any]
 NEW_KIND = "comment-counted"

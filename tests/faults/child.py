@@ -31,8 +31,8 @@ from bot.cluster.raft.engine import Raft
 from bot.config.settings import Settings
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits
-from bot.github.marker import marker_of, marks_roll_up
-from bot.github.task import Patience
+from bot.github.writes.marker import marker_of, marks_roll_up
+from bot.github.writes.task import Patience
 from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.log.outcome import NotCommitted

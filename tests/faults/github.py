@@ -17,9 +17,9 @@ from starlette.types import Message, Receive, Scope, Send
 
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.limits import Limits
-from bot.lab.sandbox.records import Links
+from bot.lab.sandbox.model.records import Links
 from bot.lab.sandbox.shell import Server
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock

@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.github.marker import roll_up_marker, signed
-from bot.github.task import Postponed, Settled, Tries
+from bot.github.writes.marker import roll_up_marker, signed
+from bot.github.writes.task import Postponed, Settled, Tries
 from bot.lab.sandbox import faults
 from bot.orchestrator.act.action_run import perform, settle
 from bot.vocabulary import Duration, Instant

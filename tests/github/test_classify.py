@@ -2,9 +2,17 @@ from typing import Any
 
 import pytest
 
-from bot.github.classify import LONGEST_PAUSE, Denied, Later, Meaning, Success, classify, failure
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
-from bot.github.task import GivenUp, Heard, Postponed, Tries
+from bot.github.writes.classify import (
+    LONGEST_PAUSE,
+    Denied,
+    Later,
+    Meaning,
+    Success,
+    classify,
+    failure,
+)
+from bot.github.writes.task import GivenUp, Heard, Postponed, Tries
 from bot.record.action import Reply
 from bot.vocabulary import InstallationId, Instant
 from tests.github.virtual import Stage

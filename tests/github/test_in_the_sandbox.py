@@ -42,7 +42,7 @@ from bot.lab.sandbox.faults import (
     TimeoutBefore,
 )
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import (
     DAY,

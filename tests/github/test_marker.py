@@ -1,7 +1,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.github.marker import (
+from bot.github.writes.marker import (
     digest,
     marker_of,
     marks_roll_up,

@@ -10,11 +10,11 @@ from hypothesis import strategies as st
 
 from bot.errors import BrokenInvariant
 from bot.features.rollup.comment import ROLL_UP
-from bot.github.label import Label
-from bot.github.marker import reply_marker, roll_up_marker, signed
 from bot.github.port import Answer, Call, NoAnswer, Outcome
-from bot.github.reaction import reaction
-from bot.github.task import GivenUp, Heard, Performed, Postponed, Settled, Task, Tries
+from bot.github.writes.label import Label
+from bot.github.writes.marker import reply_marker, roll_up_marker, signed
+from bot.github.writes.reaction import reaction
+from bot.github.writes.task import GivenUp, Heard, Performed, Postponed, Settled, Task, Tries
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import Comment, DeleteComment, EditComment
 from bot.orchestrator.act.action_run import perform, settle

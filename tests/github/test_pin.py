@@ -3,8 +3,8 @@
 import pytest
 
 from bot.features.rollup.pin import Pin, PinEnd, PinEnded
-from bot.github.marker import roll_up_marker, signed
-from bot.github.task import Performed, Postponed, Result, Task
+from bot.github.writes.marker import roll_up_marker, signed
+from bot.github.writes.task import Performed, Postponed, Result, Task
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
 from bot.orchestrator.act.action_run import perform

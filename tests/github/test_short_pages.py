@@ -5,11 +5,11 @@ import asyncio
 import pytest
 
 from bot.features.rollup.comment import ROLL_UP
-from bot.github.marker import roll_up_marker, signed
 from bot.github.port import Call, Outcome
 from bot.github.registration import INSTALLATIONS, ask
 from bot.github.standing import standing_call, stands
-from bot.github.task import Performed
+from bot.github.writes.marker import roll_up_marker, signed
+from bot.github.writes.task import Performed
 from bot.lab.sandbox import acts, paging
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested

@@ -3,11 +3,11 @@
 import pytest
 
 from bot.errors import Outage
-from bot.github.classify import Denied, Later, classify
 from bot.github.notices import Notices
 from bot.github.port import Answer, Call
 from bot.github.reader import read_item
-from bot.github.task import Heard
+from bot.github.writes.classify import Denied, Later, classify
+from bot.github.writes.task import Heard
 from bot.vocabulary import Instant
 
 BEFORE, AFTER = "Wed, 27 Nov 2019 14:34:29 GMT", "Fri, 27 Nov 2020 14:34:29 GMT"

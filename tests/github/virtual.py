@@ -11,16 +11,16 @@ from typing import Any
 from urllib.parse import unquote
 
 from bot.github.grant import PERMISSIONS
-from bot.github.marker import text_of
 from bot.github.port import Answer, Call, NoAnswer, Outcome
-from bot.github.task import GivenUp, Heard, Performed, Postponed, Settled, Task, Tries
+from bot.github.writes.marker import text_of
+from bot.github.writes.task import GivenUp, Heard, Performed, Postponed, Settled, Task, Tries
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.records import Token
-from bot.lab.sandbox.seed import Identity, seed
+from bot.lab.sandbox.model.records import Token
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import decode, encode
-from bot.lab.sandbox.store import Store
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.seed import Identity, seed
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Answered, Observer, Request
 from bot.lab.sandbox.world import World
 from bot.orchestrator.act.action_run import earliest, perform, settle

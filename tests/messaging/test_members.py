@@ -21,7 +21,7 @@ from bot.messaging.events.event import TOPIC
 from bot.messaging.group import CUT_OFF
 from bot.messaging.jsonrpc import UNAVAILABLE, Nothing
 from bot.record.clients import Grant
-from bot.state.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS
 from tests.cli.living import STORY, lived_in, sandbox
 from tests.cluster.group.bots import bots
 from tests.messaging.members import address, call, events, make_leader

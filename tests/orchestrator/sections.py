@@ -7,7 +7,7 @@ from html import unescape
 
 from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Found, findings
-from bot.features.drafts.theory import section
+from bot.features.drafts.writers.theory import section
 from bot.record.draft import Engine
 from bot.vocabulary import IssueId
 

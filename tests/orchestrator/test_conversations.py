@@ -13,11 +13,11 @@ from typing import Any
 import pytest
 import yaml
 
-from bot.github.marker import text_of
+from bot.github.writes.marker import text_of
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import Names, play
-from bot.lab.sandbox.story import VERBS, StoryAct
+from bot.lab.sandbox.stories.story import VERBS, StoryAct
 from bot.lab.sandbox.wire import Observer
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import RepoId

@@ -8,7 +8,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state import facts
+from bot.state.fold import facts
 from bot.state.model import State
 from bot.vocabulary import (
     Index,

@@ -8,7 +8,7 @@ from bot.commands.parser import parse
 from bot.orchestrator.inputs import text_parsing
 from bot.orchestrator.inputs.situation import Look, Reading
 from bot.text.links import read_links
-from bot.text.reader import read
+from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import TextId
 

@@ -10,7 +10,7 @@ from bot.config.policy import policy_hash
 from bot.features.rollup import layout as rollup
 from bot.features.rollup.layout import roll_up
 from bot.features.rollup.texts import TEXTS
-from bot.github.marker import marker_of, roll_up_marker, signed, text_of
+from bot.github.writes.marker import marker_of, roll_up_marker, signed, text_of
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
@@ -23,9 +23,9 @@ from bot.record.link import Evidence, Link, LinkDeclared, Origin, Provenance
 from bot.record.message import GraphShown, StatusShown, WhyShown
 from bot.record.payload import PolicyAdopted
 from bot.record.text import Span
-from bot.state import facts
+from bot.state.fold import facts
 from bot.state.model import State
-from bot.text.reader import read
+from bot.text.markdown.reader import read
 from bot.vocabulary import (
     Duration,
     Index,

@@ -16,9 +16,9 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Received
 from bot.record.session import Erasure, Note, NoteKind, SessionId, Strategy
 from bot.record.text import Span, salted
-from bot.state import sessions
-from bot.state.claims import Holder
-from bot.state.sessions import (
+from bot.state.feature_tables import sessions
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.sessions import (
     SESSIONS,
     Contents,
     Logged,

@@ -10,7 +10,7 @@ import pytest
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.findings import findings
 from bot.features.drafts.texts import TEXTS
-from bot.features.drafts.theory import LIMIT, NAMES_LIMIT, ORDER, section
+from bot.features.drafts.writers.theory import LIMIT, NAMES_LIMIT, ORDER, section
 from bot.lab.sandbox.markup import render
 from bot.record.draft import Engine, Purpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility

@@ -3,7 +3,7 @@ import pytest
 from bot.features.drafts.facts import THEORY
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP
-from bot.github.task import Task, Tries
+from bot.github.writes.task import Task, Tries
 from bot.orchestrator.act.action_run import earliest
 from bot.orchestrator.act.write_kind import Harm
 from bot.orchestrator.act.write_table import row_of

@@ -28,13 +28,13 @@ from bot.features.native.facts import Mirror
 from bot.features.rollup import comment as roll_up
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.pin import Pin, PinEnd
-from bot.github import marker, reply
-from bot.github.check_run import Annotation, CheckRun, Conclusion
-from bot.github.label import Label
-from bot.github.marker import text_of
-from bot.github.own_comments import Found, thread_path
 from bot.github.port import Call
-from bot.github.task import GivenUp, Patience, Performed, Task
+from bot.github.writes import marker, reply
+from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
+from bot.github.writes.label import Label
+from bot.github.writes.marker import text_of
+from bot.github.writes.own_comments import Found, thread_path
+from bot.github.writes.task import GivenUp, Patience, Performed, Task
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
 from bot.lab.sandbox.faults import (
@@ -45,7 +45,7 @@ from bot.lab.sandbox.faults import (
     TimeoutAfter,
     TimeoutBefore,
 )
-from bot.lab.sandbox.records import Issue
+from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.wire import Observer
 from bot.orchestrator.act.write_table import writes
 from bot.record.action import (
@@ -68,7 +68,7 @@ from bot.record.leaving import DeleteReplies
 from bot.record.link import Link
 from bot.record.message import HelpShown
 from bot.record.policy import Alias, FileKind
-from bot.state.claims import Holder
+from bot.state.feature_tables.claims import Holder
 from bot.text.section import digest, with_section
 from bot.vocabulary import (
     CommentId,

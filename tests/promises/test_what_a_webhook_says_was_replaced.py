@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.say.wording import TEXTS
-from bot.text.blocks import with_plain_ends
+from bot.text.markdown.blocks import with_plain_ends
 from bot.vocabulary import Language
 from tests.replica.sectioned import PLAN, WORDS, Sectioned
 from tests.replica.village import saying

@@ -13,12 +13,12 @@ from typing import Any
 import pytest
 
 from bot.features.rollup import comment as rolling
-from bot.github.marker import reply_marker, roll_up_marker, signed
-from bot.github.own_comments import find
 from bot.github.port import Call
-from bot.github.task import GivenUp, Heard, Performed, Task
+from bot.github.writes.marker import reply_marker, roll_up_marker, signed
+from bot.github.writes.own_comments import find
+from bot.github.writes.task import GivenUp, Heard, Performed, Task
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.record.action import ActionId
 from bot.text.section import without_sections
 from bot.vocabulary import Instant, IssueRef

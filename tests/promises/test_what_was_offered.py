@@ -33,7 +33,7 @@ from bot.config.file_keys import KEYS
 from bot.config.variables import VARIABLES
 from bot.dashboard.registry import all_pages
 from bot.lab.demo.demo_report import NO_BOOKS, Aftermath, DemoReport
-from bot.lab.sandbox.story import load_story
+from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema
 from bot.messaging.events import store
 from bot.messaging.events.event import PREFIX, all_types
@@ -41,7 +41,7 @@ from bot.messaging.jsonrpc import NO_METHOD, Method
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
 from bot.running import Running
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.conftest import CONFORMANCE

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from bot.config.document import Entry
 from bot.config.policy import policy_in
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
 from bot.record.policy import Policy
 from bot.vocabulary import Permission, Visibility
 from tests.replica.village import village_store

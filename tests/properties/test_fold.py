@@ -15,7 +15,8 @@ from bot.record.fact import EvidenceStated, Fact, ItemRemoved
 from bot.record.link import Evidence, Link, LinkDeclined, LinkVouched, MirrorEnd, Origin, Provenance
 from bot.record.payload import Attempting, Done, Settled
 from bot.record.text import Span
-from bot.state import evolve, snapshot
+from bot.state import snapshot
+from bot.state.fold import evolve
 from bot.state.kept import kept
 from bot.state.model import TABLES, LinkRecord, State
 from bot.state.native import NOT_NATIVE

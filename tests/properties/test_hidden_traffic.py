@@ -18,7 +18,7 @@ from hypothesis import strategies as st
 from bot.features.labels import wanted as labels
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Acted, Requested
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.inputs import visibility
 from bot.orchestrator.say import audience

@@ -8,12 +8,12 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.github import clean_up
-from bot.github.own_comments import Removed
+from bot.github.writes import clean_up
+from bot.github.writes.own_comments import Removed
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
-from bot.lab.sandbox.store import Store
-from bot.state import moves
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.store import Store
+from bot.state.fold import moves
 from bot.vocabulary import IssueId, RepoName, Visibility
 from tests.replica.village import Village, policy, village_store
 

@@ -16,9 +16,9 @@ from bot.features.claims import activity
 from bot.features.claims import acts as rules
 from bot.features.claims.facts import ClaimRenewed
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.replica import Replica
-from bot.state.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS
 from tests.conftest import LONG
 from tests.features.claims.office import MINUTE, Office
 from tests.properties.claim_model import Call, Deed, Issue, later, outcomes

@@ -24,7 +24,7 @@ from bot.dashboard.pages import activity, agents, deliveries, masters
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging.events.record import Record
 from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission

@@ -20,13 +20,13 @@ from bot.errors import UserMistake
 from bot.features.claims import offers
 from bot.features.claims.inbounds import WorkCalled
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging import access
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import Audience
 from bot.record.payload import Received
 from bot.record.policy import Agent
-from bot.state import claims
+from bot.state.feature_tables import claims
 from bot.vocabulary import DAY, Permission, Visibility
 from bot.work.board import Board
 from bot.work.status import for_readers

@@ -9,8 +9,8 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bot.features.links.texts import LinkConfirmed
-from bot.lab.sandbox.refusal import Refusal
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.store import Store
 from bot.orchestrator.inputs import situation
 from bot.record.action import Reply
 from bot.record.inbound import CommentWritten

@@ -13,7 +13,7 @@ from bot.features.sessions.yjs.update import decode
 from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.session import NoteKind, SessionId
-from bot.state.claims import CLAIMS, Holder
+from bot.state.feature_tables.claims import CLAIMS, Holder
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.office import Office

@@ -13,8 +13,8 @@ from bot.config.document import Entry
 from bot.config.policy import policy_in
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.refusal import Refusal
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.store import Store
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.inputs import command_answer, name_lookup, visibility
 from bot.orchestrator.say import audience

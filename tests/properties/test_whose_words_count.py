@@ -7,9 +7,9 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.github.marker import text_of as without_marker
+from bot.github.writes.marker import text_of as without_marker
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import ROLES, CommentId, Permission, RepoName, Visibility
 from tests.properties.lattice import (
     BOT,

@@ -10,7 +10,7 @@ from bot.record.comment_place import CommentPlace, place_in
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
 from bot.record.payload import Parked, Payload, Received
-from bot.state.evolve import fold_to
+from bot.state.fold.evolve import fold_to
 from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import filled
 

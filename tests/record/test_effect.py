@@ -12,7 +12,7 @@ from bot.record.detail import Details
 from bot.record.effect import effect_in
 from bot.record.observed import Observed
 from bot.record.payload import Decided
-from bot.state.evolve import fold_to
+from bot.state.fold.evolve import fold_to
 from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import drawn, filled
 

@@ -14,7 +14,7 @@ from bot.github.limits import Limits as Allowance
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
 from bot.vocabulary import HOUR, IssueId, RepoName

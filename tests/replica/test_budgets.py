@@ -9,7 +9,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DAY, RUN, UNBOUNDED
 from bot.features.drafts.table import OPEN
 from bot.record.draft import Engine, Spent
-from bot.state.spent import spent_today
+from bot.state.feature_tables.spent import spent_today
 from tests.replica.test_drafts import DOCS, PLAN, planned
 from tests.replica.village import Village
 from tests.replica.virtual import Course, Life

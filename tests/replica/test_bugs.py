@@ -7,7 +7,7 @@ import pytest
 
 from bot.features.checks import again
 from bot.features.config_files.watcher import FileWatcher
-from bot.features.drafts import masters
+from bot.features.drafts.writers import masters
 from bot.features.rollup import wanted
 from bot.orchestrator.inputs import text_parsing
 from bot.record.payload import ParkedChoice, Unparked

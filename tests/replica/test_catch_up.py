@@ -7,7 +7,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.record import codec
 from bot.record.payload import DeliveryMissed
-from bot.state.waivers import WAIVED
+from bot.state.feature_tables.waivers import WAIVED
 from bot.vocabulary import Visibility
 from tests.replica.test_missed import HOUR, MINUTE, asked, life, missed, settled
 from tests.replica.test_outages import unheard

@@ -11,10 +11,10 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.lab.sandbox.records import Issue
-from bot.lab.sandbox.seed import Identity, seed
+from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.stage import Names, play
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.seed import Identity, seed
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import HOUR, IssueRef, RepoName
 from tests.replica.village import Village, policy, village_store

@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.check_records import CheckRun
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.records import Permissions
+from bot.lab.sandbox.model.check_records import CheckRun
+from bot.lab.sandbox.model.records import Permissions
 from bot.record.policy import PATHS, FileKind, FilePlace
 from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel, RepoName

@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.state.facts import MISTAKEN
+from bot.state.fold.facts import MISTAKEN
 from tests.replica.village import Village
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status, TimeoutAfter
 from bot.orchestrator.act import task_builder
-from bot.state import outbox
+from bot.state.fold import outbox
 from bot.vocabulary import Duration
 from tests.conftest import LONG
 from tests.replica.village import Village

@@ -12,7 +12,7 @@ from bot.features.drafts.inbounds import CrewStepped
 from bot.features.drafts.table import OPEN, THEORIES
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rates
-from bot.lab.sandbox.records import Reaction, User
+from bot.lab.sandbox.model.records import Reaction, User
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import reply as told_as

@@ -4,9 +4,9 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.features.drafts import draft_runner, theory
 from bot.features.drafts.facts import Ending
 from bot.features.drafts.table import OPEN
+from bot.features.drafts.writers import draft_runner, theory
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits
 from bot.vocabulary import Permission, RepoName, Visibility

@@ -13,7 +13,7 @@ from bot.record.draft import Engine
 from bot.record.inbound import CommentDeleted
 from bot.record.payload import Erased
 from bot.record.text import Place
-from bot.state.evolve import fold_to
+from bot.state.fold.evolve import fold_to
 from bot.state.snapshot import save, state_hash
 from bot.vocabulary import RepoName
 from tests.conftest import LONG

@@ -4,10 +4,10 @@ import pytest
 
 from bot.errors import Outage
 from bot.features.drafts.facts import Ending
-from bot.features.drafts.findings_writer import LIMIT, with_part
 from bot.features.drafts.proposal_check import flaw_of
-from bot.features.drafts.session_watcher import SessionWatcher
 from bot.features.drafts.texts import TEXTS
+from bot.features.drafts.watchers.session_watcher import SessionWatcher
+from bot.features.drafts.writers.findings_writer import LIMIT, with_part
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
@@ -16,8 +16,8 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Received
 from bot.record.session import Erasure, Note, NoteKind, SessionId
 from bot.state import snapshot
-from bot.state.claims import TERMINAL
-from bot.state.sessions import SESSIONS, Contents
+from bot.state.feature_tables.claims import TERMINAL
+from bot.state.feature_tables.sessions import SESSIONS, Contents
 from bot.text.section import section_in, without_sections
 from bot.vocabulary import HOUR, CommentId, Duration, Instant, Language
 from tests.replica.test_drafts import DOCS, PLAN, drafted, ended, planned, proposals, section

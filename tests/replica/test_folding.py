@@ -6,12 +6,12 @@ import pytest
 
 from bot.features.folding.replies import ANSWERED, OUTDATED
 from bot.features.folding.write import Minimize
-from bot.github.task import GivenUp, Performed
+from bot.github.writes.task import GivenUp, Performed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.action import Reply
 from bot.record.message import StatusShown
-from bot.state.evolve import evolve
+from bot.state.fold.evolve import evolve
 from bot.state.model import State
 from bot.state.snapshot import load, save
 from bot.vocabulary import CommentId, Visibility

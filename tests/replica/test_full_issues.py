@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.dependencies import MOST_PER_RELATION
 from bot.lab.sandbox.changes.sub_issues import MOST_CHILDREN
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.link import MirrorEnd

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.state.silence import silent_until
+from bot.state.feature_tables.silence import silent_until
 from bot.text.section import with_section
 from tests.replica.test_drafts import drafted, section
 from tests.replica.test_judged_as_shown import (

@@ -9,7 +9,7 @@ from bot.features.drafts.facts import DraftApproved
 from bot.record.draft import Engine
 from bot.record.payload import Decided
 from bot.text.links import find_links
-from bot.text.reader import read
+from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 from bot.text.section import section_in
 from tests.crews.injections import ACTS, INJECTIONS

@@ -13,7 +13,7 @@ from bot.github import reader
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.inputs import incoming_text, text_parsing

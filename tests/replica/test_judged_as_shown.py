@@ -9,7 +9,7 @@ from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import WebhookRates
-from bot.lab.sandbox.records import Comment, Reaction
+from bot.lab.sandbox.model.records import Comment, Reaction
 from bot.orchestrator.decide.replay import Outcome, replay
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.inbound import OperatorSpoke

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.github.task import Result, Task
+from bot.github.writes.task import Result, Task
 from bot.lab.sandbox import acts
 from bot.log.outcome import Stopped
 from bot.orchestrator.act import action_worker
@@ -19,7 +19,7 @@ from bot.orchestrator.say.replies import reply
 from bot.record.action import ActionId, Refresh, Reply
 from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked
-from bot.state import evolve, outbox
+from bot.state.fold import evolve, outbox
 from bot.vocabulary import Duration, Instant
 from tests.replica.test_agreeing import in_flight
 from tests.replica.village import Village, place

@@ -7,7 +7,7 @@ import pytest
 from immutables import Map
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.vocabulary import HOUR
 from tests.replica.test_backlog import MINUTE, SECOND, WAZAA, answered, calls, check_limits

@@ -8,7 +8,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueId, RepoName
 from tests.replica.test_import import lived_in, quietly

@@ -8,7 +8,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import CommentId, Instant, IssueId, ItemState
 from tests.replica.village import Village, place, policy
 

@@ -5,16 +5,16 @@ A failure names its seed: ``pytest tests/replica/test_random.py -k 'seed-17'``.
 
 import pytest
 
-from bot.github.marker import marker_of, marks_roll_up, reply_marker
+from bot.github.writes.marker import marker_of, marks_roll_up, reply_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates, chance, within
-from bot.lab.sandbox.records import Comment
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.records import Comment
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record import codec
 from bot.record.action import Reply, Withdraw, action_id
 from bot.record.payload import Decided, Done, Received
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash
 from bot.text.section import without_sections

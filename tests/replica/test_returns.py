@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rule, Status, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import texts_to_reread
-from bot.state import away
+from bot.state.fold import away
 from bot.vocabulary import IssueId, Permission, RepoName
 from tests.replica.village import Village, policy
 from tests.replica.virtual import Course

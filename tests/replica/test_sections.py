@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.drafts.facts import THEORY, SectionEnd, SectionEnded
-from bot.github import issue_body
+from bot.github.writes import issue_body
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.journal import Requested

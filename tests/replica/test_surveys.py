@@ -7,8 +7,8 @@ import pytest
 from bot.github import reader
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.records import Repository
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.records import Repository
+from bot.lab.sandbox.model.store import Store
 from bot.record.inbound import InstallationChanged
 from bot.record.payload import Received
 from bot.record.policy import Policy

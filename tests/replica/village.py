@@ -8,16 +8,16 @@ from typing import Any
 
 from bot.config.document import Entry
 from bot.config.policy import policy_in
-from bot.github.marker import text_of
+from bot.github.writes.marker import text_of
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.records import Comment
-from bot.lab.sandbox.seed import Identity, seed
+from bot.lab.sandbox.model.records import Comment
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
-from bot.lab.sandbox.store import Store
-from bot.lab.sandbox.story import LAST, parse_story
+from bot.lab.sandbox.stories.seed import Identity, seed
+from bot.lab.sandbox.stories.story import LAST, parse_story
 from bot.lab.sandbox.wire import Observer, Webhook
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy

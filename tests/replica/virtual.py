@@ -21,8 +21,8 @@ from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.faults import chance, within
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
+from bot.lab.simulation.ecos.pipeline import delivered
 from bot.lab.simulation.event_loop import virtual_loop
-from bot.lab.simulation.pipeline import delivered
 from bot.log.history import Change, Slot, Vote
 from bot.log.memory import Memory
 from bot.log.port import TERM_STARTED, Fence, Receipt

@@ -12,9 +12,9 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from bot.github.app_auth import load_key
 from bot.github.grant import EVENTS, PERMISSIONS
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
-from bot.lab.sandbox.records import Permissions
-from bot.lab.sandbox.seed import Identity, public_half, seed
-from bot.lab.sandbox.story import Story
+from bot.lab.sandbox.model.records import Permissions
+from bot.lab.sandbox.stories.seed import Identity, public_half, seed
+from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.wire import Answered, Observer, Request, Response
 from bot.lab.sandbox.world import World
 from bot.vocabulary import Instant

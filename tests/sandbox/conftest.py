@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from tests.conformance.observer import GitHubObserver
 from tests.sandbox.client import Client, world_from

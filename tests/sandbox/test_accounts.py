@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Permission, RepoName
 from tests.sandbox.client import START, Client, events, payloads

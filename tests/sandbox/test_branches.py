@@ -7,9 +7,9 @@ import pytest
 
 from bot.errors import Misconfigured
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import play
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from tests.sandbox.client import START, Client, payloads, person, world_from
 from tests.sandbox.conftest import SMALL

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from bot.lab.sandbox import acts, control
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
 from bot.vocabulary import Instant, RepoName

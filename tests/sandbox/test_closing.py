@@ -5,7 +5,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.code import named_to_close
 from bot.lab.sandbox.stage import play
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import Permission, RepoName
 from tests.sandbox.client import START, Client, events, payloads, person

@@ -5,7 +5,7 @@ import json
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, WebhookRates
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import NoAnswer
 from bot.lab.sandbox.world import World
 from bot.vocabulary import Duration, Instant, RepoName

@@ -6,8 +6,9 @@ from base64 import b64encode
 
 import pytest
 
-from bot.lab.sandbox import acts, site
+from bot.lab.sandbox import acts
 from bot.lab.sandbox.routes import ROUTES
+from bot.lab.sandbox.web import site
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName

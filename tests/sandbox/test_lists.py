@@ -6,8 +6,8 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.limits import Limits
-from bot.lab.sandbox.seed import Identity, seed
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.seed import Identity, seed
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Instant, RepoName
 from tests.conformance.observer import GitHubObserver

@@ -6,7 +6,7 @@ import pytest
 
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId

@@ -4,9 +4,9 @@ import pytest
 
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import NamedIssue, resolve
-from bot.lab.sandbox.story import StoryAct
+from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Instant, RepoName
 from tests.sandbox.client import START, Client, events, payloads

@@ -7,9 +7,9 @@ import pytest
 
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts, control
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import play
-from bot.lab.sandbox.story import StoryAct
+from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Instant, IssueRef, RepoName

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueRef, RepoName, Visibility
 from tests.sandbox.client import START, Client, events, payloads

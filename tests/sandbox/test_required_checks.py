@@ -5,8 +5,8 @@ import json
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName, Visibility

@@ -4,7 +4,8 @@ import re
 from dataclasses import replace
 from urllib.parse import urlencode
 
-from bot.lab.sandbox import acts, site
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.web import site
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Instant, IssueRef, RepoName

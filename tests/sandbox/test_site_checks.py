@@ -4,7 +4,8 @@ from urllib.parse import urlencode
 
 import pytest
 
-from bot.lab.sandbox import acts, site
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.web import site
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
 from tests.sandbox.client import START, Client, events

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from bot.errors import Misconfigured, UserMistake
-from bot.lab.sandbox import story as stories
 from bot.lab.sandbox.stage import Names, play
-from bot.lab.sandbox.story import load_story, parse_story
+from bot.lab.sandbox.stories import story as stories
+from bot.lab.sandbox.stories.story import load_story, parse_story
 from bot.text.relations import TABLE, folded
 from bot.vocabulary import ROLES, Instant, IssueId, Visibility
 from tests.conformance.observer import GitHubObserver

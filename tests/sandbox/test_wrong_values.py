@@ -3,7 +3,7 @@
 import pytest
 
 from bot.lab.sandbox.routes import ROUTES, Route
-from bot.lab.sandbox.story import parse_story
+from bot.lab.sandbox.stories.story import parse_story
 from tests.sandbox.client import Client, world_from
 from tests.sandbox.conftest import SMALL
 

@@ -15,7 +15,7 @@ from bot.commands.command import Mistake
 from bot.commands.parser import parse
 from bot.text.address import is_hidden
 from bot.text.links import find_links
-from bot.text.reader import read
+from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 
 FILES = sorted((Path(__file__).parent / "comments").glob("*.txt"))

@@ -14,11 +14,11 @@ from bot.commands.row import Row
 from bot.crews.port import Finished
 from bot.features.drafts import meanings, section
 from bot.features.drafts.commands import Approve
-from bot.features.drafts.draft_runner import DraftRunner
-from bot.github import reply
-from bot.github.own_comments import Found
+from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.github.port import Call
-from bot.github.task import Task
+from bot.github.writes import reply
+from bot.github.writes.own_comments import Found
+from bot.github.writes.task import Task
 from bot.log.port import Receipt
 from bot.orchestrator.act.action_run import ActionRun
 from bot.orchestrator.inputs import edit_conflict
@@ -26,7 +26,8 @@ from bot.orchestrator.rules import command
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.reconcile_worker import ReconcileWorker
 from bot.record.payload import Attempting, Payload
-from bot.state import evolve, graph
+from bot.state import graph
+from bot.state.fold import evolve
 from bot.state.keys import item_key
 from bot.text.section import with_section as written
 from bot.vocabulary import DraftId, Index, Instant, Permission, Term

@@ -5,9 +5,9 @@ from functools import partial
 
 import pytest
 
+from bot.lab.simulation.ecos.run import Whole
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult
-from bot.lab.simulation.whole import Whole
 from tests.conftest import LONG
 from tests.simulation.mutants import Tune, must_be_found
 from tests.simulation.mutants_of_ecos import MUTANTS as ABOVE_THE_LOG

@@ -72,7 +72,8 @@ from bot.record.payload import (
 )
 from bot.record.policy import Policy
 from bot.record.text import Span
-from bot.state import evolve, keys
+from bot.state import keys
+from bot.state.fold import evolve
 from bot.state.kept import kept
 from bot.state.model import State
 from bot.state.slice import ALWAYS, reads

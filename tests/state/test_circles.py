@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from bot.features.native.facts import NativeObserved
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state.circles import all_circles, circles, closes_circle, onward
+from bot.state.cycles import all_circles, circles, closes_circle, onward
 from bot.state.views import overview
 from bot.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
 from tests.state.logs import ITEMS, Writer

@@ -20,7 +20,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.link import LinkDeclared, LinkDeclined, Provenance
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Done, Failed, Parked, ParkedChoice, TermStarted, Unparked
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.vocabulary import (
     CommentId,
     Index,

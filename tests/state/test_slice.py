@@ -25,7 +25,7 @@ from bot.record.link import (
 )
 from bot.record.text import Span
 from bot.state import keys
-from bot.state.facts import fold
+from bot.state.fold.facts import fold
 from bot.state.slice import ALWAYS, reads, slice_of
 from bot.state.table import changed
 from bot.vocabulary import Index, IssueId, Permission, Relation, UserId

@@ -16,7 +16,8 @@ from bot.record.clients import InboxRead, TokenChanged
 from bot.record.entry import Committed
 from bot.record.group import GroupChanged
 from bot.record.payload import Payload
-from bot.state import evolve, facts, graph, snapshot
+from bot.state import graph, snapshot
+from bot.state.fold import evolve, facts
 from bot.state.model import FIELDS, State
 from bot.vocabulary import Index
 from tests.state.golden_log import HASHES, golden_log
@@ -24,7 +25,8 @@ from tests.state.logs import Writer, logs
 
 LAST = Index(len(golden_log()))
 SAY_HASH = """
-from bot.state import evolve, snapshot
+from bot.state.fold import evolve
+from bot.state import snapshot
 from bot.record.entry import Committed
 from tests.state.golden_log import golden_log
 print(snapshot.state_hash(evolve.fold_to(map(Committed.row, golden_log()), len(golden_log()))))

@@ -10,7 +10,7 @@ from bot.record.fact import ItemRemoved, RepositoryRemoved
 from bot.record.features import features
 from bot.record.link import Origin
 from bot.state import keys, snapshot, tables
-from bot.state.facts import fold
+from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.slice import slice_of
 from bot.state.tables import FeatureTable

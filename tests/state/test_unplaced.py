@@ -13,9 +13,9 @@ from bot.features.drafts.facts import (
 from bot.record.detail import Details
 from bot.record.draft import Engine, Purpose
 from bot.record.link import Provenance
-from bot.state.facts import fold
+from bot.state.fold.facts import fold
 from bot.state.model import State
-from bot.state.owed import Own
+from bot.state.pending import Own
 from bot.vocabulary import DraftId, Index, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 PLAN = IssueId(RepoId(1), 29)

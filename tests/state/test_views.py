@@ -3,7 +3,8 @@
 from bot.record.entry import Committed
 from bot.record.fact import InstallationObserved
 from bot.record.link import Origin
-from bot.state import evolve, views
+from bot.state import views
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.vocabulary import (
     CommentId,

@@ -12,7 +12,7 @@ import yaml
 from bot.config.document import fault
 from bot.config.plain_text import NotText, read_text
 from bot.text.links import Claim, in_pull_request, read_links
-from bot.text.reader import read
+from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import Relation
 

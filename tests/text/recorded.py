@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from bot.text.links import in_pull_request, read_links
+from bot.text.markdown.reader import read
 from bot.text.mentions import most_mentions
-from bot.text.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import Relation
 

@@ -1,7 +1,7 @@
 """What a text says, in a form that a test can state in one line."""
 
 from bot.text.links import Claim, Unread, read_links
-from bot.text.reader import read
+from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 
 GRAMMAR = grammar(aliases=("gear", "WAZAA"))

@@ -6,8 +6,8 @@ from hypothesis import strategies as st
 
 from bot.commands.parser import parse
 from bot.text.links import read_links
-from bot.text.lookalikes import may_refer
-from bot.text.reader import read
+from bot.text.markdown.reader import read
+from bot.text.sentences.lookalikes import may_refer
 from tests.text.spelt import GRAMMAR, said
 
 ONE_OF_TWO = "depends-on #1/a, depends-on #2/a"

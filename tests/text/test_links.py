@@ -7,8 +7,8 @@ import pytest
 
 from bot.commands.parser import parse
 from bot.text.links import EVIDENCE_LIMIT, Claim, find_links
+from bot.text.markdown.reader import read
 from bot.text.mentions import read_reference
-from bot.text.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import Relation
 

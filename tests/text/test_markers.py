@@ -5,11 +5,11 @@ import unicodedata
 
 import pytest
 
-from bot.text.document import SIGNS
 from bot.text.links import find_links
-from bot.text.reader import read
+from bot.text.markdown.document import SIGNS
+from bot.text.markdown.reader import read
 from bot.text.relations import grammar
-from bot.text.tokens import ITEM, NEW_LINE, tokens
+from bot.text.sentences.tokens import ITEM, NEW_LINE, tokens
 from bot.vocabulary import Relation
 
 GRAMMAR = grammar(aliases=("wazaa",))

@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.text.markdown.reader import read
 from bot.text.outline import Entry, outline
-from bot.text.reader import read
 from bot.text.relations import grammar
 
 GRAMMAR = grammar(aliases=("FLUENCE", "WAZAA"))

@@ -2,10 +2,10 @@
 
 import pytest
 
-from bot.text import reader
-from bot.text.document import Block
-from bot.text.inline import Kind
-from bot.text.reader import read
+from bot.text.markdown import reader
+from bot.text.markdown.document import Block
+from bot.text.markdown.inline import Kind
+from bot.text.markdown.reader import read
 
 
 def words(source: str) -> list[str]:

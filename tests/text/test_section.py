@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 
 from bot.text import section as sections
-from bot.text.blocks import LINE_LIMIT, with_plain_ends
+from bot.text.markdown.blocks import LINE_LIMIT, with_plain_ends
 from bot.text.section import (
     Standing,
     Unplaceable,

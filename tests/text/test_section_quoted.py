@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.text.blocks import LINE_LIMIT
+from bot.text.markdown.blocks import LINE_LIMIT
 from bot.text.section import (
     Standing,
     Unplaceable,

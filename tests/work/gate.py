@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from bot.github.check_run import DEPENDENCIES
+from bot.github.writes.check_run import DEPENDENCIES
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.features.claims.office import AGENTS, Office

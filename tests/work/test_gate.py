@@ -8,8 +8,8 @@ import pytest
 
 from bot.cli.plans import check
 from bot.config.settings import read_settings
-from bot.github.check_run import Conclusion
 from bot.github.port import Answer, Call, Outcome
+from bot.github.writes.check_run import Conclusion
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.conftest import LONG

@@ -13,7 +13,7 @@ from bot.agents import tools
 from bot.features.claims import texts
 from bot.features.rollup import picture
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.sync import follow_up
 from bot.record.policy import Agent
 from bot.vocabulary import RepoName

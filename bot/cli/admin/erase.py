@@ -22,9 +22,9 @@ from bot.orchestrator.why.sentences import Sentences
 from bot.record.comment import ANCHORS, CommentKind, comment_id, spelled
 from bot.record.payload import Received
 from bot.record.text import Place
-from bot.state.erasing import told_of
+from bot.state.feature_tables.sessions import SESSIONS
+from bot.state.fold.erasing import told_of
 from bot.state.model import State
-from bot.state.sessions import SESSIONS
 from bot.text.escape import quoted
 from bot.vocabulary import TextId
 

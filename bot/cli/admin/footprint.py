@@ -25,7 +25,7 @@ from bot.record.action import (
 from bot.record.entry import Entry
 from bot.record.leaving import DeleteReplies, RepliesKept
 from bot.record.payload import Decided, Done, Failed
-from bot.state.claims import CLAIMS, MARKS
+from bot.state.feature_tables.claims import CLAIMS, MARKS
 from bot.state.model import State
 from bot.vocabulary import CommentId, Index, IssueId, Relation
 

@@ -23,7 +23,7 @@ from bot.errors import UserMistake
 from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.leaving import DeleteReplies, ThreadLeft
-from bot.state.adoption import has_left
+from bot.state.feature_tables.adoption import has_left
 from bot.state.model import State
 from bot.vocabulary import IssueId
 

@@ -24,7 +24,7 @@ from bot.log.history import LogCheck
 from bot.log.reader import LedgerReader
 from bot.orchestrator.decide.replay import Outcome, Replayed, replay
 from bot.orchestrator.runtime.recovery import recover
-from bot.state.evolve import FOLD_VERSION, evolve
+from bot.state.fold.evolve import FOLD_VERSION, evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash
 from bot.system.private_files import make_private

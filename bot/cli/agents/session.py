@@ -19,7 +19,7 @@ from bot.cli.terminal import confirm_erasure, pass_settings
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, Strategy
-from bot.state.sessions import instant_in
+from bot.state.feature_tables.sessions import instant_in
 
 Given = dict[str, Any]
 """The options that were typed, by their names without the two dashes."""

@@ -10,8 +10,8 @@ from bot.config.crews import read_crew_settings
 from bot.config.variables import texts_of
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
 from bot.errors import Misconfigured
+from bot.state.feature_tables.spent import spent_today
 from bot.state.model import State
-from bot.state.spent import spent_today
 from bot.vocabulary import Instant
 
 OLDEST, TOO_NEW = (1, 15, 30), (1, 16)

@@ -6,8 +6,8 @@ from urllib.parse import quote
 from bot.cli.checkup.finding import Finding, ok, warn
 from bot.cli.checkup.registration import Ask, answered, message_in
 from bot.errors import Outage
-from bot.github.check_run import DEPENDENCIES
 from bot.github.fields import Fields, objects
+from bot.github.writes.check_run import DEPENDENCIES
 from bot.orchestrator.inputs.adoption import adopted
 from bot.state.model import State
 from bot.state.repo_settings import level_of

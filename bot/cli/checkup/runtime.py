@@ -14,7 +14,7 @@ from bot.errors import Misconfigured, Outage
 from bot.log.file_guard import LedgerLost, refuse_lost
 from bot.log.history import Reading
 from bot.orchestrator.say.log_text import when
-from bot.state.owed import CLOCKS_DIFFER, is_ahead
+from bot.state.pending import CLOCKS_DIFFER, is_ahead
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 

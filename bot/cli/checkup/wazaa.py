@@ -13,9 +13,9 @@ from bot.cli.checkup.design import plans, replicas, work
 from bot.cli.checkup.design.model import SOURCES, Finding, Level, Setup
 from bot.cli.output.formatting import counted, show, show_json
 from bot.cli.terminal import pass_settings
-from bot.state.agents import all_agents
+from bot.state.feature_tables.agents import all_agents
+from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.repo_settings import masters
-from bot.state.sessions import SESSIONS
 
 # Runs all checks.
 

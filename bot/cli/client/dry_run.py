@@ -29,7 +29,7 @@ from bot.record.inbound import Inbound, InstallationChanged
 from bot.record.observed import AppSeen
 from bot.record.payload import Decided, Payload, Received
 from bot.record.text import SALT_BYTES, Text
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.slice import reads, slice_of
 from bot.vocabulary import Index, Instant, TextId

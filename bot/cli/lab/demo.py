@@ -32,7 +32,7 @@ from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.demo.theatre import Theatre, Variant, journal_of, ledger_of, theatre
-from bot.lab.sandbox.story import Story
+from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
 
 Result = TypeVar("Result")

@@ -23,11 +23,11 @@ from bot.config.values import http_address, key_file
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.demo.dashboard import port_beside
 from bot.lab.sandbox import shell
-from bot.lab.sandbox.records import Repository, User
-from bot.lab.sandbox.rights import role_of
-from bot.lab.sandbox.seed import Identity, public_half, seed
-from bot.lab.sandbox.store import Store
-from bot.lab.sandbox.story import Story
+from bot.lab.sandbox.model.records import Repository, User
+from bot.lab.sandbox.model.rights import role_of
+from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.stories.seed import Identity, public_half, seed
+from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock

@@ -15,9 +15,9 @@ from bot.config.folder import key_in, private_files, settings_in
 from bot.config.research import stand_ins_at
 from bot.config.saved import saved_text
 from bot.errors import Misconfigured
-from bot.lab.sandbox.oauth import admins
-from bot.lab.sandbox.seed import new_key
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.stories.seed import new_key
+from bot.lab.sandbox.web.oauth import admins
 from bot.system.private_files import make_private, write_private
 
 APP_ID = 29

@@ -8,12 +8,12 @@ import click
 import structlog
 
 from bot.consensus.pbft import committee
+from bot.lab.simulation.ecos.run import Whole
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import LARGEST, SMALLEST, drawn
 from bot.lab.simulation.pbft import setup
 from bot.lab.simulation.pbft.run import PbftRun
 from bot.lab.simulation.run import Run, Simulation
-from bot.lab.simulation.whole import Whole
 
 
 class Minutes(click.FloatRange):

@@ -5,7 +5,7 @@ from pathlib import Path
 import click
 
 from bot.errors import Misconfigured, UserMistake
-from bot.lab.sandbox.story import Story, load_story
+from bot.lab.sandbox.stories.story import Story, load_story
 
 SHOWCASE = "showcase"
 """What a plain ``ecos demo`` shows."""

@@ -14,7 +14,7 @@ from bot.cli.lab import sandbox_folder as files
 from bot.cli.lab.stories import read_story
 from bot.config.saved import with_saved
 from bot.lab.sandbox import shell
-from bot.lab.sandbox.seed import Identity, public_half, seed
+from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 

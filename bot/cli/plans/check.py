@@ -16,11 +16,11 @@ from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import given_token
-from bot.github.check_run import CheckRun, Conclusion
 from bot.github.client import GithubkitClient
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, Outcome
-from bot.github.task import Task
+from bot.github.writes.check_run import CheckRun, Conclusion
+from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Urgency
 from bot.orchestrator.act.write_table import writes
 from bot.orchestrator.say.audience import Audience

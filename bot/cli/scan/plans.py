@@ -29,8 +29,8 @@ from bot.orchestrator.sync.import_entries import Entries
 from bot.orchestrator.sync.import_piece import Import
 from bot.orchestrator.sync.import_relations import Relations
 from bot.record.inbound import RepositorySnapshot
+from bot.state.feature_tables.plans import TRACKED
 from bot.state.model import State
-from bot.state.plans import TRACKED
 from bot.state.views import ref_of
 from bot.text.mentions import Mention, most_mentions
 from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName

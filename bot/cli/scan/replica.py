@@ -35,7 +35,7 @@ from bot.record import codec
 from bot.record.observed import SCANNER, AppSeen
 from bot.record.payload import Payload, Received, Unparked
 from bot.replica import ONCE_KINDS
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from bot.system.checked_clock import CheckedClock
 from bot.system.clock import steady_clock, wall_clock
 from bot.system.garbage_collector import resting_collector

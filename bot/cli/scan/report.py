@@ -10,7 +10,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.record.link import Link
 from bot.record.snapshots import Actor
-from bot.state.claims import taken
+from bot.state.feature_tables.claims import taken
 from bot.state.imports import SCANS
 from bot.state.model import State
 from bot.state.repo_settings import masters

@@ -33,9 +33,9 @@ from bot.record.inbound import (
 from bot.record.payload import FilesRead, ParkedChoice, Received, Unparked
 from bot.record.policy import OWNERS_HOME, FileKind, FilePlace
 from bot.state.deliveries import LATE
+from bot.state.feature_tables.plans import ENTRIES
 from bot.state.imports import SCANS, Scan, scan_installation
 from bot.state.model import State
-from bot.state.plans import ENTRIES
 from bot.state.repo_settings import all_aliases
 from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 

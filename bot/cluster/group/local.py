@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from secrets import randbelow  # noqa: TID251 two groups should not try the same ports
+from secrets import randbelow
 
 from bot.api.server import Server
 from bot.cluster.group.founding import GroupFolder

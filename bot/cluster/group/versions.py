@@ -13,7 +13,7 @@ from bot.record.entry import Committed, Proposal
 from bot.record.features import features
 from bot.record.group import Version
 from bot.record.kind import NOUNS
-from bot.state.evolve import FOLD_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import Index
 
 

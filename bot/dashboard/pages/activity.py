@@ -11,7 +11,7 @@ from bot.errors import UserMistake
 from bot.messaging.events.event import Event, all_types, types_named
 from bot.messaging.events.record import Position
 from bot.messaging.events.store import Store
-from bot.state.sessions import SESSIONS
+from bot.state.feature_tables.sessions import SESSIONS
 from bot.vocabulary import Index, IssueId, RepoId
 
 LISTED = 50

@@ -7,9 +7,9 @@ from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
 from bot.dashboard.paging import paged
 from bot.features.claims.offers import OFFERS, Offer
 from bot.record.session import Note, NoteKind, SessionId
-from bot.state.agents import all_agents
-from bot.state.claims import CLAIMS, Claim
-from bot.state.sessions import SESSIONS, Session, board
+from bot.state.feature_tables.agents import all_agents
+from bot.state.feature_tables.claims import CLAIMS, Claim
+from bot.state.feature_tables.sessions import SESSIONS, Session, board
 from bot.vocabulary import IssueId
 
 PAD = 20_000

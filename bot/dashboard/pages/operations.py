@@ -19,7 +19,7 @@ from bot.errors import Outage
 from bot.messaging.jobs.board import JobRow
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.why.waits import Wait, waits
-from bot.state.owed import Refusal
+from bot.state.pending import Refusal
 from bot.state.views import WaitingRow, parked
 from bot.vocabulary import IssueId
 

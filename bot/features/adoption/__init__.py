@@ -9,7 +9,7 @@ from bot.features.adoption.facts import ADOPTED, ADOPTED_IN, FOLDS
 from bot.features.adoption.leaving import WRITE, left
 from bot.features.adoption.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
-from bot.state.adoption import STOPPED
+from bot.state.feature_tables.adoption import STOPPED
 
 ADOPTION = Feature(
     rows=ROWS,

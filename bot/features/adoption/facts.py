@@ -5,8 +5,8 @@ from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.fact import WritingAllowed
 from bot.record.kind import kind
 from bot.record.link import Provenance
-from bot.state.adoption import STOPPED, Stop
-from bot.state.facts import Fold
+from bot.state.feature_tables.adoption import STOPPED, Stop
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId

@@ -1,9 +1,9 @@
 """Deletes ecos's replies and reactions in a thread that it leaves."""
 
-from bot.github.classify import failure
-from bot.github.marker import digest, marker_of, reply_marker, text_of
-from bot.github.own_comments import Found, Removed, SeenComment, find, remove
-from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import failure
+from bot.github.writes.marker import digest, marker_of, reply_marker, text_of
+from bot.github.writes.own_comments import Found, Removed, SeenComment, find, remove
+from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation

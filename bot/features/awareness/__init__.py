@@ -6,8 +6,8 @@ from bot.features.awareness.facts import FOLDS
 from bot.features.awareness.signal import QUIET
 from bot.features.awareness.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
-from bot.state.activity import IDLE
-from bot.state.plans import DIGESTS
+from bot.state.feature_tables.activity import IDLE
+from bot.state.feature_tables.plans import DIGESTS
 
 AWARENESS = Feature(
     rows=ROWS,

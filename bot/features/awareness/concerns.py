@@ -10,8 +10,8 @@ from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
-from bot.state.circles import circle_through, components
-from bot.state.claims import LAPSES, MOST_LAPSES, Stage, marked
+from bot.state.cycles import circle_through, components
+from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, marked
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
 from bot.work.plan import can_be_closed, progress
 from bot.work.status import Status, is_dropped

@@ -18,8 +18,8 @@ from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
 from bot.state.events import state_of
-from bot.state.plans import DIGESTS
-from bot.state.silence import silent_until
+from bot.state.feature_tables.plans import DIGESTS
+from bot.state.feature_tables.silence import silent_until
 from bot.state.visibility import may_know
 from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 

@@ -6,10 +6,10 @@ from bot.record.fact import IdleObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
-from bot.state.activity import IDLE, Idle
-from bot.state.facts import Fold
+from bot.state.feature_tables.activity import IDLE, Idle
+from bot.state.feature_tables.plans import DIGESTS
+from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.plans import DIGESTS
 from bot.vocabulary import Index, Instant, IssueId
 
 

@@ -6,9 +6,9 @@ from collections.abc import Iterable
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
-from bot.state.activity import moved_at
-from bot.state.circles import components
-from bot.state.claims import CLAIMS, marked
+from bot.state.cycles import components
+from bot.state.feature_tables.activity import moved_at
+from bot.state.feature_tables.claims import CLAIMS, marked
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.plan import progress
 from bot.work.status import is_done

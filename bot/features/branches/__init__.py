@@ -6,7 +6,7 @@
 from bot.features.branches import closing, tracking
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
-from bot.state.branches import BRANCHES
+from bot.state.feature_tables.branches import BRANCHES
 
 MERGES = Feature(
     folds=(tracking.FOLD,),

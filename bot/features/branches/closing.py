@@ -10,8 +10,8 @@ from dataclasses import replace
 from bot.features.branches.tracking import carried_by
 from bot.frozen import dataclass
 from bot.github import reader
-from bot.github.planned import closing_call, send_again, send_planned, unplanned
-from bot.github.task import Task
+from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
+from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.inputs import adoption, name_lookup, needs, reply_limit
 from bot.orchestrator.inputs.changes import Changes
@@ -26,13 +26,13 @@ from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.message import Message
 from bot.state import table
-from bot.state.agents import is_mute
-from bot.state.branches import BRANCHES
-from bot.state.claims import closed_by, is_promised
+from bot.state.feature_tables.agents import is_mute
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.claims import closed_by, is_promised
+from bot.state.feature_tables.silence import silent_until
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.state.repo_settings import closes_issues
-from bot.state.silence import silent_until
 from bot.state.visibility import may_know
 from bot.text.links import in_pull_request
 from bot.text.templates import Texts

@@ -17,10 +17,10 @@ from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
 from bot.record.kind import kind
 from bot.record.snapshots import Branches
-from bot.state.branches import BRANCHES, BranchesObserved
-from bot.state.claims import closed_by
 from bot.state.events import state_of
-from bot.state.facts import Fold
+from bot.state.feature_tables.branches import BRANCHES, BranchesObserved
+from bot.state.feature_tables.claims import closed_by
+from bot.state.fold.facts import Fold
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState

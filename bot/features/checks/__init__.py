@@ -13,13 +13,13 @@ from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED
 from bot.features.checks.messages import SENTENCES, WORDINGS
 from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
 from bot.features.checks.wanted import check, due, outdated, preview, rested, shown, worded
-from bot.github.check_run import idle, settle_check_run
+from bot.github.writes.check_run import idle, settle_check_run
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
+from bot.state.feature_tables.waivers import WAIVED
 from bot.state.kept import Kept
-from bot.state.waivers import WAIVED
 
 CHECKS = Feature(
     rows=(*ROWS, PLAN),

@@ -17,8 +17,8 @@ from bot.record.action import Refresh
 from bot.record.inbound import Inbound, LookDue, SweepDue, TextDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
-from bot.state.branches import BRANCHES, BranchesObserved, is_on_side_branch
-from bot.state.circles import circles, onward
+from bot.state.cycles import circles, onward
+from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, Relation, RepoId
 from bot.work.status import for_readers

@@ -17,8 +17,8 @@ from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state import keys
+from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
-from bot.state.waivers import WAIVED
 from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
 from bot.work.status import merge_grounds

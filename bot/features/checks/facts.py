@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from bot.frozen import dataclass
-from bot.github.check_run import Conclusion
+from bot.github.writes.check_run import Conclusion
 from bot.record.action import Aspect
 from bot.record.detail import Ended
 from bot.record.fact import Fact
@@ -11,10 +11,10 @@ from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.text import Span
 from bot.state import graph
-from bot.state.facts import Fold
+from bot.state.feature_tables.waivers import WAIVED, Waiver
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.state.waivers import WAIVED, Waiver
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 CHECK = Aspect("dependencies-check")

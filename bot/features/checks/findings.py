@@ -7,10 +7,10 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.unresolved import Unresolved, unresolved
 from bot.record.link import Link
-from bot.state.branches import based_on
-from bot.state.circles import Path, circle_through
+from bot.state.cycles import Path, circle_through
+from bot.state.feature_tables.branches import based_on
+from bot.state.feature_tables.waivers import WAIVED, Waiver
 from bot.state.model import Proof, State
-from bot.state.waivers import WAIVED, Waiver
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.work.closing import Closer, closings
 

@@ -15,7 +15,7 @@ from bot.orchestrator.say.wording import listed
 from bot.record.detail import CheckKept
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
-from bot.state.circles import Path
+from bot.state.cycles import Path
 from bot.text.mentions import Mention
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Permission

@@ -10,7 +10,7 @@ from itertools import islice
 from bot.features.checks.findings import Dependency, findings, needs
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.state.circles import Path, circles
+from bot.state.cycles import Path, circles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import reached
 from bot.work.status import Work

@@ -4,14 +4,14 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
 from bot.features.checks.findings import Dependency, Findings
-from bot.github.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
+from bot.github.writes.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.name_suggestion import nearest
 from bot.orchestrator.say.unresolved import Cause, Unresolved
 from bot.orchestrator.say.wording import minute
 from bot.record.link import Link
-from bot.state.branches import is_on_side_branch
+from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.plain import shortened

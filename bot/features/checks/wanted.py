@@ -7,12 +7,12 @@ from bot.features.checks.asked import beside, closing, merging, on_commit
 from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, CircleShown, ResultShown
 from bot.features.checks.findings import findings
 from bot.features.checks.report import TEXTS, report
-from bot.github.check_run import CheckRun, check_run
-from bot.github.classify import Success, ask, failure
 from bot.github.fields import Fields
-from bot.github.own_comments import repository_path
 from bot.github.port import Call
-from bot.github.task import Result, Task
+from bot.github.writes.check_run import CheckRun, check_run
+from bot.github.writes.classify import Success, ask, failure
+from bot.github.writes.own_comments import repository_path
+from bot.github.writes.task import Result, Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.incoming_text import is_imported
@@ -33,12 +33,12 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.state import table as window
-from bot.state.branches import BRANCHES
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.waivers import WAIVED
 from bot.state.imports import SCANS, progress
 from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
-from bot.state.waivers import WAIVED
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
 from bot.work.closing import closings

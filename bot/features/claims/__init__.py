@@ -12,8 +12,8 @@ from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, NOTES
 from bot.features.claims.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
-from bot.state.agents import AGENTS, CONSENTS, PROFILES
-from bot.state.claims import HOLDING
+from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
+from bot.state.feature_tables.claims import HOLDING
 
 CLAIMING = Feature(
     rows=ROWS,

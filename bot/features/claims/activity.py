@@ -22,8 +22,16 @@ from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten,
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
-from bot.state.claims import CLAIMS, LAPSES, Marked, Stage, closers, deciding_pull, marked
 from bot.state.events import state_of
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    LAPSES,
+    Marked,
+    Stage,
+    closers,
+    deciding_pull,
+    marked,
+)
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.state.visibility import may_know

@@ -22,7 +22,15 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state.claims import CLAIMS, LAPSES, TERMINAL, Claim, Stage, deciding_pull, taken
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    LAPSES,
+    TERMINAL,
+    Claim,
+    Stage,
+    deciding_pull,
+    taken,
+)
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation

@@ -26,8 +26,8 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor, RepositorySnapshot
-from bot.state.agents import Consent, agent_named
-from bot.state.claims import CLAIMS
+from bot.state.feature_tables.agents import Consent, agent_named
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.text.mentions import Mention

@@ -7,8 +7,8 @@ from bot.features.claims.offers import OFFERS, OfferEnd, OfferSet, offered_to
 from bot.record.comment import anchor
 from bot.record.fact import Fact
 from bot.record.payload import Decided
-from bot.state.claims import CLAIMS, Stage
 from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.feature_tables.claims import CLAIMS, Stage
 from bot.work.events import work_step
 
 CHANGED, COMMENTED, REVIEWED, BLOCKER = TYPES = tuple(

@@ -14,11 +14,19 @@ from bot.record.leaving import ThreadLeft
 from bot.record.message import Message
 from bot.record.payload import Received
 from bot.record.snapshots import Actor
-from bot.state.agents import agent_named, user_of
-from bot.state.claims import CLAIMS, TERMINAL, Claim, Holder, Stage, closers, deciding_pull
+from bot.state.feature_tables.agents import agent_named, user_of
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    TERMINAL,
+    Claim,
+    Holder,
+    Stage,
+    closers,
+    deciding_pull,
+)
+from bot.state.feature_tables.silence import silent_until
 from bot.state.model import State
-from bot.state.owed import is_ahead
-from bot.state.silence import silent_until
+from bot.state.pending import is_ahead
 from bot.vocabulary import DAY, Duration, Instant, IssueId
 from bot.work.status import is_workable
 

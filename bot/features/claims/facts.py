@@ -7,9 +7,18 @@ from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.policy import Agent
-from bot.state.agents import AGENTS, CONSENTS, PROFILES, Consent
-from bot.state.claims import CLAIMS, LAPSES, MARKS, Claim, Holder, Marked, Stage, marked
-from bot.state.facts import Fold
+from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES, Consent
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    LAPSES,
+    MARKS,
+    Claim,
+    Holder,
+    Marked,
+    Stage,
+    marked,
+)
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Duration, Index, Instant, IssueId, TextId

@@ -9,14 +9,14 @@ from typing import Any
 from bot.features.claims.inbounds import WorkCalled
 from bot.frozen import dataclass
 from bot.github import listing
-from bot.github.classify import Denied, Later, Success, ask, ask_all, failure
 from bot.github.fields import Fields, objects
-from bot.github.marker import marker_of, reply_marker, signed
-from bot.github.own_comments import CLOCKS_DIFFER, repository_path
 from bot.github.port import Call
 from bot.github.reader import author_of
-from bot.github.repetition import patient_failure, settle_at, too_soon
-from bot.github.task import GivenUp, Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Denied, Later, Success, ask, ask_all, failure
+from bot.github.writes.marker import marker_of, reply_marker, signed
+from bot.github.writes.own_comments import CLOCKS_DIFFER, repository_path
+from bot.github.writes.repetition import patient_failure, settle_at, too_soon
+from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import Sentence
@@ -26,11 +26,11 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.claims import Holder
-from bot.state.facts import Fold
+from bot.state.feature_tables.claims import Holder
+from bot.state.fold.facts import Fold
+from bot.state.fold.receipts import Receipt
 from bot.state.model import Declaration, State
-from bot.state.owed import Pending
-from bot.state.receipts import Receipt
+from bot.state.pending import Pending
 from bot.state.tables import FeatureTable
 from bot.text.escape import fenced
 from bot.text.templates import Texts

@@ -6,7 +6,7 @@ from bot.frozen import dataclass
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.policy import Agent
-from bot.state.claims import Holder
+from bot.state.feature_tables.claims import Holder
 from bot.vocabulary import Duration, Index, IssueId, RepoId, TextId
 
 

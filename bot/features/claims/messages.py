@@ -6,7 +6,7 @@ from typing import ClassVar
 from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.state.claims import Taken
+from bot.state.feature_tables.claims import Taken
 from bot.vocabulary import Instant, IssueId
 
 

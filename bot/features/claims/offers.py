@@ -15,9 +15,9 @@ from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.policy import Profile
-from bot.state.agents import PROFILES
-from bot.state.claims import taken
-from bot.state.facts import Fold
+from bot.state.feature_tables.agents import PROFILES
+from bot.state.feature_tables.claims import taken
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable

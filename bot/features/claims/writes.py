@@ -8,11 +8,11 @@ from dataclasses import replace
 from functools import partial
 
 from bot.frozen import dataclass
-from bot.github.label import Label, settle_label, stands, write_label
-from bot.github.own_comments import thread_path
-from bot.github.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.port import Call
-from bot.github.task import Task
+from bot.github.writes.label import Label, settle_label, stands, write_label
+from bot.github.writes.own_comments import thread_path
+from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
+from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import Changes
@@ -24,9 +24,9 @@ from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.leaving import ThreadLeft
 from bot.state import table
-from bot.state.claims import CLAIMS, MARKS, Stage, deciding_pull, marked, taken
+from bot.state.feature_tables.claims import CLAIMS, MARKS, Stage, deciding_pull, marked, taken
 from bot.state.kept import Kept
-from bot.state.owed import is_ahead
+from bot.state.pending import is_ahead
 from bot.vocabulary import Instant, IssueId
 from bot.work.status import is_workable
 

@@ -9,7 +9,10 @@ from typing import Any
 
 from bot.config.repository_file import FileRead, read_file
 from bot.frozen import dataclass
-from bot.github.check_run import (
+from bot.github.contents import contents_call, read_body
+from bot.github.fields import objects
+from bot.github.port import Call
+from bot.github.writes.check_run import (
     MOST_ANNOTATIONS,
     Annotation,
     CheckRun,
@@ -17,12 +20,9 @@ from bot.github.check_run import (
     check_run,
     settle_check_run,
 )
-from bot.github.classify import Denied, Later, Success, ask, ask_all, failure
-from bot.github.contents import contents_call, read_body
-from bot.github.fields import objects
-from bot.github.own_comments import repository_path
-from bot.github.port import Call
-from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Denied, Later, Success, ask, ask_all, failure
+from bot.github.writes.own_comments import repository_path
+from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.incoming_text import is_imported

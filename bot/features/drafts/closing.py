@@ -8,11 +8,11 @@ from dataclasses import replace
 
 from bot.features.drafts.texts import TEXTS
 from bot.frozen import dataclass
-from bot.github.classify import Denied, Success, ask, failure
-from bot.github.marker import digest, marks_roll_up, text_of
-from bot.github.own_comments import Found, comment_path, find, read_comment
 from bot.github.port import Call
-from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Denied, Success, ask, failure
+from bot.github.writes.marker import digest, marks_roll_up, text_of
+from bot.github.writes.own_comments import Found, comment_path, find, read_comment
+from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action

@@ -18,7 +18,6 @@ from bot.features.drafts.facts import (
     SectionEnd,
     SectionEnded,
 )
-from bot.features.drafts.masters import applied
 from bot.features.drafts.messages import DraftProposed
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.quoting import place_of, waiting_at
@@ -34,19 +33,20 @@ from bot.features.drafts.table import (
     open_at,
     seen_at,
 )
+from bot.features.drafts.writers.masters import applied
 from bot.record.action import Aspect, Reply
 from bot.record.draft import Purpose
 from bot.record.link import Origin
 from bot.record.payload import Done
 from bot.record.text import Place
 from bot.state import graph
-from bot.state.erasing import place_at
-from bot.state.facts import Fold
+from bot.state.feature_tables.sessions import SESSIONS
+from bot.state.feature_tables.spent import spend
+from bot.state.fold.erasing import place_at
+from bot.state.fold.facts import Fold
+from bot.state.fold.receipts import Receipt
 from bot.state.model import State
-from bot.state.owed import Doom, Pending
-from bot.state.receipts import Receipt
-from bot.state.sessions import SESSIONS
-from bot.state.spent import spend
+from bot.state.pending import Doom, Pending
 from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 
 

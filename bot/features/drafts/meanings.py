@@ -35,8 +35,8 @@ from bot.record.fact import Fact
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.text import Span
+from bot.state.feature_tables.sessions import sessions_at
 from bot.state.model import State
-from bot.state.sessions import sessions_at
 from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, Permission
 
 KEEPING = Permission.MAINTAIN

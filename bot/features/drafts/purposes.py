@@ -7,11 +7,11 @@ in the macros ``section_name`` and ``stale``.
 from collections.abc import Callable
 
 from bot.features.drafts import quoting, stamps
-from bot.features.drafts.draft_runner import DraftRunner
-from bot.features.drafts.draft_writer import DraftWriter
-from bot.features.drafts.findings_writer import FindingsWriter
-from bot.features.drafts.papers_writer import PapersWriter
 from bot.features.drafts.table import Draft
+from bot.features.drafts.writers.draft_runner import DraftRunner
+from bot.features.drafts.writers.draft_writer import DraftWriter
+from bot.features.drafts.writers.findings_writer import FindingsWriter
+from bot.features.drafts.writers.papers_writer import PapersWriter
 from bot.frozen import dataclass
 from bot.record.draft import Purpose
 from bot.state.model import State

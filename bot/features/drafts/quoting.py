@@ -5,8 +5,8 @@ from collections.abc import Callable
 from bot.features.drafts.table import HANDLED, SECTIONS, Draft, Handled
 from bot.record.session import SessionId
 from bot.record.text import CREW, Place
+from bot.state.feature_tables.sessions import SESSIONS, Session, sessions_at
 from bot.state.model import State
-from bot.state.sessions import SESSIONS, Session, sessions_at
 from bot.vocabulary import CommentId, DraftId, IssueId, TextId
 
 

@@ -52,9 +52,9 @@ from bot.record.inbound import CommentWritten, Inbound
 from bot.record.leaving import ThreadLeft
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
-from bot.state.claims import Holder
-from bot.state.sessions import SESSIONS
-from bot.state.silence import silent_until
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.sessions import SESSIONS
+from bot.state.feature_tables.silence import silent_until
 from bot.vocabulary import IssueId, Permission
 
 

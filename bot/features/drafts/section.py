@@ -8,11 +8,11 @@ from dataclasses import replace
 
 from bot.features.drafts.facts import SectionEnd, SectionEnded
 from bot.frozen import dataclass
-from bot.github.classify import Success, failure
-from bot.github.issue_body import BODY_LIMIT, read_body, write_body
-from bot.github.repetition import settle_at
-from bot.github.reply import reply, settle_reply
-from bot.github.task import GivenUp, Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Success, failure
+from bot.github.writes.issue_body import BODY_LIMIT, read_body, write_body
+from bot.github.writes.repetition import settle_at
+from bot.github.writes.reply import reply, settle_reply
+from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
 from bot.record.action import Refresh
 from bot.record.detail import Details
 from bot.text.section import Standing, Unplaceable, digest, section_in, with_section

@@ -12,9 +12,9 @@ from bot.record.draft import Engine, Purpose
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.escape import inert
+from bot.text.markdown.reader import read
 from bot.text.outline import outline
 from bot.text.plain import borrowed
-from bot.text.reader import read
 from bot.text.section import without_sections
 from bot.vocabulary import IssueId, TextId
 from bot.work.status import Why, ending

@@ -10,7 +10,7 @@ from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.section import Plan, section, settle_section
 from bot.features.drafts.table import SECTIONS, Section
 from bot.features.drafts.texts import TEXTS
-from bot.github.task import Task
+from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
@@ -20,7 +20,7 @@ from bot.record.draft import Purpose
 from bot.record.payload import Done
 from bot.state.kept import Kept
 from bot.state.model import State
-from bot.state.owed import is_ahead
+from bot.state.pending import is_ahead
 from bot.text.section import digest
 from bot.vocabulary import Instant
 

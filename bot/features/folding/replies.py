@@ -12,10 +12,10 @@ from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Done, Received
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
+from bot.state.fold.receipts import Receipt
 from bot.state.model import State
-from bot.state.owed import Pending
-from bot.state.receipts import Receipt
+from bot.state.pending import Pending
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Index, Instant, IssueId
 

@@ -7,12 +7,12 @@ from functools import partial
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.github.classify import Denied, Success, ask, failure
 from bot.github.fields import Fields
-from bot.github.own_comments import comment_path, read_comment
-from bot.github.planned import mutate, send_again
 from bot.github.port import Call
-from bot.github.task import Performed, Result, Task
+from bot.github.writes.classify import Denied, Success, ask, failure
+from bot.github.writes.own_comments import comment_path, read_comment
+from bot.github.writes.planned import mutate, send_again
+from bot.github.writes.task import Performed, Result, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.action import Action
 from bot.record.kind import kind

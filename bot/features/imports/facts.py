@@ -14,7 +14,7 @@ from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot, Work
 from bot.record.kind import Fact, kind
 from bot.record.listed import ImportAdvanced, ImportBegun, PageListed
 from bot.state import imports
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.imports import SCANS, Scan
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, RepoId

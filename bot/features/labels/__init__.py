@@ -3,7 +3,7 @@
 from bot.features.labels import owner
 from bot.features.labels.undo import FOLDS, REVERSAL, SENTENCES, WORDINGS
 from bot.features.labels.wanted import RECEIPT, due, outdated, preview, shown, worded
-from bot.github.label import settle_label, stands, write_label
+from bot.github.writes.label import settle_label, stands, write_label
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp

@@ -9,7 +9,7 @@ from bot.record.fact import Fact
 from bot.record.inbound import Inbound, ItemWritten
 from bot.record.kind import kind
 from bot.state import graph
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.text.skills import name_digest
 from bot.vocabulary import Duration, Index, Instant, IssueId

@@ -14,7 +14,7 @@ from bot.record.kind import kind
 from bot.record.link import Link, Provenance
 from bot.record.message import Message
 from bot.state import graph
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.templates import Texts

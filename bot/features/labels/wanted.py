@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.github.label import Label, stands
-from bot.github.task import Task
+from bot.github.writes.label import Label, stands
+from bot.github.writes.task import Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
@@ -15,10 +15,10 @@ from bot.record.action import BLOCKED_LABEL, Action, Refresh
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Done
 from bot.state import table
-from bot.state.claims import MARKS, marked
+from bot.state.feature_tables.claims import MARKS, marked
+from bot.state.fold.receipts import Receipt
 from bot.state.model import State
-from bot.state.owed import Pending
-from bot.state.receipts import Receipt
+from bot.state.pending import Pending
 from bot.state.repo_settings import label_of, settings_for
 from bot.state.visibility import may_know
 from bot.text.skills import label_digest

@@ -8,7 +8,7 @@ from bot.orchestrator.say.wording import linking, native_name, sentence, unlinki
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
-from bot.state.circles import RELATIONS, circle_through
+from bot.state.cycles import RELATIONS, circle_through
 from bot.text.templates import Markdown, Texts
 
 TEXTS = Texts(__file__)

@@ -11,7 +11,7 @@ from bot.orchestrator.say.log_text import Sentence, who
 from bot.orchestrator.say.reversal import Act, Reversal, stated_at
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclined, Provenance
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.state.visibility import may_know

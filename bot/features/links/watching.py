@@ -13,7 +13,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import LookDue
 from bot.record.payload import Decided, Received
-from bot.state.branches import BRANCHES, BranchesObserved, is_on_side_branch
+from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.imports import is_scan
 from bot.state.model import State
 from bot.vocabulary import HOUR, Instant, IssueId, IssueRef, Visibility

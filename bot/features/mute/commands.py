@@ -10,7 +10,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.silence import silent_until
+from bot.state.feature_tables.silence import silent_until
 from bot.vocabulary import FOREVER, Duration, Instant, Permission
 
 

@@ -4,7 +4,7 @@ from bot.frozen import dataclass
 from bot.record.fact import SilenceChanged
 from bot.record.kind import kind
 from bot.record.link import Provenance
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, Instant, IssueId

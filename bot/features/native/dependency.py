@@ -6,11 +6,11 @@ https://docs.github.com/rest/issues/issue-dependencies
 from typing import Any
 
 from bot.features.native.relation import Seen, issue_at, read_issue, target_path
-from bot.github.classify import Denied, Later, Success, ask_all
 from bot.github.fields import objects
-from bot.github.own_comments import thread_path
 from bot.github.port import Call
-from bot.github.task import Task
+from bot.github.writes.classify import Denied, Later, Success, ask_all
+from bot.github.writes.own_comments import thread_path
+from bot.github.writes.task import Task
 from bot.state.places import MOST
 from bot.vocabulary import Relation
 

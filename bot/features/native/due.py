@@ -24,7 +24,8 @@ from bot.record.inbound import (
 )
 from bot.record.link import Link, MirrorEnd
 from bot.record.snapshots import ItemSnapshot
-from bot.state import places, silence, table
+from bot.state import places, table
+from bot.state.feature_tables import silence
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
 

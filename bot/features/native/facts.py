@@ -7,11 +7,11 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, MirrorEnd, Provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
+from bot.state.fold.receipts import Receipt
 from bot.state.model import State
 from bot.state.native import Native
-from bot.state.owed import Pending
-from bot.state.receipts import Receipt
+from bot.state.pending import Pending
 from bot.vocabulary import Index, Instant, IssueId
 
 

@@ -8,9 +8,9 @@ removed the relation, GitHub is believed only once the write would be visible. A
 from bot.features.native import dependency, sub_issue
 from bot.features.native.facts import MirrorEnded
 from bot.features.native.relation import Seen, link_of
-from bot.github.classify import Denied, Later, Success, ask, failure
-from bot.github.repetition import patient_failure, too_soon
-from bot.github.task import Performed, Postponed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Denied, Later, Success, ask, failure
+from bot.github.writes.repetition import patient_failure, too_soon
+from bot.github.writes.task import Performed, Postponed, Result, Settled, Settlement, Task
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
 from bot.vocabulary import Instant, Relation

@@ -8,11 +8,11 @@ from typing import Any
 from bot.errors import BrokenInvariant
 from bot.features.native.facts import Mirror
 from bot.frozen import dataclass
-from bot.github.classify import Denied, Later, Success, ask
 from bot.github.fields import Fields
 from bot.github.port import Call
 from bot.github.reader import repository_path
-from bot.github.task import Task
+from bot.github.writes.classify import Denied, Later, Success, ask
+from bot.github.writes.task import Task
 from bot.record.link import Link
 from bot.vocabulary import Instant
 

@@ -4,10 +4,10 @@ https://docs.github.com/rest/issues/sub-issues
 """
 
 from bot.features.native.relation import Seen, issue_at, target_path
-from bot.github.classify import Denied, Later, Success
-from bot.github.own_comments import thread_path
 from bot.github.port import Call
-from bot.github.task import Task
+from bot.github.writes.classify import Denied, Later, Success
+from bot.github.writes.own_comments import thread_path
+from bot.github.writes.task import Task
 from bot.state.places import MOST
 from bot.vocabulary import Relation
 

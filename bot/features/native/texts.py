@@ -3,7 +3,7 @@
 from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserved, NativeRemoved
 from bot.features.native.wanted import would
 from bot.frozen import dataclass
-from bot.github.classify import REASON_LENGTH
+from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.say.audience import Audience, Wording
 from bot.orchestrator.say.log_text import LogText, Sentence, who
 from bot.orchestrator.say.proposal import Reach

@@ -10,13 +10,13 @@ from dataclasses import replace
 
 from bot.features.native.facts import Mirror, MirrorEnded
 from bot.features.native.relation import link_of
-from bot.github.task import Performed, Task
+from bot.github.writes.task import Performed, Task
 from bot.orchestrator.inputs.adoption import adopted
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Details
 from bot.record.link import Link, MirrorEnd
 from bot.state import places
-from bot.state.circles import Onward, closes_circle, onward
+from bot.state.cycles import Onward, closes_circle, onward
 from bot.state.model import Repository, State
 from bot.state.native import MIRRORED, NOT_NATIVE
 from bot.state.visibility import may_name

@@ -7,7 +7,7 @@ from bot.features.plans import freed, tracking
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.earlier_entries import EarlierEntries
 from bot.orchestrator.sync.follow_up import FollowUp, FollowUps
-from bot.state.plans import ENTRIES, TRACKED
+from bot.state.feature_tables.plans import ENTRIES, TRACKED
 
 PLANS = Feature(
     rows=tracking.ROWS,

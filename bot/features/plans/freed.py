@@ -14,11 +14,11 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.message import Message
 from bot.record.policy import LOGIN
-from bot.state.claims import marked
-from bot.state.facts import Fold
+from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.silence import silent_until
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.repo_settings import notifies_when_free
-from bot.state.silence import silent_until
 from bot.state.tables import FeatureTable, unless_newer
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId

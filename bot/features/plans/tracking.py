@@ -25,9 +25,9 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.snapshots import RepositorySnapshot
-from bot.state.facts import Fold
+from bot.state.feature_tables.plans import TRACKED
+from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.plans import TRACKED
 from bot.state.repo_settings import masters_in_files
 from bot.text.mentions import Mention
 from bot.text.templates import Texts

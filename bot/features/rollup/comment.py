@@ -9,9 +9,10 @@ https://docs.github.com/rest/issues/comments#update-an-issue-comment
 from dataclasses import replace
 
 from bot.features.rollup.pin import PinEnded, Pinning, pin
-from bot.github.classify import Denied, Later, Success, ask, failure
-from bot.github.marker import digest, marks_roll_up, roll_up_marker, same_body, signed
-from bot.github.own_comments import (
+from bot.github.port import Call
+from bot.github.writes.classify import Denied, Later, Success, ask, failure
+from bot.github.writes.marker import digest, marks_roll_up, roll_up_marker, same_body, signed
+from bot.github.writes.own_comments import (
     Found,
     Removed,
     SeenComment,
@@ -22,9 +23,8 @@ from bot.github.own_comments import (
     remove,
     thread_path,
 )
-from bot.github.port import Call
-from bot.github.repetition import patient_failure, settle_at, too_soon
-from bot.github.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.repetition import patient_failure, settle_at, too_soon
+from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.record.action import Aspect
 from bot.record.detail import Details
 

@@ -18,9 +18,9 @@ from bot.record.inbound import (
 )
 from bot.record.link import Link
 from bot.state import repo_settings
-from bot.state.claims import HOLDING, closed_by, taken
+from bot.state.feature_tables.claims import HOLDING, closed_by, taken
+from bot.state.feature_tables.plans import TRACKED
 from bot.state.model import State
-from bot.state.plans import TRACKED
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, Relation, TextId
 

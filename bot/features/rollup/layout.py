@@ -16,7 +16,7 @@ from bot.orchestrator.say.wording import TEXTS as CORE
 from bot.orchestrator.say.wording import cut, day, phrase
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
-from bot.state.circles import Onward, Path, circles
+from bot.state.cycles import Onward, Path, circles
 from bot.state.places import MOST
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown

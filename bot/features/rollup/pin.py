@@ -12,11 +12,11 @@ from enum import StrEnum
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.github.classify import Denied, Later, Success, ask
 from bot.github.fields import Fields
-from bot.github.own_comments import Found, SeenComment, comment_path, thread_path
 from bot.github.port import Call
-from bot.github.task import Task
+from bot.github.writes.classify import Denied, Later, Success, ask
+from bot.github.writes.own_comments import Found, SeenComment, comment_path, thread_path
+from bot.github.writes.task import Task
 from bot.record.detail import Ended
 from bot.record.kind import kind
 from bot.vocabulary import CommentId

@@ -15,7 +15,7 @@ from bot.record.fact import Fact, HeadObserved
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, RunSnapshot, WorkflowRan
 from bot.record.kind import kind
 from bot.state import keys, repo_settings
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId

@@ -8,8 +8,8 @@ from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.layout import roll_up
 from bot.features.rollup.pin import Pin, PinEnded
 from bot.features.rollup.texts import TEXTS
-from bot.github.marker import digest
-from bot.github.task import Task
+from bot.github.writes.marker import digest
+from bot.github.writes.task import Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.recovery import recorded_at
@@ -20,7 +20,7 @@ from bot.record.inbound import SweepDue
 from bot.state import imports, repo_settings
 from bot.state.backlog import import_work
 from bot.state.model import State
-from bot.state.owed import is_ahead, is_recent
+from bot.state.pending import is_ahead, is_recent
 from bot.state.visibility import may_know
 from bot.text.templates import Markdown
 from bot.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind

@@ -12,7 +12,7 @@ from bot.features.sessions.replies import WORDINGS
 from bot.features.sessions.syntax import ROW
 from bot.features.sessions.texts import SENTENCES
 from bot.orchestrator.feature import Feature
-from bot.state.sessions import SESSIONS
+from bot.state.feature_tables.sessions import SESSIONS
 
 SHARING = Feature(
     rows=(ROW,),

@@ -14,8 +14,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
-from bot.state.model import State
-from bot.state.sessions import (
+from bot.state.feature_tables.sessions import (
     MOST_EDITORS,
     MOST_LOGGED,
     MOST_PARTICIPANTS,
@@ -26,6 +25,7 @@ from bot.state.sessions import (
     Session,
     sessions_at,
 )
+from bot.state.model import State
 from bot.vocabulary import Instant
 
 Outcome = tuple[Fact, ...] | Reason

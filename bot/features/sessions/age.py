@@ -11,9 +11,9 @@ from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Erased, Received
 from bot.record.session import SessionId
+from bot.state.feature_tables.sessions import SESSIONS, WARNED_FOR, Session, sessions_at
+from bot.state.feature_tables.silence import silent_until
 from bot.state.model import State
-from bot.state.sessions import SESSIONS, WARNED_FOR, Session, sessions_at
-from bot.state.silence import silent_until
 from bot.vocabulary import Duration, Instant, TextId
 
 PAUSE = Duration(60_000)

@@ -29,8 +29,14 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.session import NoteKind, SessionId, Strategy
 from bot.record.text import Span
-from bot.state.claims import Holder
-from bot.state.sessions import MOST_REPLICAS, SESSIONS, instant_in, last_opened, sessions_at
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.sessions import (
+    MOST_REPLICAS,
+    SESSIONS,
+    instant_in,
+    last_opened,
+    sessions_at,
+)
 from bot.vocabulary import IssueId, Permission
 
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.features.sessions.facts import SessionClosed, SessionJoined, SessionOpened
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Transition
-from bot.state.sessions import SESSIONS
+from bot.state.feature_tables.sessions import SESSIONS
 
 OPENED, JOINED, CLOSED = TYPES = ("session.opened", "session.joined", "session.closed")
 

@@ -8,10 +8,10 @@ from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
 from bot.record.session import Erasure, NoteKind, SessionId, Strategy
 from bot.record.text import Span
-from bot.state.claims import Holder
-from bot.state.facts import Fold
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.sessions import SESSIONS, Logged, Participant, Session, Source
+from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.sessions import SESSIONS, Logged, Participant, Session, Source
 from bot.vocabulary import Index, Instant, IssueId
 
 

@@ -7,8 +7,8 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.session import Erasure, NoteKind, SessionId, Strategy
 from bot.record.text import Span
-from bot.state.claims import Holder
-from bot.state.sessions import Source
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.sessions import Source
 from bot.vocabulary import IssueId
 
 

@@ -1,6 +1,12 @@
 """When a session is near a limit."""
 
-from bot.state.sessions import MOST_LOGGED, MOST_PARTICIPANTS, WARNED_FOR, WARNING_SHARE, Session
+from bot.state.feature_tables.sessions import (
+    MOST_LOGGED,
+    MOST_PARTICIPANTS,
+    WARNED_FOR,
+    WARNING_SHARE,
+    Session,
+)
 from bot.vocabulary import Instant
 
 

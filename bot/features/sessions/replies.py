@@ -16,7 +16,7 @@ from bot.features.sessions.texts import TEXTS, refusal
 from bot.orchestrator.say.audience import Audience, Wording
 from bot.orchestrator.say.wording import cut, day, minute
 from bot.record.session import Note, NoteKind, SessionId, Strategy
-from bot.state.sessions import (
+from bot.state.feature_tables.sessions import (
     MOST_SESSIONS,
     SESSIONS,
     WARNING_SHARE,

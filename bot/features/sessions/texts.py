@@ -4,7 +4,7 @@ from bot.features.sessions import facts
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
 from bot.features.sessions.messages import Reason, SessionRefused
 from bot.orchestrator.say.log_text import LogText, Sentence
-from bot.state import sessions
+from bot.state.feature_tables import sessions
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language
 

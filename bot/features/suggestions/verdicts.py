@@ -12,7 +12,7 @@ from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.facts import Fold
+from bot.state.fold.facts import Fold
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.state.tables import FeatureTable

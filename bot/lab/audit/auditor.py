@@ -15,7 +15,7 @@ from bot.lab.audit.ledger_file import read_ledger
 from bot.lab.audit.logbook import Logbook, Place, logbook, place_of
 from bot.lab.audit.sections import audit_sections
 from bot.lab.audit.standing_links import standing
-from bot.lab.sandbox.story import Expectation
+from bot.lab.sandbox.stories.story import Expectation
 
 
 @dataclass(frozen=True, slots=True)

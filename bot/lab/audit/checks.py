@@ -6,9 +6,9 @@ from typing import Any
 
 from bot.lab.audit.journal_file import read
 from bot.lab.audit.logbook import Place
-from bot.lab.sandbox.check_records import CheckRun
-from bot.lab.sandbox.merging import missing_on
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.check_records import CheckRun
+from bot.lab.sandbox.model.merging import missing_on
+from bot.lab.sandbox.model.store import Store
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from bot.lab.audit.logbook import Place, place_of
 from bot.lab.audit.sections import sections_at, standing_section
 from bot.lab.audit.standing_links import Link
 from bot.lab.sandbox.stage import NamedComment, NamedIssue
-from bot.lab.sandbox.story import Expectation
+from bot.lab.sandbox.stories.story import Expectation
 
 _ITEM = re.compile(r"(?:(?P<owner>[^/#\s]+)/)?(?P<name>[^/#\s]+)#(?P<number>[0-9]+)")
 Judge = Callable[[Expectation, Evidence], str | None]

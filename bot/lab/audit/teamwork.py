@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 from bot.agents import tools
 from bot.lab.sandbox.journal import Acted, Requested
-from bot.lab.sandbox.records import Issue
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.records import Issue
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueId, IssueRef, RepoName
 

@@ -14,9 +14,9 @@ from bot.config.folder import token_in
 from bot.errors import Outage, UserMistake
 from bot.lab.demo.theatre import GLANCE_S, Theatre
 from bot.lab.sandbox.stage import NamedIssue
-from bot.lab.sandbox.story import AGENT_VERBS, StoryAct
+from bot.lab.sandbox.stories.story import AGENT_VERBS, StoryAct
 from bot.record.session import TASK_KINDS
-from bot.state.agents import agent_named
+from bot.state.feature_tables.agents import agent_named
 from bot.vocabulary import Instant
 
 Answer = TypeVar("Answer")

@@ -12,7 +12,7 @@ from operator import itemgetter
 
 from bot.app import Tempo
 from bot.github.limits import Limits as GitHubLimits
-from bot.github.task import Patience
+from bot.github.writes.task import Patience
 from bot.lab.demo.crashable_bot import Death
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates, within
 from bot.messaging.bus.queue import Terms

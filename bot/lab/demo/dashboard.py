@@ -8,8 +8,8 @@ from bot.app import Ground
 from bot.config.dashboard import DashboardSettings, Open
 from bot.config.settings import Settings
 from bot.errors import Misconfigured
-from bot.lab.sandbox.oauth import admins
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.web.oauth import admins
 
 
 def port_beside(sandbox: int) -> int:

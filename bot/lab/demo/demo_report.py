@@ -14,9 +14,9 @@ from bot.lab.audit.projection import Projection, differences, project
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.demo.tempo import APP_ID
 from bot.lab.demo.theatre import Theatre, journal_of, ledger_of
-from bot.lab.sandbox.story import Story
+from bot.lab.sandbox.stories.story import Story
 from bot.log.reader import LedgerReader
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.state.snapshot import state_hash
 from bot.vocabulary import StateHash
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 from bot.config.folder import address_in
 from bot.config.pbft import EXECUTOR_NAME
-from bot.github.check_run import DEPENDENCIES
-from bot.lab.sandbox.records import Issue
-from bot.lab.sandbox.store import Store
+from bot.github.writes.check_run import DEPENDENCIES
+from bot.lab.sandbox.model.records import Issue
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
 from bot.vocabulary import IssueId, ItemKind, RepoName

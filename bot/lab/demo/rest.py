@@ -6,7 +6,7 @@ from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.pbft_group import PbftGroup
 from bot.lab.sandbox import shell
-from bot.lab.sandbox.records import Delivery, Reaction
+from bot.lab.sandbox.model.records import Delivery, Reaction
 from bot.lab.sandbox.world import World
 from bot.record.payload import cause_of
 from bot.vocabulary import CommentId

@@ -7,8 +7,8 @@ Production code does not know it.
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from bot.github.marker import marker_of, reply_marker
 from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.github.writes.marker import marker_of, reply_marker
 from bot.lab.demo.between import Between
 from bot.lab.demo.machine import Machine
 from bot.log.port import Agreement, Receipt

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.lab.sandbox.story import LAST, Story, StoryAct
+from bot.lab.sandbox.stories.story import LAST, Story, StoryAct
 from bot.vocabulary import DAY
 
 Scene = tuple[StoryAct, ...]

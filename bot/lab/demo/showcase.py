@@ -8,9 +8,9 @@ from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.invitation import called, page_of
 from bot.lab.demo.theatre import Theatre
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
-from bot.lab.sandbox.store import Store
-from bot.lab.sandbox.story import StoryAct
+from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.record.comment import anchor
 

@@ -15,8 +15,8 @@ from bot.lab.audit.teamwork import Answer, audit_team, issue_named, ref_named
 from bot.lab.demo.invitation import team_invitation
 from bot.lab.demo.theatre import Theatre
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
-from bot.lab.sandbox.story import StoryAct
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.stories.story import StoryAct
 from bot.vocabulary import Instant
 
 PLAN, FOR_GUESTS = "shop/api#1", "shop/docs#2"

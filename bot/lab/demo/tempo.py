@@ -4,7 +4,7 @@ from bot import app
 from bot.cluster.pbft.engine import Pace
 from bot.cluster.untrusted.times import Times
 from bot.github.limits import Limits as GitHubLimits
-from bot.github.task import Patience
+from bot.github.writes.task import Patience
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.vocabulary import Duration

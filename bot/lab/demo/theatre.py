@@ -41,9 +41,9 @@ from bot.lab.demo.tempo import APP_ID, SECRET, TEMPO
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.limits import Limits
-from bot.lab.sandbox.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stage import Names, play
-from bot.lab.sandbox.story import Story, StoryAct
+from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
+from bot.lab.sandbox.stories.story import Story, StoryAct
 from bot.lab.sandbox.world import World
 from bot.messaging.jsonrpc import LONGEST
 from bot.record.policy import Policy

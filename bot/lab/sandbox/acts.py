@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import get_args
 
-from bot.lab.sandbox.commits import MAIN
-from bot.lab.sandbox.records import StateReason
+from bot.lab.sandbox.model.commits import MAIN
+from bot.lab.sandbox.model.records import StateReason
 from bot.vocabulary import CommentId, IssueRef, Permission, RepoName, Visibility
 
 # Acts on commits and files.

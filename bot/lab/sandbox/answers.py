@@ -6,7 +6,7 @@ from email.utils import formatdate
 from functools import lru_cache
 
 from bot.lab.sandbox.call import Outcome
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import encode
 from bot.lab.sandbox.wire import Request, Response
 from bot.vocabulary import Instant

@@ -7,10 +7,10 @@ from bot.errors import BrokenInvariant
 from bot.frozen import dataclass
 from bot.lab.sandbox.caller import AsInstallation, AsUser, Caller
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
-from bot.lab.sandbox.records import Installation, Issue, Repository
-from bot.lab.sandbox.refusal import Refusal, invalid, not_found
-from bot.lab.sandbox.rights import role_of
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.records import Installation, Issue, Repository
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.rights import role_of
+from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import DeliveryId, Instant, IssueId, Permission
 
 

@@ -7,9 +7,9 @@ from typing import Any
 import jwt
 
 from bot.frozen import dataclass
-from bot.lab.sandbox.records import App, Token
-from bot.lab.sandbox.refusal import Refusal
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.records import App, Token
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import Instant, UserId
 
 LONGEST_JWT_S = 600

@@ -11,9 +11,9 @@ from typing import Any
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import as_json
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json, encode
-from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Duration, Instant, IssueRef, Permission, RepoName, Visibility

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from urllib.parse import unquote, urlsplit
 
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
-from bot.lab.sandbox.records import Token
+from bot.lab.sandbox.model.records import Token
 from bot.lab.sandbox.shapes.json import decode, encode
 from bot.lab.sandbox.wire import Answered, Request
 from bot.lab.sandbox.world import World

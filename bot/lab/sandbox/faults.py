@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from bot.lab.sandbox.answers import http_date
 from bot.lab.sandbox.changes.sub_issues import UNABLE
 from bot.lab.sandbox.limits import SECONDARY
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.wire import Request
 from bot.vocabulary import DAY, Duration, Instant
 

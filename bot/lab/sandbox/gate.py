@@ -4,9 +4,9 @@ from bot.frozen import replace
 from bot.lab.sandbox.call import Call, Outcome, can_see, check_running, reaches
 from bot.lab.sandbox.caller import AsApp, AsInstallation, AsNobody, AsUser
 from bot.lab.sandbox.endpoints.comments import comment_at
+from bot.lab.sandbox.model.records import Repository, User
+from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.permits import OWN, allow
-from bot.lab.sandbox.records import Repository, User
-from bot.lab.sandbox.refusal import Refusal, not_found
 from bot.lab.sandbox.routes import Need, Route
 from bot.vocabulary import RepoName
 

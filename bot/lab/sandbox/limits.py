@@ -6,7 +6,7 @@ https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api
 from collections.abc import Mapping
 
 from bot.frozen import dataclass, replace
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import Json
 from bot.vocabulary import Duration, Instant
 

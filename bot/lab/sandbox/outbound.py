@@ -7,8 +7,8 @@ from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.faults import FaultPlan, delays, within
 from bot.lab.sandbox.hookshot import body_of, guid, webhook
 from bot.lab.sandbox.journal import Delivered, Happened
-from bot.lab.sandbox.records import App, Attempt, Delivery
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.records import App, Attempt, Delivery
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.wire import Webhook
 from bot.vocabulary import DeliveryId, Duration, Instant
 

@@ -4,7 +4,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.branches import NewBranch
 from bot.lab.sandbox.changes import (
     assignees,
     checks,
@@ -20,9 +19,9 @@ from bot.lab.sandbox.changes import (
     workflows,
 )
 from bot.lab.sandbox.changes.change import By, Change
-from bot.lab.sandbox.commits import Files
-from bot.lab.sandbox.permits import allow
-from bot.lab.sandbox.records import (
+from bot.lab.sandbox.model.branches import NewBranch
+from bot.lab.sandbox.model.commits import Files
+from bot.lab.sandbox.model.records import (
     CLOSED_AS,
     Installation,
     Issue,
@@ -31,9 +30,10 @@ from bot.lab.sandbox.records import (
     Target,
     User,
 )
-from bot.lab.sandbox.refusal import Refusal, invalid, not_found
-from bot.lab.sandbox.rights import role_of
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.rights import role_of
+from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.permits import allow
 from bot.vocabulary import (
     CommentId,
     Instant,

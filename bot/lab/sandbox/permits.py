@@ -1,10 +1,10 @@
 """Which role GitHub requires for each act, and whether a person has it."""
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.records import Repository, User
-from bot.lab.sandbox.refusal import Refusal, not_found
-from bot.lab.sandbox.rights import role_of
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.records import Repository, User
+from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.rights import role_of
+from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import Permission
 
 _NEEDED: dict[type[acts.Act], Permission] = {

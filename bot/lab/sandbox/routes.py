@@ -22,7 +22,7 @@ from bot.lab.sandbox.endpoints import (
     repositories,
 )
 from bot.lab.sandbox.endpoints import checks as workflows
-from bot.lab.sandbox.records import Access
+from bot.lab.sandbox.model.records import Access
 
 Need = tuple[tuple[str, Access], ...]
 """A token needs only one of these permissions."""

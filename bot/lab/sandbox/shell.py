@@ -28,11 +28,12 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 
 from bot.config.research import STAND_INS
-from bot.lab.sandbox import breaking, control, oauth, registering, site
+from bot.lab.sandbox import control
 from bot.lab.sandbox.journal import as_json
-from bot.lab.sandbox.pages import HERE
+from bot.lab.sandbox.model.records import Links
 from bot.lab.sandbox.papers.stand_ins import StandIns
-from bot.lab.sandbox.records import Links
+from bot.lab.sandbox.web import breaking, oauth, registering, site
+from bot.lab.sandbox.web.pages import HERE
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
 from bot.system.tasks import cancel, wait_for

@@ -8,8 +8,8 @@ from typing import Any
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.store import Store
-from bot.lab.sandbox.story import LAST, StoryAct
+from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.stories.story import LAST, StoryAct
 from bot.lab.sandbox.world import World
 from bot.vocabulary import (
     CommentId,

@@ -19,12 +19,12 @@ from bot.lab.sandbox.gate import run
 from bot.lab.sandbox.hookshot import ping
 from bot.lab.sandbox.journal import Acted, Entry, Requested
 from bot.lab.sandbox.limits import Limits, Usage
+from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.outbound import Outbound
 from bot.lab.sandbox.people import perform
-from bot.lab.sandbox.refusal import Refusal, not_found
 from bot.lab.sandbox.routes import Route, route_of
 from bot.lab.sandbox.shapes.json import decode
-from bot.lab.sandbox.store import Store
 from bot.lab.sandbox.tour import Tour
 from bot.lab.sandbox.wire import Answer, Answered, NoAnswer, Observer, Request, Response, Webhook
 from bot.vocabulary import Duration, Instant, RepoId

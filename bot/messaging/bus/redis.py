@@ -14,7 +14,7 @@ from typing import Any
 
 from bot.messaging.bus.port import BATCH, KEPT, MESSAGE_LIMIT, Delivery, Message
 from bot.messaging.bus.redis_nodes import Nodes
-from bot.state.owed import CLOCKS_DIFFER
+from bot.state.pending import CLOCKS_DIFFER
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant
 

@@ -14,8 +14,8 @@ from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.clients import InboxRead
 from bot.record.payload import Payload
-from bot.state import evolve
 from bot.state.events import Transition, is_uneventful, transition
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.system.notifier import Bell
 from bot.vocabulary import Instant

@@ -14,7 +14,7 @@ from bot.messaging.events.reader import BEGINNING, Reader
 from bot.messaging.tokens import OPERATOR
 from bot.record import codec
 from bot.record.clients import Grant, InboxRead
-from bot.state.claims import TERMINAL, Holder
+from bot.state.feature_tables.claims import TERMINAL, Holder
 
 MOST = 50
 _ADVICE = {

@@ -21,7 +21,7 @@ from bot.record.action import (
     kind_of,
 )
 from bot.state.model import State
-from bot.state.owed import Pending
+from bot.state.pending import Pending
 from bot.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
 
 Held = Callable[[RepoId], bool]

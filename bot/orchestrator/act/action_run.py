@@ -5,8 +5,8 @@ from collections.abc import Callable
 from bot.frozen import dataclass
 from bot.github.pacer import creates_content
 from bot.github.port import Answer, Call
-from bot.github.repetition import repeatable_at
-from bot.github.task import Heard, Result, Settlement, Task
+from bot.github.writes.repetition import repeatable_at
+from bot.github.writes.task import Heard, Result, Settlement, Task
 from bot.orchestrator.act.write_kind import Harm
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.runtime.context import Context

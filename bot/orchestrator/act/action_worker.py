@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import TypeGuard, assert_never
 
 from bot.errors import Outage
-from bot.github.task import GivenUp, Performed, Postponed, Settled, Task
+from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task
 from bot.log.outcome import Stopped
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.action_run import ActionRun, NotYet, Superseded, earliest, perform, settle
@@ -30,10 +30,10 @@ from bot.record.inbound import SweepDue
 from bot.record.message import Message
 from bot.record.payload import Decided, Done, Failed, Received, Refused
 from bot.record.payload import Settled as SettledEntry
-from bot.state import evolve, refusals
+from bot.state.feature_tables.sessions import Contents
+from bot.state.fold import evolve, refusals
 from bot.state.model import State
-from bot.state.owed import Pending
-from bot.state.sessions import Contents
+from bot.state.pending import Pending
 from bot.state.visibility import hidden_in
 from bot.vocabulary import Instant, Term, UserId
 

@@ -7,10 +7,10 @@ leads to a new try.
 
 from hashlib import sha256
 
-from bot.github.task import GivenUp, Performed, Task
+from bot.github.writes.task import GivenUp, Performed, Task
 from bot.orchestrator.act.write_table import row_of
 from bot.record.payload import Refused
-from bot.state import refusals
+from bot.state.fold import refusals
 from bot.state.model import State
 from bot.vocabulary import IssueId
 

@@ -6,7 +6,7 @@ Pure. The text is rendered from the current state, as late as possible, since wh
 from collections.abc import Mapping
 from dataclasses import replace
 
-from bot.github.task import Task, Tries
+from bot.github.writes.task import Task, Tries
 from bot.orchestrator.act.write_kind import Urgency
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.runtime.context import Context
@@ -19,10 +19,10 @@ from bot.record.action import (
     Reply,
 )
 from bot.record.message import Message
-from bot.state.adoption import has_left
-from bot.state.owed import Pending, is_ahead
-from bot.state.sessions import Contents
-from bot.state.silence import silent_until
+from bot.state.feature_tables.adoption import has_left
+from bot.state.feature_tables.sessions import Contents
+from bot.state.feature_tables.silence import silent_until
+from bot.state.pending import Pending, is_ahead
 from bot.vocabulary import Instant, UserId
 
 UPGRADE_PAUSE = 1_000

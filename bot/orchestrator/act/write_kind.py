@@ -5,7 +5,7 @@ from enum import IntEnum, StrEnum
 from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass
-from bot.github.task import Performed, Result, Settlement, Task
+from bot.github.writes.task import Performed, Result, Settlement, Task
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogText

@@ -7,11 +7,11 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from bot.github.clean_up import clean_up, settle_clean_up
-from bot.github.reaction import reaction, settle_reaction, unreaction
-from bot.github.reply import reply, settle_reply, settle_withdrawal, withdrawal
-from bot.github.restoration import restoration, settle_restoration
-from bot.github.task import Task
+from bot.github.writes.clean_up import clean_up, settle_clean_up
+from bot.github.writes.reaction import reaction, settle_reaction, unreaction
+from bot.github.writes.reply import reply, settle_reply, settle_withdrawal, withdrawal
+from bot.github.writes.restoration import restoration, settle_restoration
+from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.inputs import correction, edit_conflict, reply_limit
 from bot.orchestrator.say import replies

@@ -29,9 +29,9 @@ from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound
 from bot.record.listed import PageListed
 from bot.record.payload import Decided, Parked
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.owed import Waiting
+from bot.state.pending import Waiting
 from bot.state.slice import reads, slice_of
 from bot.vocabulary import Duration, InstallationId, Instant
 

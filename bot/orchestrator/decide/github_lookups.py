@@ -32,7 +32,7 @@ from bot.record.link import Origin
 from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
 from bot.record.text import Place, Text, salted
 from bot.state import keys
-from bot.state.agents import bot_works_in
+from bot.state.feature_tables.agents import bot_works_in
 from bot.state.imports import listed_until
 from bot.state.model import State, Statement
 from bot.state.slice import ALWAYS

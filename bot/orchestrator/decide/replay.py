@@ -16,7 +16,7 @@ from bot.record import codec
 from bot.record.entry import Committed
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Parked, Payload, Received, Unparked
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.slice import slice_of
 from bot.vocabulary import Index, TextId

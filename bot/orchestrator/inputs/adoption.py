@@ -8,7 +8,7 @@ from functools import cache
 
 from bot.record.features import with_features
 from bot.state import repo_settings
-from bot.state.adoption import STOPPED, stop_in
+from bot.state.feature_tables.adoption import STOPPED, stop_in
 from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, IssueId, RepoId

@@ -11,8 +11,9 @@ from bot.orchestrator.inputs.visibility import Readers, ends, readers
 from bot.record.action import Action
 from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue, WorkFailed
 from bot.record.link import Link
-from bot.state import silence, table
-from bot.state.branches import BRANCHES, is_on_side_branch
+from bot.state import table
+from bot.state.feature_tables import silence
+from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
 

@@ -14,8 +14,8 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link, Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
-from bot.state.agents import agent_of_bot
-from bot.state.claims import TERMINAL, Holder
+from bot.state.feature_tables.agents import agent_of_bot
+from bot.state.feature_tables.claims import TERMINAL, Holder
 from bot.state.model import State
 from bot.state.visibility import may_know, may_name
 from bot.text.mentions import Mention

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator
 from hashlib import sha256
 
-from bot.github.task import Performed, Task
+from bot.github.writes.task import Performed, Task
 from bot.orchestrator.inputs.situation import ReadText
 from bot.record.action import Action, React, Reaction, Reply, Unreact
 from bot.record.comment import CommentKind, comment_of

@@ -15,7 +15,7 @@ from bot.record.fact import BodySeen
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.state.kept import writes_body
 from bot.state.model import State
-from bot.text.blocks import with_plain_ends
+from bot.text.markdown.blocks import with_plain_ends
 from bot.vocabulary import Instant, TextId, UserId
 
 Contents = Mapping[TextId, str]

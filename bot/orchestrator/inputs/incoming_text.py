@@ -40,9 +40,9 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.listed import PageListed
-from bot.state.agents import bot_works_in
+from bot.state.feature_tables.agents import bot_works_in
+from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
-from bot.state.plans import ENTRIES
 from bot.vocabulary import InstallationId, Instant, IssueId, RepoId, TextId, UserId
 
 

@@ -8,9 +8,9 @@ that the limit is reached.
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.message import LimitReached
+from bot.state.fold.outbox import BUDGET_WINDOW, recent_replies
 from bot.state.model import State
-from bot.state.outbox import BUDGET_WINDOW, recent_replies
-from bot.state.owed import is_recent
+from bot.state.pending import is_recent
 from bot.vocabulary import Instant, IssueId
 
 REPLY_BUDGET = 20

@@ -14,7 +14,7 @@ from bot.record.fact import Fact
 from bot.record.inbound import Inbound
 from bot.record.message import MistakeKind
 from bot.record.observed import AppSeen, Observed
-from bot.state.facts import fold
+from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.text.escape import QUOTE_LIMIT

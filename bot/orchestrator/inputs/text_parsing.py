@@ -1,6 +1,7 @@
 """Parses the texts that a decision needs: on the event loop, in a thread, or in a replay, with the same result.
 
-Its time is limited for any text (see ``bot.text.reader``). It must not read the state: everything that the result
+Its time is limited for any text (see ``bot.text.markdown.reader``).
+It must not read the state: everything that the result
 depends on besides the words is in the :class:`Look`.
 """
 
@@ -10,10 +11,10 @@ from collections.abc import Callable, Mapping
 from bot.commands.parser import parse
 from bot.orchestrator.inputs.situation import SILENT, Look, Looked, Reading
 from bot.text.links import read_links
-from bot.text.lookalikes import may_refer
+from bot.text.markdown.reader import read as read_text
 from bot.text.outline import Outline, may_list_work, read_outline
-from bot.text.reader import read as read_text
 from bot.text.relations import Grammar
+from bot.text.sentences.lookalikes import may_refer
 from bot.vocabulary import TextId
 
 _FOLDED = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)

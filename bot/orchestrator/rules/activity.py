@@ -4,8 +4,8 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import IdleObserved
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemChange, ItemWritten
-from bot.state.activity import IDLE, moved_at
-from bot.state.agents import agent_of_bot
+from bot.state.feature_tables.activity import IDLE, moved_at
+from bot.state.feature_tables.agents import agent_of_bot
 from bot.state.model import State
 
 _Update = CommentWritten | CommentDeleted | ItemWritten

@@ -18,7 +18,7 @@ from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithhe
 from bot.record.inbound import CommentDeleted, Inbound, OperatorSpoke, RepositorySnapshot
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.state.silence import silent_until
+from bot.state.feature_tables.silence import silent_until
 from bot.vocabulary import Permission
 
 

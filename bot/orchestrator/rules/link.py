@@ -34,8 +34,8 @@ from bot.record.link import (
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.events import state_of
+from bot.state.feature_tables.plans import ENTRIES, Entries
 from bot.state.model import State
-from bot.state.plans import ENTRIES, Entries
 from bot.text.links import Claim, in_pull_request
 from bot.text.mentions import Mention
 from bot.text.outline import Counts, Outline

@@ -13,7 +13,7 @@ from bot.orchestrator.inputs.text_limits import leaves_out
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.silence import silent_until
+from bot.state.feature_tables.silence import silent_until
 from bot.vocabulary import IssueId, Permission
 
 

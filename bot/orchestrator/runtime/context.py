@@ -39,9 +39,9 @@ from bot.record.inbound import (
 )
 from bot.record.payload import Erased, Payload, Received
 from bot.record.text import Text
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.owed import is_ahead
+from bot.state.pending import is_ahead
 from bot.vocabulary import Duration, Index, InstallationId, Instant, Term
 
 GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)

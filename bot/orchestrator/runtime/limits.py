@@ -2,7 +2,7 @@
 
 from bot.crews import settings
 from bot.frozen import dataclass, field
-from bot.github.task import Patience
+from bot.github.writes.task import Patience
 from bot.record.draft import Spent
 from bot.vocabulary import DAY, Duration
 

@@ -14,8 +14,8 @@ from bot.log.port import Log
 from bot.orchestrator.runtime.library import Library
 from bot.record.payload import Payload
 from bot.record.session import SessionId
+from bot.state.feature_tables.sessions import Contents
 from bot.state.model import State
-from bot.state.sessions import Contents
 from bot.vocabulary import Instant
 
 

@@ -12,7 +12,8 @@ from bot.record import codec
 from bot.record.entry import Committed
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten
 from bot.record.payload import Decided, Received
-from bot.state import evolve, snapshot
+from bot.state import snapshot
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, StateHash, Term
 

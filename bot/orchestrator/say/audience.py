@@ -16,12 +16,12 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.session import SessionId
-from bot.state.circles import Onward, onward
+from bot.state.cycles import Onward, onward
+from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.sessions import Contents
+from bot.state.feature_tables.silence import silent_until
 from bot.state.model import State
-from bot.state.plans import ENTRIES
 from bot.state.repo_settings import settings_for
-from bot.state.sessions import Contents
-from bot.state.silence import silent_until
 from bot.state.visibility import may_name
 from bot.text.escape import escaped, quoted
 from bot.text.outline import task_words

@@ -11,7 +11,7 @@ from typing import Any
 
 from bot.commands.catalogue import catalogue, row_named
 from bot.commands.row import Row
-from bot.github.classify import REASON_LENGTH
+from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
 from bot.orchestrator.say import gates, mermaid

@@ -12,11 +12,11 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import without_notes
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, Origin
-from bot.state.agents import is_mute
+from bot.state.feature_tables.agents import is_mute
 from bot.state.model import State
 from bot.text.links import read_links
+from bot.text.markdown.reader import read
 from bot.text.mentions import Mention
-from bot.text.reader import read
 from bot.text.relations import Grammar
 from bot.vocabulary import IssueId, Permission, Relation, TextId
 from bot.work.status import Work

@@ -17,8 +17,8 @@ from bot.record import codec
 from bot.record.inbound import ItemSnapshot, SweepDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
+from bot.state.feature_tables.plans import ENTRIES, Entries
 from bot.state.model import State
-from bot.state.plans import ENTRIES, Entries
 from bot.state.repo_settings import masters
 from bot.text.outline import Outline, may_list_work
 from bot.vocabulary import IssueId, ItemKind, TextId

@@ -26,8 +26,8 @@ from bot.record.inbound import (
 from bot.record.link import Origin
 from bot.record.listed import ImportStep, ListedItem, ListedText
 from bot.record.text import Place, Text
-from bot.state.branches import BRANCHES
-from bot.state.claims import marked
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.claims import marked
 from bot.state.imports import SCANS
 from bot.state.kept import own_comment
 from bot.state.model import State

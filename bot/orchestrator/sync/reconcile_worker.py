@@ -12,7 +12,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.catch_up import CatchUp, Receive
 from bot.record.payload import DeliveryMissed, Reconciled, cause_of
 from bot.state.deliveries import kept, lost
-from bot.state.owed import is_ahead
+from bot.state.pending import is_ahead
 from bot.vocabulary import Duration, Index, Instant
 
 SECOND = 1_000

@@ -10,7 +10,7 @@ from bot.orchestrator.inputs import adoption
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.inbound import SweepDue
 from bot.state import keys, repo_settings
-from bot.state.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.model import State
 from bot.state.native import MIRRORED
 from bot.state.repo_settings import level_of

@@ -13,7 +13,7 @@ from bot.record import codec
 from bot.record.action import action_id
 from bot.record.entry import Committed, Entry
 from bot.record.payload import Decided, DeliveryMissed, Payload, Received
-from bot.state import evolve
+from bot.state.fold import evolve
 from bot.vocabulary import Index, IssueId, Term
 
 _DECIDED, _RECEIVED = codec.kind_of(Decided), codec.kind_of(Received)

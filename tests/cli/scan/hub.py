@@ -10,7 +10,7 @@ import pytest
 from immutables import Map
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.story import Story, parse_story
+from bot.lab.sandbox.stories.story import Story, parse_story
 from bot.lab.sandbox.wire import Answered, Request
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock

@@ -8,7 +8,7 @@ import pytest
 
 from bot.app import Ground
 from bot.github.port import Call, GitHub, Outcome
-from bot.github.task import Patience
+from bot.github.writes.task import Patience
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration

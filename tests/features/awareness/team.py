@@ -4,7 +4,7 @@ from typing import Any
 
 from bot.features.awareness.ranking import sentence, signals
 from bot.lab.sandbox.stage import play
-from bot.lab.sandbox.story import StoryAct
+from bot.lab.sandbox.stories.story import StoryAct
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant
 from tests.replica.village import Village

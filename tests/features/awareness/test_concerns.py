@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.awareness.ranking import brief, critical_path, signals, signals_of
 from bot.features.awareness.signal import Concern, Signal
-from bot.state.circles import components
+from bot.state.cycles import components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.graph import reached
 from bot.work.status import for_readers

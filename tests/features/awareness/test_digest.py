@@ -11,7 +11,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
-from bot.state.plans import DIGESTS
+from bot.state.feature_tables.plans import DIGESTS
 from bot.state.snapshot import load, save
 from bot.vocabulary import HOUR
 from tests.features.awareness.team import PLAN, Team

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.state.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, Instant
 from tests.features.awareness.team import Team
 from tests.replica.village import place

@@ -21,7 +21,7 @@ from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.record.policy import Agent, Policy
-from bot.state.claims import taken
+from bot.state.feature_tables.claims import taken
 from bot.vocabulary import RepoName
 from tests.replica.village import Village, place, policy
 

@@ -13,7 +13,7 @@ from bot.features.claims.performance.progress import Progress
 from bot.features.claims.performance.report import WORK, Report, Values, report
 from bot.features.claims.performance.samples import Samples
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.record import codec
 from bot.vocabulary import Instant
 from bot.work.order import open_items, sort_out

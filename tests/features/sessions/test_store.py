@@ -9,8 +9,8 @@ from bot.errors import Outage
 from bot.features.sessions.yjs.service import Sessions
 from bot.features.sessions.yjs.store import Store
 from bot.record.session import NoteKind, SessionId, Strategy
+from bot.state.feature_tables.sessions import SESSIONS, Session
 from bot.state.model import State
-from bot.state.sessions import SESSIONS, Session
 from bot.vocabulary import Index, IssueId, RepoId
 from tests.features.sessions.writers import NOW
 

@@ -5,10 +5,10 @@ from functools import cache
 
 from bot.cli.checkup.design.model import START_THE_BOT, Finding, Level, Setup, unchecked
 from bot.record.session import SessionId, Strategy
-from bot.state.circles import circles
+from bot.state.cycles import circles
+from bot.state.feature_tables.sessions import MOST_LOGGED, SESSIONS, WARNING_SHARE, Session
 from bot.state.model import State
 from bot.state.repo_settings import masters
-from bot.state.sessions import MOST_LOGGED, SESSIONS, WARNING_SHARE, Session
 from bot.vocabulary import IssueId
 from bot.work.status import for_readers
 

@@ -7,8 +7,8 @@ from bot.config.crews import BUDGETS
 from bot.config.messaging import CREWS, IMPORTS, QUEUES
 from bot.crews.model_client import PAUSE
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.state.agents import all_agents
-from bot.state.claims import taken
+from bot.state.feature_tables.agents import all_agents
+from bot.state.feature_tables.claims import taken
 from bot.vocabulary import DAY, ItemKind, ItemState
 
 APPEND = 4

@@ -7,8 +7,9 @@ from bot.frozen import dataclass
 from bot.record.entry import Committed
 from bot.record.link import Link
 from bot.record.payload import Payload
-from bot.state import evolve, keys
-from bot.state.claims import CLAIMS, Stage, marked, taken
+from bot.state import keys
+from bot.state.feature_tables.claims import CLAIMS, Stage, marked, taken
+from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.state.table import Transient

@@ -17,9 +17,9 @@ from bot.record.entry import Committed
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, OperatorSpoke
 from bot.record.payload import Decided, Received
-from bot.state.agents import agent_of_bot
-from bot.state.claims import TERMINAL
-from bot.state.evolve import holds
+from bot.state.feature_tables.agents import agent_of_bot
+from bot.state.feature_tables.claims import TERMINAL
+from bot.state.fold.evolve import holds
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId
 from bot.work.status import is_dropped

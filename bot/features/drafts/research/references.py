@@ -11,7 +11,7 @@ from bot.features.drafts.research.citation import citation
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.library import ARXIV_ID, DOI, words
 from bot.text.address import visible
-from bot.text.blocks import with_plain_ends
+from bot.text.markdown.blocks import with_plain_ends
 
 LINE_LIMIT = 600
 """Code points of an entry that may be a citation. In longer ones only ids count."""

@@ -13,7 +13,7 @@ from bot.features.sessions.yjs.ranges import Ranges
 from bot.features.sessions.yjs.update import UNCHANGED, Insertion, Update
 from bot.frozen import dataclass
 from bot.record.session import Note
-from bot.state.sessions import NOTE_SIZE
+from bot.state.feature_tables.sessions import NOTE_SIZE
 from bot.vocabulary import Duration, Instant
 
 AHEAD = Duration(300_000)

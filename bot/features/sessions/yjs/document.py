@@ -13,7 +13,7 @@ from bot.features.sessions.yjs.binary import Reader, pack
 from bot.features.sessions.yjs.ranges import Ranges
 from bot.features.sessions.yjs.update import NOTES, PAD, Id, Insertion, Update, decode, encode
 from bot.record.session import Erasure, Note
-from bot.state.sessions import Logged
+from bot.state.feature_tables.sessions import Logged
 from bot.vocabulary import TextId
 
 RESERVED = range(2**32, 2**33)

@@ -12,8 +12,8 @@ from bot.features.sessions.yjs.room import Room
 from bot.features.sessions.yjs.store import Store
 from bot.features.sessions.yjs.warnings import MISSING
 from bot.record.session import SessionId, Strategy
+from bot.state.feature_tables.sessions import SESSIONS, Session
 from bot.state.model import State
-from bot.state.sessions import SESSIONS, Session
 from bot.vocabulary import TextId
 
 IDLE = 600.0

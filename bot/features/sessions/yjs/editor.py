@@ -26,7 +26,7 @@ from bot.features.sessions.yjs.service import SIZE, Sessions
 from bot.features.sessions.yjs.update import UNCHANGED, decode
 from bot.features.sessions.yjs.warnings import warnings
 from bot.record.session import SessionId
-from bot.state.sessions import MOST_EDITORS, Session
+from bot.state.feature_tables.sessions import MOST_EDITORS, Session
 from bot.system.clock import wall_clock
 
 CURSOR_SIZE = 4_000

@@ -19,8 +19,8 @@ from bot.features.sessions.yjs.update import Insertion, Update, encode
 from bot.messaging.peers import Peers
 from bot.record.payload import Erased, Payload
 from bot.record.session import TASK_KINDS, Erasure, Note, NoteKind, SessionId, Strategy
+from bot.state.feature_tables.sessions import SESSIONS, Contents, logged_notes, task_name
 from bot.state.model import State
-from bot.state.sessions import SESSIONS, Contents, logged_notes, task_name
 from bot.system.notifier import Bell
 from bot.vocabulary import Instant, TextId
 

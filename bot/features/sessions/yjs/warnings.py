@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from bot.messaging.events.formats import timestamp
-from bot.state import sessions as limits
-from bot.state.sessions import Session
+from bot.state.feature_tables import sessions as limits
+from bot.state.feature_tables.sessions import Session
 from bot.vocabulary import Instant
 
 CLOSED = (

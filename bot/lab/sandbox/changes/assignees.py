@@ -5,10 +5,10 @@ from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about_item
-from bot.lab.sandbox.records import Issue, Repository, User
-from bot.lab.sandbox.rights import association
+from bot.lab.sandbox.model.records import Issue, Repository, User
+from bot.lab.sandbox.model.rights import association
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.user import simple_user
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant, UserId
 
 MOST = 10

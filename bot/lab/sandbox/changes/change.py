@@ -3,9 +3,9 @@
 from dataclasses import asdict, dataclass
 from typing import Literal
 
-from bot.lab.sandbox.check_records import CheckRun
+from bot.lab.sandbox.model.check_records import CheckRun
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import CommentId, InstallationId, RepoId, UserId
 
 EffectKind = Literal[

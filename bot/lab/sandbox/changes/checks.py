@@ -4,14 +4,14 @@ from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.check_records import CheckRun, Required
-from bot.lab.sandbox.merging import check_plan
-from bot.lab.sandbox.records import Issue, Repository
-from bot.lab.sandbox.refusal import Refusal, invalid
+from bot.lab.sandbox.model.check_records import CheckRun, Required
+from bot.lab.sandbox.model.merging import check_plan
+from bot.lab.sandbox.model.records import Issue, Repository
+from bot.lab.sandbox.model.refusal import Refusal, invalid
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.checks import check_suite, pull_of, told_run
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.lab.sandbox.store import Store
 
 
 def _effect(store: Store, kind: EffectKind, one: CheckRun, by: By, content: str = "") -> Effect:

@@ -8,15 +8,15 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
 from bot.lab.sandbox.changes.issues import close_item
 from bot.lab.sandbox.changes.tell import about, about_item
-from bot.lab.sandbox.commits import MAIN, Draft, Files, changes, commit, tip, tip_of
 from bot.lab.sandbox.markup import prose
-from bot.lab.sandbox.merging import check_mergeable
+from bot.lab.sandbox.model.commits import MAIN, Draft, Files, changes, commit, tip, tip_of
+from bot.lab.sandbox.model.merging import check_mergeable
+from bot.lab.sandbox.model.records import Commit, Issue, Ref, Repository, Stamp
+from bot.lab.sandbox.model.refusal import Refusal, invalid
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.permits import allow
-from bot.lab.sandbox.records import Commit, Issue, Ref, Repository, Stamp
-from bot.lab.sandbox.refusal import Refusal, invalid
 from bot.lab.sandbox.shapes.commit import push as push_shape
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant, IssueId, ItemKind, RepoId, RepoName, UserId
 
 # Closing by keyword: what a pull request closes when it is merged into the default branch.

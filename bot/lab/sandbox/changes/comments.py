@@ -8,15 +8,15 @@ from dataclasses import replace
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.issues import check_body
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.records import Comment, Issue, Stamp
-from bot.lab.sandbox.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.records import Comment, Issue, Stamp
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import comment as comment_shape
 from bot.lab.sandbox.shapes.issue import issue as issue_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import pull_request
 from bot.lab.sandbox.shapes.review import review as review_shape
 from bot.lab.sandbox.shapes.review import review_comment
-from bot.lab.sandbox.store import Store
 from bot.record.comment import CommentKind, comment_id, comment_of
 from bot.vocabulary import CommentId, Instant, ItemKind
 

@@ -3,13 +3,13 @@
 from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
-from bot.lab.sandbox.records import Installation, Repository, Stamp, User
-from bot.lab.sandbox.refusal import invalid
+from bot.lab.sandbox.model.records import Installation, Repository, Stamp, User
+from bot.lab.sandbox.model.refusal import invalid
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.app import installation as installation_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import brief_repository
 from bot.lab.sandbox.shapes.user import simple_user
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import InstallationId, Instant, RepoId
 
 

@@ -2,15 +2,15 @@
 
 from dataclasses import dataclass, field, replace
 
-from bot.lab.sandbox.branches import NewBranch, aimed, with_branch
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind
 from bot.lab.sandbox.changes.tell import about, about_item
-from bot.lab.sandbox.records import BODY_LIMIT, Issue, Repository, StateReason
-from bot.lab.sandbox.refusal import invalid, unfit
+from bot.lab.sandbox.model.branches import NewBranch, aimed, with_branch
+from bot.lab.sandbox.model.records import BODY_LIMIT, Issue, Repository, StateReason
+from bot.lab.sandbox.model.refusal import invalid, unfit
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import issue
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import repository
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant, IssueId, ItemKind, RepoId
 
 

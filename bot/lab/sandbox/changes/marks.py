@@ -4,11 +4,11 @@ from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about, about_item
-from bot.lab.sandbox.records import Issue, Label, Reaction, Repository, Target
-from bot.lab.sandbox.refusal import invalid, not_found
+from bot.lab.sandbox.model.records import Issue, Label, Reaction, Repository, Target
+from bot.lab.sandbox.model.refusal import invalid, not_found
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.shapes.issue import label as label_shape
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant, IssueId, UserId
 
 

@@ -5,14 +5,14 @@ from dataclasses import replace
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.code import brought, merged
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.check_records import Queued
-from bot.lab.sandbox.commits import MAIN, Draft, commit, tip
-from bot.lab.sandbox.merging import check_mergeable, missing
-from bot.lab.sandbox.records import Issue, Stamp
-from bot.lab.sandbox.refusal import invalid, unfit
+from bot.lab.sandbox.model.check_records import Queued
+from bot.lab.sandbox.model.commits import MAIN, Draft, commit, tip
+from bot.lab.sandbox.model.merging import check_mergeable, missing
+from bot.lab.sandbox.model.records import Issue, Stamp
+from bot.lab.sandbox.model.refusal import invalid, unfit
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.commit import commit as commit_shape
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant, RepoId
 
 

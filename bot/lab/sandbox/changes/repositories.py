@@ -6,11 +6,11 @@ from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind
 from bot.lab.sandbox.changes.installations import moved
 from bot.lab.sandbox.changes.issues import delete_item
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.records import Repository, User
-from bot.lab.sandbox.refusal import invalid
+from bot.lab.sandbox.model.records import Repository, User
+from bot.lab.sandbox.model.refusal import invalid
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.user import folded, organization, simple_user
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Permission, RepoName, Visibility
 
 

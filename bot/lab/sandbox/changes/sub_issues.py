@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import Ends, about_both
-from bot.lab.sandbox.records import Issue
-from bot.lab.sandbox.refusal import Refusal, not_found
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.model.records import Issue
+from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import Instant
 
 MOST_CHILDREN = 100

@@ -4,13 +4,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from bot.lab.sandbox.changes.change import Happening
-from bot.lab.sandbox.records import Issue, Repository
+from bot.lab.sandbox.model.records import Issue, Repository
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import issue
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import pull_request
 from bot.lab.sandbox.shapes.relation import shown_together
 from bot.lab.sandbox.shapes.repository import repository
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import ItemKind, UserId
 
 

@@ -6,14 +6,14 @@ from typing import NamedTuple
 from bot.lab.sandbox.changes import checks
 from bot.lab.sandbox.changes.change import By, Change, Effect
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.check_records import CONCLUSIONS, CheckRun, WorkflowRun
-from bot.lab.sandbox.commits import found, tip
-from bot.lab.sandbox.records import Issue, Repository
-from bot.lab.sandbox.refusal import invalid
+from bot.lab.sandbox.model.check_records import CONCLUSIONS, CheckRun, WorkflowRun
+from bot.lab.sandbox.model.commits import found, tip
+from bot.lab.sandbox.model.records import Issue, Repository
+from bot.lab.sandbox.model.refusal import invalid
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.checks import ACTIONS
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.lab.sandbox.shapes.workflow import workflow, workflow_run
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Instant
 
 

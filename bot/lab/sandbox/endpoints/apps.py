@@ -8,12 +8,12 @@ from typing import Any, cast
 from bot.lab.sandbox.call import Call, Outcome, check_running
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.change import Effect
+from bot.lab.sandbox.model.records import Access, Installation, Permissions, Token
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.records import Access, Installation, Permissions, Token
-from bot.lab.sandbox.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.shapes import app as shapes
 from bot.lab.sandbox.shapes.repository import repository
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import InstallationId, Instant, RepoId
 
 TOKEN_LIFE_MS = 3_600_000

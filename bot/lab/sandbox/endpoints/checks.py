@@ -7,12 +7,12 @@ from typing import Any
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes import checks
-from bot.lab.sandbox.check_records import CONCLUSIONS, Annotation, Button, CheckRun, Output
-from bot.lab.sandbox.clockface import instant
-from bot.lab.sandbox.commits import found
+from bot.lab.sandbox.model.check_records import CONCLUSIONS, Annotation, Button, CheckRun, Output
+from bot.lab.sandbox.model.commits import found
+from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.refusal import Refusal, not_found
 from bot.lab.sandbox.shapes.checks import annotation, branch_name, check_run
+from bot.lab.sandbox.shapes.timestamps import instant
 from bot.lab.sandbox.shapes.workflow import workflow_run
 from bot.vocabulary import Instant
 

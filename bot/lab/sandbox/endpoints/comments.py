@@ -7,13 +7,13 @@ from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes import comments
 from bot.lab.sandbox.endpoints.issues import pull_at
 from bot.lab.sandbox.endpoints.listing import Keys, ordered, since
+from bot.lab.sandbox.model.records import Comment
+from bot.lab.sandbox.model.refusal import not_found
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.records import Comment
-from bot.lab.sandbox.refusal import not_found
 from bot.lab.sandbox.shapes.issue import comment as shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.review import review, review_comment
-from bot.lab.sandbox.store import Store
 from bot.record.comment import CommentKind, comment_id, comment_of
 from bot.vocabulary import CommentId
 

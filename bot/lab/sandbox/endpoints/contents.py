@@ -5,9 +5,9 @@ from typing import Literal
 from urllib.parse import quote
 
 from bot.lab.sandbox.call import Call, Outcome
-from bot.lab.sandbox.commits import MAIN, blob, found, sha_of
-from bot.lab.sandbox.records import Commit
-from bot.lab.sandbox.refusal import Refusal, not_found
+from bot.lab.sandbox.model.commits import MAIN, blob, found, sha_of
+from bot.lab.sandbox.model.records import Commit
+from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 

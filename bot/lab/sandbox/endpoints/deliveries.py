@@ -4,11 +4,11 @@ from urllib.parse import urlencode
 
 from bot.lab.sandbox.call import Call, Outcome
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.clockface import iso
+from bot.lab.sandbox.model.records import Attempt, Delivery
+from bot.lab.sandbox.model.refusal import not_found
 from bot.lab.sandbox.paging import MOST_PER_PAGE, count
-from bot.lab.sandbox.records import Attempt, Delivery
-from bot.lab.sandbox.refusal import not_found
 from bot.lab.sandbox.shapes.json import Json, decode
+from bot.lab.sandbox.shapes.timestamps import iso
 
 
 def _status(code: int | None) -> str:

@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed, reaches
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.comments import minimize_comment
-from bot.lab.sandbox.refusal import Refusal
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.user import node_id
 from bot.vocabulary import ItemKind, Permission
 

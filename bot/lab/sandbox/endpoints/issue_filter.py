@@ -5,8 +5,8 @@ from collections.abc import Callable
 
 from bot.lab.sandbox.call import Call
 from bot.lab.sandbox.endpoints.listing import since
-from bot.lab.sandbox.records import Issue, User
-from bot.lab.sandbox.refusal import invalid
+from bot.lab.sandbox.model.records import Issue, User
+from bot.lab.sandbox.model.refusal import invalid
 
 Filter = Callable[[Issue], bool]
 

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from dataclasses import replace
 
-from bot.lab.sandbox.branches import NewBranch
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes.assignees import assignable, set_assignees
 from bot.lab.sandbox.changes.change import Change
@@ -11,13 +10,14 @@ from bot.lab.sandbox.changes.issues import NewItem, close_item, edit_item, open_
 from bot.lab.sandbox.changes.marks import set_labels
 from bot.lab.sandbox.endpoints.issue_filter import between, selects
 from bot.lab.sandbox.endpoints.listing import Keys, ordered
+from bot.lab.sandbox.model.branches import NewBranch
+from bot.lab.sandbox.model.records import CLOSED_AS, Issue, StateReason
+from bot.lab.sandbox.model.refusal import invalid, not_found, unfit
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.records import CLOSED_AS, Issue, StateReason
-from bot.lab.sandbox.refusal import invalid, not_found, unfit
 from bot.lab.sandbox.shapes.issue import closer
 from bot.lab.sandbox.shapes.issue import issue as shape
 from bot.lab.sandbox.shapes.pull import listed_pull, pull_request
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import ItemKind, Permission, UserId
 
 Step = Callable[[Store, Issue], Change]

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import TypeVar
 
 from bot.lab.sandbox.call import Call
-from bot.lab.sandbox.clockface import instant
-from bot.lab.sandbox.refusal import invalid
+from bot.lab.sandbox.model.refusal import invalid
+from bot.lab.sandbox.shapes.timestamps import instant
 from bot.vocabulary import Instant
 
 T = TypeVar("T")

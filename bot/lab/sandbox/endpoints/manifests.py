@@ -9,11 +9,11 @@ from dataclasses import replace
 from immutables import Map
 
 from bot.lab.sandbox.call import Call, Outcome
-from bot.lab.sandbox.records import App, User
-from bot.lab.sandbox.refusal import not_found
-from bot.lab.sandbox.seed import new_key, public_half
+from bot.lab.sandbox.model.records import App, User
+from bot.lab.sandbox.model.refusal import not_found
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes import app as shapes
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.stories.seed import new_key, public_half
 from bot.vocabulary import UserId
 
 CODE_LIFE_MS = 3_600_000

@@ -6,9 +6,9 @@ from bot.lab.sandbox.changes.assignees import set_assignees
 from bot.lab.sandbox.changes.change import Change
 from bot.lab.sandbox.endpoints.comments import comment_at
 from bot.lab.sandbox.endpoints.issues import people_named
+from bot.lab.sandbox.model.records import Issue, Label, Target
+from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.records import Issue, Label, Target
-from bot.lab.sandbox.refusal import Refusal, not_found
 from bot.lab.sandbox.shapes.issue import issue as issue_shape
 from bot.lab.sandbox.shapes.issue import label as label_shape
 from bot.lab.sandbox.shapes.issue import reaction as reaction_shape

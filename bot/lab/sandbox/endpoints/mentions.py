@@ -4,15 +4,15 @@ import re
 from collections.abc import Iterator
 
 from bot.lab.sandbox.call import Call, Outcome, can_see
-from bot.lab.sandbox.clockface import iso
 from bot.lab.sandbox.markup import addresses
+from bot.lab.sandbox.model.records import Comment, Issue
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.records import Comment, Issue
 from bot.lab.sandbox.shapes.issue import issue
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import repository
+from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import simple_user
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import IssueId, RepoName
 
 

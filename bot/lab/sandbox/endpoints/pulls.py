@@ -2,11 +2,11 @@
 
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes.code import merge_pull
-from bot.lab.sandbox.commits import MAIN, found
 from bot.lab.sandbox.endpoints.issues import pull_at
-from bot.lab.sandbox.merging import check_plan
+from bot.lab.sandbox.model.commits import MAIN, found
+from bot.lab.sandbox.model.merging import check_plan
+from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.refusal import Refusal
 from bot.lab.sandbox.shapes.pull import branch_of, files, listed_pull
 
 

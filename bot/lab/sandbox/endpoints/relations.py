@@ -2,12 +2,12 @@
 
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed
 from bot.lab.sandbox.changes import dependencies, sub_issues
+from bot.lab.sandbox.model.records import Issue
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.relations import Issues
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.records import Issue
-from bot.lab.sandbox.refusal import Refusal, invalid, not_found
-from bot.lab.sandbox.relations import Issues
 from bot.lab.sandbox.shapes.issue import issue as shape
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import IssueId, ItemKind
 
 

@@ -3,10 +3,10 @@
 from bot.lab.sandbox.call import Call, Outcome, can_see
 from bot.lab.sandbox.caller import AsUser
 from bot.lab.sandbox.changes.assignees import assignable
+from bot.lab.sandbox.model.records import Repository, User
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.rights import association, role_of
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.records import Repository, User
-from bot.lab.sandbox.refusal import Refusal, invalid, not_found
-from bot.lab.sandbox.rights import association, role_of
 from bot.lab.sandbox.shapes.repository import full_repository, repository
 from bot.lab.sandbox.shapes.user import collaborator, full_organization, public_user, simple_user
 from bot.vocabulary import Permission, Visibility

@@ -1,11 +1,11 @@
 """The App, its installations and its tokens."""
 
-from bot.lab.sandbox.clockface import iso
-from bot.lab.sandbox.records import Installation, Permissions, Token
+from bot.lab.sandbox.model.records import Installation, Permissions, Token
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import repository
+from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id, simple_user
-from bot.lab.sandbox.store import Store
 
 
 def permissions(given: Permissions) -> Json:

@@ -3,18 +3,18 @@
 from dataclasses import asdict
 from urllib.parse import quote
 
-from bot.lab.sandbox.check_records import Annotation, CheckRun
-from bot.lab.sandbox.clockface import iso, iso_or_none
-from bot.lab.sandbox.commits import MAIN
-from bot.lab.sandbox.records import Commit, Issue
+from bot.lab.sandbox.model.check_records import Annotation, CheckRun
+from bot.lab.sandbox.model.commits import MAIN
+from bot.lab.sandbox.model.records import Commit, Issue
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.app import integration_in_a_thread
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shapes.commit import commit as commit_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import brief_pull
 from bot.lab.sandbox.shapes.repository import api_url, web_url
+from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id
-from bot.lab.sandbox.store import Store
 
 ACTIONS = 15_368
 """The id of GitHub Actions, which owns the checks of workflows."""

@@ -1,11 +1,11 @@
 """Commits in webhooks."""
 
-from bot.lab.sandbox.clockface import iso
-from bot.lab.sandbox.commits import changes, sha_of
-from bot.lab.sandbox.records import Commit
+from bot.lab.sandbox.model.commits import changes, sha_of
+from bot.lab.sandbox.model.records import Commit
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import web_url
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.shapes.timestamps import iso
 
 NO_COMMIT = "0" * 40
 

@@ -1,14 +1,14 @@
 """Issues, comments, labels and reactions."""
 
-from bot.lab.sandbox.clockface import iso, iso_or_none
-from bot.lab.sandbox.records import Comment, Issue, Label, Reaction, Stamp, Target
-from bot.lab.sandbox.rights import association
+from bot.lab.sandbox.model.records import Comment, Issue, Label, Reaction, Stamp, Target
+from bot.lab.sandbox.model.rights import association
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.app import integration_in_a_thread
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.relation import relations
 from bot.lab.sandbox.shapes.repository import api_url, web_url
+from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import in_a_path, node_id, simple_user
-from bot.lab.sandbox.store import Store
 from bot.record.comment import anchor
 from bot.vocabulary import ItemKind
 

@@ -4,15 +4,15 @@ from dataclasses import replace
 from urllib.parse import quote
 
 from bot.errors import BrokenInvariant
-from bot.lab.sandbox.clockface import iso_or_none
-from bot.lab.sandbox.commits import blob, changes
-from bot.lab.sandbox.merging import missing_on
-from bot.lab.sandbox.records import Branch, Issue, Repository
+from bot.lab.sandbox.model.commits import blob, changes
+from bot.lab.sandbox.model.merging import missing_on
+from bot.lab.sandbox.model.records import Branch, Issue, Repository
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import issue, page_of
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, repository, web_url
+from bot.lab.sandbox.shapes.timestamps import iso_or_none
 from bot.lab.sandbox.shapes.user import simple_user
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import RepoId
 
 FORKS = 1_000_000_000

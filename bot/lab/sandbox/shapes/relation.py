@@ -3,11 +3,11 @@
 Pull requests have none of them.
 """
 
-from bot.lab.sandbox.records import Repository
-from bot.lab.sandbox.relations import Issues
+from bot.lab.sandbox.model.records import Repository
+from bot.lab.sandbox.model.relations import Issues
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import IssueId, Visibility
 
 

@@ -1,10 +1,10 @@
 """Repositories, in the one full form that satisfies each of GitHub's repository schemas."""
 
-from bot.lab.sandbox.clockface import iso
-from bot.lab.sandbox.records import Repository
+from bot.lab.sandbox.model.records import Repository
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
+from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import in_a_path, node_id, simple_user
-from bot.lab.sandbox.store import Store
 from bot.vocabulary import Visibility
 
 _LINKS = {

@@ -1,14 +1,14 @@
 """Reviews of pull requests, and comments on lines of their diffs. This GitHub has no diffs: each is on line 1."""
 
-from bot.lab.sandbox.clockface import iso
-from bot.lab.sandbox.records import Comment
-from bot.lab.sandbox.rights import association
+from bot.lab.sandbox.model.records import Comment
+from bot.lab.sandbox.model.rights import association
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import page_of, rollup
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.lab.sandbox.shapes.repository import api_url
+from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id, simple_user
-from bot.lab.sandbox.store import Store
 from bot.record.comment import anchor, comment_of
 
 

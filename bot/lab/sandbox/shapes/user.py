@@ -4,10 +4,10 @@ import base64
 from functools import lru_cache
 from urllib.parse import quote
 
-from bot.lab.sandbox.clockface import iso
-from bot.lab.sandbox.records import User
+from bot.lab.sandbox.model.records import User
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
-from bot.lab.sandbox.store import Store
+from bot.lab.sandbox.shapes.timestamps import iso
 from bot.vocabulary import Permission
 
 _LINKS = {

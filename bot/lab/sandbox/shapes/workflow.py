@@ -2,16 +2,16 @@
 
 import re
 
-from bot.lab.sandbox.check_records import WorkflowRun
-from bot.lab.sandbox.clockface import iso
-from bot.lab.sandbox.commits import sha_of
+from bot.lab.sandbox.model.check_records import WorkflowRun
+from bot.lab.sandbox.model.commits import sha_of
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.checks import branch_name, pull_of, pulls_of, suite_id
 from bot.lab.sandbox.shapes.commit import commit as commit_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import fork_of
 from bot.lab.sandbox.shapes.repository import api_url, repository, web_url
+from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id, simple_user
-from bot.lab.sandbox.store import Store
 
 
 def _id(one: WorkflowRun) -> int:

@@ -12,10 +12,10 @@ from bot.consensus.quorum import NodeId
 from bot.errors import Outage
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.dice import Dice
-from bot.lab.simulation.engine import ProcessTime
+from bot.lab.simulation.ecos.engine import ProcessTime
+from bot.lab.simulation.ecos.mesh import Connections, Packet
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.lab.simulation.host import Host, Hosts, Program
-from bot.lab.simulation.mesh import Connections, Packet
 from bot.lab.simulation.options import MILLI
 from bot.lab.simulation.world import World
 from bot.messaging.peers import Identity

@@ -12,7 +12,7 @@ from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.member import Member
 from bot.consensus.pbft.storage import Kind
 from bot.consensus.quorum import NodeId
-from bot.lab.simulation.engine import ProcessTime
+from bot.lab.simulation.ecos.engine import ProcessTime
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.lab.simulation.host import HEARD, Host, Hosts, Point, Program
 from bot.lab.simulation.pbft.checker import DISPUTED, FALSE, Checker

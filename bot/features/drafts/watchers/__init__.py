@@ -1,0 +1,1 @@
+"""Workers that look for what no webhook reports about drafts."""

@@ -1,0 +1,106 @@
+"""Watches proposals: for reactions, and for the day when they expire.
+
+It writes what it finds to the log; the rules decide what follows.
+"""
+
+from functools import partial
+from operator import itemgetter
+
+from bot.errors import Outage
+from bot.features.drafts.inbounds import DraftJudged, DraftLapsed
+from bot.features.drafts.table import OPEN, Draft
+from bot.github.port import Call
+from bot.github.reader import next_page
+from bot.github.thumbs import read_thumbs, thumbs_call
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import restarted
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.payload import Received
+from bot.state.pending import is_ahead
+from bot.vocabulary import HOUR, DraftId, Duration, Instant
+
+AGEING = 8
+"""The pause between two checks of a proposal is its age divided by this, within limits."""
+RAREST = HOUR
+
+
+class ProposalWatcher(FeatureWorker):
+    """``_looks``: the proposals that are watched, each by its own coroutine, which its signal wakes."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._looks: dict[DraftId, Signal] = {}
+        self._said: set[str] = set()
+
+    async def run(self) -> None:
+        changed = self._context.watch(OPEN.of)
+        while True:
+            for name, draft in sorted(OPEN.of(self._context.state).items(), key=itemgetter(0)):
+                if draft.body is not None and name not in self._looks:
+                    self._looks[name] = Signal(self._context.scheduler)
+                    wait = restarted(self._context, "ProposalWatcher", partial(self._wait, name))
+                    self._context.scheduler.start(wait)
+            await changed.wait()
+            for signal in self._looks.values():
+                signal.set()
+
+    async def _wait(self, name: DraftId) -> None:
+        """Check for reactions regularly, until the draft ends or expires."""
+        context, look_at = self._context, None
+        while (draft := OPEN.of(context.state).get(name)) is not None:
+            lapses = Instant(max(draft.at, self._shown_at(draft)) + context.limits.expiry)
+            if lapses <= context.now:
+                await self._say(f"crew:{name}:lapsed", DraftLapsed(name, draft.item))
+                return
+            call = self._thumbs(draft)
+            if call is not None:
+                look_at = look_at or self._next(draft)
+                if look_at <= context.now:
+                    look_at = self._next(draft)
+                    await self._look(name, call)
+                    continue
+            await self._looks[name].wait(min(look_at or lapses, lapses))
+        del self._looks[name]
+
+    async def _look(self, name: DraftId, first: Call) -> None:
+        """Report the thumbs that were given since the draft was edited."""
+        call: Call | None = first
+        while call is not None:
+            outcome = await self._context.send(call)
+            try:
+                thumbs = read_thumbs(outcome)
+                call = next_page(call, outcome)
+            except Outage:
+                return  # the next check comes anyway
+            draft = OPEN.of(self._context.state).get(name)
+            if draft is None:
+                return
+            for thumb in thumbs:
+                if thumb.at > draft.edited_at:  # within one second the order is unknown
+                    judged = DraftJudged(name, draft.item, thumb.by, thumb.up, thumb.at)
+                    await self._say(f"thumb:{draft.item.repo}:{thumb.id}", judged)
+
+    def _thumbs(self, draft: Draft) -> Call | None:
+        """The call for the reactions, if the proposal is on GitHub."""
+        home = self._context.state.repositories.get(draft.item.repo)
+        if draft.comment is None or home is None or home.installation is None:
+            return None
+        return thumbs_call(home.installation, home.snapshot.name, draft.comment)
+
+    def _next(self, draft: Draft) -> Instant:
+        """When to check next. The older a proposal, the less often people react, and each check costs a call."""
+        age = Duration(max(0, self._context.now - self._shown_at(draft)))
+        pause = min(max(self._context.limits.thumbs, age // AGEING), RAREST)
+        return Instant(self._context.now + pause)
+
+    def _shown_at(self, draft: Draft) -> Instant:
+        """When the proposal was written; if a clock was ahead then, when the draft was asked for."""
+        return draft.at if is_ahead(draft.shown_at, self._context.now) else draft.shown_at
+
+    async def _say(self, cause: str, inbound: DraftJudged | DraftLapsed) -> None:
+        """Propose it once a term. If an earlier term did, the log recognizes the cause."""
+        if cause not in self._said:
+            self._said.add(cause)
+            await self._context.propose(Received(inbound), cause)

@@ -1,0 +1,1 @@
+"""Makes the text of a draft, for each purpose."""

@@ -1,0 +1,120 @@
+"""The brief of a draft: what the log knows of one issue's plan and of the work that is linked to it.
+
+Pure. Everything in it may be read by all readers of the draft (P6), and only confirmed links count as work (P12).
+"""
+
+from collections.abc import Mapping, Sequence
+
+from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
+from bot.features.drafts.stamps import WORK_LIMIT, work_of
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import Purpose
+from bot.record.link import Link
+from bot.record.observed import AppSeen
+from bot.text.markdown.reader import read
+from bot.text.outline import Entry, EntryKind, outline
+from bot.text.plain import plain
+from bot.text.section import without_sections
+from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
+from bot.work.status import Why, ending
+
+THEORY_LIMIT = FACT_LIMIT // 2
+"""Facts of the plan, so that there is room for work."""
+
+_KINDS = {
+    EntryKind.HEADING: Theory.HEADING,
+    EntryKind.TASK: Theory.TASK,
+    EntryKind.REFERENCE: Theory.REFERENCE,
+}
+
+Known = Mapping[IssueId, FactId]
+
+
+def brief(
+    item: IssueId,
+    purpose: Purpose,
+    audience: Audience,
+    app: AppSeen,
+    subjects: Sequence[IssueId] | None = None,
+) -> Brief | None:
+    """``None`` if the item is unknown, or its text contains no plan.
+
+    ``subjects`` replace the linked work; a brief of them needs no plan.
+    """
+    known, where = audience.state.items.get(item), audience.where
+    words = audience.words(known.body) if known is not None and known.body is not None else None
+    if known is None or where is None:
+        return None
+    grammar = name_lookup.grammar_of(audience.state, app, where)
+    entries = outline(
+        read(without_sections(words or "")),
+        grammar,
+        WORDS_LIMIT,
+        awaited=purpose is Purpose.UPDATES,
+    )
+    if not entries and subjects is None:
+        return None
+    linked = work_of(item, audience.state) if subjects is None else subjects
+    kept = linked[: min(WORK_LIMIT, FACT_LIMIT - min(len(entries), THEORY_LIMIT))]
+    ids = {one: FactId(f"W{place}") for place, one in enumerate(kept, start=1)}
+    planned = entries[:THEORY_LIMIT]
+    return Brief(
+        purpose,
+        item,
+        audience.short(item),
+        plain(audience.title_words(item) or "", WORDS_LIMIT),
+        where.visibility,
+        audience.language,
+        tuple(_theory(place, entry, ids, audience) for place, entry in enumerate(planned, start=1)),
+        tuple(_work(id_, one, item, audience) for one, id_ in ids.items()),
+        omitted=len(entries) - len(planned) + len(linked) - len(kept),
+    )
+
+
+def _theory(place: int, entry: Entry, ids: Known, audience: Audience) -> TheoryFact:
+    under = None if entry.under is None else FactId(f"T{entry.under + 1}")
+    return TheoryFact(
+        FactId(f"T{place}"),
+        _KINDS[entry.kind],
+        entry.words,
+        entry.ticked,
+        tuple(dict.fromkeys(_referred(entry, ids, audience))),
+        under,
+    )
+
+
+def _referred(entry: Entry, ids: Known, audience: Audience) -> list[FactId]:
+    state, where = audience.state, audience.where
+    found = (name_lookup.look_up(mention, where, state) for mention in entry.mentions)
+    return [ids[item] for one in found if one is not None and (item := one[1]) in ids]
+
+
+def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkFact:
+    known = audience.state.items.get(one)
+    link = _tie(one, item, audience)
+    body = audience.words(known.body) if known is not None and known.body is not None else None
+    return WorkFact(
+        id_,
+        one,
+        audience.short(one),
+        plain(audience.title_words(one) or "", WORDS_LIMIT),
+        known.state if known is not None else ItemState.OPEN,
+        link.relation,
+        link.source == item,
+        audience.state.repositories[one.repo].snapshot.visibility,
+        pull_request=known is not None and known.kind is ItemKind.PULL_REQUEST,
+        body=plain(body or "", WORDS_LIMIT),
+        not_planned=ending(one, audience.state) is Why.NOT_PLANNED,
+    )
+
+
+def _tie(one: IssueId, item: IssueId, audience: Audience) -> Link:
+    """The first of the links between the two. Work of another master issue only relates to this one."""
+    links = audience.state.links_at(one)
+    ties = (
+        link
+        for link in links
+        if item in (link.source, link.target) and audience.state.links[link].confirmed
+    )
+    return next(ties, Link(source=one, target=item, relation=Relation.RELATES))

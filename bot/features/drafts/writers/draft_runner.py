@@ -1,0 +1,274 @@
+"""Runs the crews: from the request for a draft to the text that a person approves or rejects.
+
+It stores nothing: brief and steps are in the log before the next step is taken. So the next leader continues where this
+one stopped, and nothing is generated twice.
+"""
+
+from collections.abc import Awaitable
+
+from bot.crews import spelling
+from bot.crews.brief import Brief
+from bot.crews.findings import findings
+from bot.crews.port import Finished, Job, Reservation, Step
+from bot.crews.settings import UNBOUNDED
+from bot.features.drafts.inbounds import BRIEF, CrewReported, CrewStepped, MastersSeen
+from bot.features.drafts.stamps import rests_on, stamped
+from bot.features.drafts.table import OPEN, Draft, seen_at
+from bot.features.drafts.writers import masters, theory
+from bot.features.drafts.writers.briefing import brief
+from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
+from bot.features.drafts.writers.reports import REPORTS
+from bot.frozen import dataclass, replace
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.record.draft import CrewFault, Engine, Purpose, Spent
+from bot.record.fact import Fact
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import kind
+from bot.record.payload import Received
+from bot.record.text import CREW, Place, Text, salted
+from bot.state.feature_tables.spent import spend, spent_today
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
+
+# Books the cost of a call to a model in the log before the call is made.
+#
+# A step replaces what was booked for its calls by what they really cost. If the crew fails or dies, the booking stays.
+
+
+@kind("crew-booked")
+@dataclass(frozen=True, slots=True)
+class CrewBooked(FeatureInbound):
+    """The calls of a crew since its last step cost at most ``spent``. That replaces what was ``booked`` for them."""
+
+    draft: DraftId
+    item: IssueId
+    spent: Spent
+    booked: Spent
+
+
+@kind("cost-booked")
+@dataclass(frozen=True, slots=True)
+class CostBooked(Fact):
+    """As in ``CrewBooked``."""
+
+    draft: DraftId
+    spent: Spent
+    booked: Spent
+
+
+def book(inbound: Inbound, situation: Situation) -> Decision:
+    """It counts for the day even if the draft has ended meanwhile."""
+    if not isinstance(inbound, CrewBooked):
+        return NOTHING
+    return Decision((CostBooked(inbound.draft, inbound.spent, inbound.booked),))
+
+
+def _charge(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
+    known = OPEN.of(branch).get(fact.draft)
+    if known is not None:
+        spent = known.spent.less(fact.booked) + fact.spent
+        OPEN.put(branch, fact.draft, replace(known, spent=spent), index)
+    spend(branch, fact.spent, fact.booked, now)
+
+
+def _booked(said: CrewBooked | CostBooked, log: LogText) -> str:
+    cost = f"{said.spent.calls} calls and at most {said.spent.tokens} tokens"
+    return f"draft {said.draft}: {cost} are booked for its next step"
+
+
+FOLD = Fold(CostBooked, _charge)
+SENTENCES = (Sentence(CrewBooked, _booked), Sentence(CostBooked, _booked))
+
+
+class DraftRunner(DraftWriter):
+    """The drafts that are being written. ``_reserved``: what each may use of the day's budget.
+
+    ``_booked``: what its current run has booked since the last step, and on which day.
+    """
+
+    purpose = Purpose.LINK_THEORY
+    lasting = True
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._reserved: dict[DraftId, Spent] = {}
+        self._booked: dict[DraftId, tuple[int, Spent]] = {}
+
+    def _writes(self, purpose: Purpose) -> bool:
+        """All that need a crew, since they share the day's budget."""
+        return purpose is self.purpose or purpose in REPORTS
+
+    async def _write(self, name: DraftId) -> None:
+        try:
+            await super()._write(name)
+        finally:
+            self._reserved.pop(name, None)
+            self._booked.pop(name, None)
+
+    async def _draft(self, name: DraftId) -> None:
+        """Brief a crew, and make a text from its findings. Each step is in the log before the next one is taken."""
+        draft = self._open(name)
+        if draft is not None and not draft.steps:
+            await self._brief(name, draft)
+        finished = await self._found(name)
+        draft, made = self._briefed(name)
+        shown, cites = self._section(draft, made, finished)
+        body = self._text(shown, draft.item)
+        report = CrewReported(
+            name,
+            draft.item,
+            finished.engine,
+            report=None,
+            body=body.id,
+            cites=cites,
+            trouble=finished.trouble,
+            fault=finished.fault,
+        )
+        await self._report(report, (body,))
+
+    def _section(
+        self, draft: Draft, made: Brief, finished: Finished
+    ) -> tuple[str, tuple[IssueId, ...]]:
+        """The text, and the items that it cites."""
+        audience = self._audience(draft.item)
+        if draft.purpose in REPORTS:
+            report = REPORTS[draft.purpose](draft, audience)
+            text = report.text(made, finished.pairs, finished.engine, self._context.now)
+            if text is None:
+                raise NoDraft(CrewFault.EMPTY)
+            return text, tuple(sorted(report.cited))
+        found = findings(made, finished.pairs)
+        if not found:
+            raise NoDraft(CrewFault.NO_PLAN)
+        return theory.section(made, found, finished.engine, audience.name), theory.cited(
+            made, found
+        )
+
+    async def _take_news(self, name: DraftId, item: IssueId) -> None:
+        """Updates that a person asked for take the news that waits, so that it is not proposed a second time."""
+        context, cause = self._context, f"crew:{name}:news"
+        now = masters.marks(item, self._audience(item))
+        _, news = masters.differences(seen_at(item, context.state), now)
+        await context.propose(Received(MastersSeen(item, news, draft=name)), cause)
+        await context.decided(cause)
+
+    async def _brief(self, name: DraftId, draft: Draft) -> None:
+        """Write the brief for the crew to the log."""
+        context, item = self._context, draft.item
+        if draft.purpose is Purpose.UPDATES and not draft.unasked:
+            await self._take_news(name, item)
+            draft = self._open(name) or draft
+        app, audience, subjects = self._around.app or context.state.app, self._audience(item), None
+        if report := REPORTS.get(draft.purpose):
+            subjects = [
+                one for one in dict.fromkeys(report(draft, audience).subjects()) if one != item
+            ]
+        made = brief(item, draft.purpose, audience, app, subjects) if app is not None else None
+        if made is None:
+            raise NoDraft(CrewFault.NO_PLAN)
+        text = self._text(spelling.brief_text(made), item, CREW)
+        items = (
+            (item, *(one.item for one in made.work)) if report else rests_on(item, context.state)
+        )
+        step = CrewStepped(name, item, BRIEF, text.id, stands=stamped(items, item, context.state))
+        cause = f"crew:{name}:{BRIEF}"
+        await context.propose(Received(step), cause, (text,))
+        await context.decided(cause)
+
+    async def _found(self, name: DraftId) -> Finished:
+        """Run a crew from the steps that the log contains."""
+        draft, made = self._briefed(name)
+        if draft.purpose in REPORTS and not (made.theory and made.work):
+            return Finished((), Engine.TEMPLATE)
+        done = tuple(
+            Step(step, words)
+            for step, text in draft.steps[1:]
+            if (words := self._context.words(text)) is not None
+        )
+        allowance = self._reserved[name] = self._allowance(draft)
+        steps: list[Awaitable[None]] = []
+
+        def stepped(step: Step) -> None:
+            logged = self._step(name, step, self._rebook(name, Spent()))
+            steps.append(self._context.scheduler.start(logged, lasting=True))
+
+        def book(spent: Spent) -> Awaitable[None]:
+            booking = CrewBooked(name, draft.item, spent, self._rebook(name, spent))
+            return self._context.scheduler.start(self._book(booking), lasting=True)
+
+        reservation = Reservation(lambda: self._reserved.pop(name, None), lambda: self._renew(name))
+        job = Job(name, made, done, allowance, draft.anew or draft.unasked, reservation, book)
+        finished = await self._context.crews.run(job, stepped)
+        for step in steps:
+            await step
+        return finished
+
+    def _renew(self, name: DraftId) -> Spent | None:
+        """For a new run of the job. What the one before had booked stays spent."""
+        draft = self._open(name)
+        self._reserved.pop(name, None)
+        self._booked.pop(name, None)
+        if draft is not None and self._brief_of(draft) is not None:
+            self._reserved[name] = self._allowance(draft)
+        return self._reserved.get(name)
+
+    def _rebook(self, name: DraftId, spent: Spent) -> Spent:
+        """Note a new booking, and return the one that it replaces. One of an earlier day stays in that day."""
+        today = self._context.now // DAY
+        day, before = self._booked.get(name, (today, Spent()))
+        self._booked[name] = today, spent
+        return before if day == today else Spent()
+
+    async def _book(self, booking: CrewBooked) -> None:
+        cause = f"crew:{booking.draft}:cost-{self._around.salt().hex()}"
+        await self._context.propose(Received(booking), cause)
+        await self._context.decided(cause)
+
+    async def _step(self, name: DraftId, step: Step, booked: Spent) -> None:
+        """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""
+        draft = self._open(name)
+        if draft is not None:
+            stands = self._brief_of(draft) is not None
+            answer = self._text(step.answer if stands else "", draft.item, CREW)
+            taken = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
+            await self._context.propose(Received(taken), f"crew:{name}:{step.name}", (answer,))
+
+    def _briefed(self, name: DraftId) -> tuple[Draft, Brief]:
+        """The draft, if it is still open, and its brief, if its contents may still be shown."""
+        draft = self._open(name)
+        made = self._brief_of(draft) if draft is not None else None
+        if draft is None or made is None:
+            raise NoDraft(CrewFault.UNGROUNDED)
+        return draft, made
+
+    def _brief_of(self, draft: Draft) -> Brief | None:
+        """``None`` if it is erased or in another version's format, or if something that it names is gone or hidden."""
+        words = self._context.words(draft.steps[0][1]) if draft.steps else None
+        try:
+            made = spelling.brief_of(words) if words is not None else None
+        except spelling.Misspelt:
+            return None
+        audience = self._audience(draft.item)
+        stands = all(
+            audience.readable(one.item) and (one.item in audience.state.items or not one.stamp)
+            for one in draft.stands
+        )
+        return made if stands else None
+
+    def _allowance(self, draft: Draft) -> Spent:
+        """What is left of the draft's own budget and of the day's, minus what is reserved for other drafts."""
+        limits, day = self._context.limits, spent_today(self._context.state, self._context.now)
+        for other in self._reserved.values():
+            day += other
+        left = limits.day.less(day)
+        if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
+            left = Spent(left.calls, left.tokens, left.millis, UNBOUNDED)
+        return limits.run.less(draft.spent).up_to(left)
+
+    def _text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
+        return salted(words, self._around.salt(), Place(item.repo, item.number, comment))

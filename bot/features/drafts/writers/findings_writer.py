@@ -1,0 +1,145 @@
+"""Reads the sessions of an issue, and adds their findings and decisions to those that were approved before."""
+
+import re
+from dataclasses import replace
+from itertools import count
+
+from bot.errors import Outage
+from bot.features.drafts.facts import Quoted
+from bot.features.drafts.inbounds import NotesRead
+from bot.features.drafts.proposal_check import standing_text
+from bot.features.drafts.quoting import place_of
+from bot.features.drafts.table import SECTIONS, Draft
+from bot.features.drafts.texts import TEXTS
+from bot.features.drafts.writers.draft_writer import DraftWriter
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.record.draft import Purpose
+from bot.record.session import Note, NoteKind, SessionId
+from bot.record.text import Text, salted
+from bot.state.feature_tables.sessions import SESSIONS, Contents, Session, logged_notes, sessions_at
+from bot.text.address import visible
+from bot.text.escape import inert
+from bot.text.templates import Macros, Markdown
+from bot.vocabulary import DraftId, Instant, TextId
+
+# The section of an issue with the findings and decisions of its sessions: one part for each session. Pure.
+
+KINDS = (NoteKind.DECISION, NoteKind.FINDING)
+"""In the order in which they get room."""
+PART_LIMIT, LIMIT = 10_000, 24_000
+"""Code points of one session's notes, and of a section beyond which notes are only counted."""
+
+_COMMIT = re.compile(r"\b[0-9a-f]{7,40}\b", re.IGNORECASE)
+"""GitHub makes a link of it, except in code."""
+
+
+def part_in(section: str, session: SessionId) -> re.Match[str] | None:
+    """From the heading of ``session`` to the next heading. Notes are escaped, so none looks like a heading."""
+    return re.search(
+        rf"^### [^`\n]*`{session}`.*?(?=\n\n?#{{1,3}} |\Z)", section, re.MULTILINE | re.DOTALL
+    )
+
+
+def with_part(
+    section: str, session: SessionId, contents: Contents, say: Macros
+) -> tuple[str, list[Note]]:
+    """``section`` with a new part for ``session``, and the notes that this shows. All other text stays."""
+    notes = [note for note in contents.notes if note.kind in KINDS]
+    if not notes:
+        return section, []
+    if old := part_in(section, session):
+        before, after = section[: old.start()], section[old.end() :]
+    else:
+        before, after = f"{section or f'## {say.findings_title()}'}\n\n", ""
+    room = min(PART_LIMIT, LIMIT - len(before) - len(after))
+    blocks, shown = [f"### {say.session_title(session=session)}"], []
+    elsewhere, repeated = {*(before + after).splitlines()}, 0  # a restored session has copies
+    for kind in KINDS:
+        rows = []
+        for note in notes:
+            if note.kind is kind and (row := _row(note, room, say)):
+                if row in elsewhere:
+                    repeated += 1
+                    continue
+                room -= len(row) + 1
+                rows.append(row)
+                shown.append(note)
+        if rows:
+            blocks += [f"**{say.notes_title(kind=kind.value)}**", "\n".join(rows)]
+    if repeated == len(notes) and not old:
+        return section, []
+    if more := len(notes) - len(shown) - repeated:
+        blocks.append(say.more_notes(count=more, session=session))
+    if contents.unheard:
+        blocks.append(say.unheard(count=contents.unheard))
+    return before + "\n\n".join(blocks) + after, shown
+
+
+def _row(note: Note, room: int, say: Macros) -> str | None:
+    """One line of plain text; ``None`` if it does not fit."""
+    if len(note.by) + len(note.text) > room:
+        return None
+    words = _COMMIT.sub(r"`\g<0>`", inert(visible(" ".join(note.text.split()))))
+    row = f"- {say.note_row(by=note.by, text=Markdown(words))}"
+    return row if len(row) < room else None
+
+
+class FindingsWriter(DraftWriter):
+    purpose = Purpose.FINDINGS
+
+    async def _draft(self, name: DraftId) -> None:
+        context, failures = self._context, count()
+        while (draft := self._open(name)) is not None:
+            try:
+                report, texts = await self._read(name, draft)
+            except Outage as outage:
+                pause = context.limits.pause(next(failures))
+                context.warn(f"draft {name}: {outage}; asked again in {pause / 1000:.0f} s")
+                await Signal(context.scheduler).wait(Instant(context.now + pause))
+            else:
+                await self._report(report, texts)
+                return
+
+    async def _read(self, name: DraftId, draft: Draft) -> tuple[NotesRead, tuple[Text, ...]]:
+        item = draft.item
+        section = SECTIONS[self.purpose].of(self._context.state).get(item)
+        words = earlier = (
+            await standing_text(item, self.purpose, section, self._context) if section else ""
+        )
+        say = TEXTS[self._audience(item).language]
+        quotes, unheard = [], 0
+        for id_, session in self._sessions(draft, earlier):
+            contents, logged = await self._contents(id_, session)
+            unheard = max(unheard, contents.unheard)
+            words, shown = with_part(words, id_, contents, say)
+            texts = tuple(sorted({logged[note.key] for note in shown if note.key in logged}))
+            quotes.append(Quoted(id_, session.closed is not None, len(session.erasures), texts))
+        if words == earlier:
+            return NotesRead(name, item, None, unheard=unheard), ()
+        body = salted(words, self._around.salt(), place_of(name, item))
+        extends = section.draft if section else None
+        return NotesRead(name, item, body.id, tuple(quotes), extends, unheard), (body,)
+
+    def _sessions(self, draft: Draft, earlier: str) -> list[tuple[SessionId, Session]]:
+        """Those that waited, oldest first. A person also gets the issue's current one, and all that have no part."""
+        every = sessions_at(draft.item, self._context.state)
+        wanted = set(draft.sessions)
+        if not draft.unasked:
+            wanted.update(id_ for id_, _ in every[:1])
+            wanted.update(id_ for id_, _ in every if not part_in(earlier, id_))
+        return [(id_, session) for id_, session in reversed(every) if id_ in wanted]
+
+    async def _contents(
+        self, name: SessionId, session: Session
+    ) -> tuple[Contents, dict[str, TextId]]:
+        """The notes, and the text of each logged one by its key. One that is logged during the read is left out."""
+        read, words = self._context.session, self._context.words
+        logged = {note.key: one.words.text for one in session.logged if (note := one.note(words))}
+        if read is None:
+            return Contents(logged_notes(session.logged, words)), logged
+        contents = await read(name)
+        now = SESSIONS.of(self._context.state).get(name) or session
+        late = {note.key for note in logged_notes(now.logged[len(session.logged) :], words)}
+        return replace(
+            contents, notes=tuple(one for one in contents.notes if one.key not in late)
+        ), logged

@@ -1,0 +1,285 @@
+"""The sections that report on work: updates from linked master issues, the summary and the changelog. Pure.
+
+Each says which items a crew compares with the issue's text, and makes its sentences from the pairs that were found.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, groupby
+from textwrap import wrap
+
+from bot.crews.brief import Brief, Pair, Theory, TheoryFact
+from bot.features.drafts.facts import Status
+from bot.features.drafts.table import SECTIONS, Draft, seen_at
+from bot.features.drafts.texts import TEXTS
+from bot.features.drafts.writers.masters import Progress, linked_masters, progress
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import cut, day, sentence
+from bot.record.draft import Engine, Purpose
+from bot.text.escape import inert
+from bot.text.plain import borrowed
+from bot.text.templates import Markdown
+from bot.vocabulary import Instant, IssueId
+from bot.work.status import Why, ending
+
+FEW = 5
+"""Rows of a short list; more are counted."""
+SHORT = 40
+"""Code points of an entry of the plan that the section has quoted before."""
+LIMIT = 16_000
+"""Code points of a section, so that several fit into one issue."""
+
+
+class Report:
+    """``cited``: the items that the text names. It names none that is not in the brief."""
+
+    def __init__(self, draft: Draft, audience: Audience) -> None:
+        self.cited = {draft.item}
+        self._draft, self._audience, self._say = draft, audience, TEXTS[audience.language]
+        self._statements: dict[IssueId, list[TheoryFact]] = {}
+        self._matched: set[tuple[IssueId, TheoryFact]] = set()
+        self._engine = Engine.TEMPLATE
+        self._left_out = 0
+        self._entries: set[str] = set()
+
+    def subjects(self) -> Iterable[IssueId]:
+        """The items for the brief, the most important first."""
+        raise NotImplementedError
+
+    def _lines(self) -> Iterator[str]:
+        """The title comes first. None if there is nothing to propose."""
+        raise NotImplementedError
+
+    def text(self, brief: Brief, pairs: Sequence[Pair], engine: Engine, now: Instant) -> str | None:
+        paired, self._engine = set(pairs), engine
+        for work in brief.work:
+            named = [one for one in brief.theory if work.id in one.refers]
+            found = [
+                one for one in brief.theory if (one.id, work.id) in paired and one not in named
+            ]
+            self._statements[work.item] = named + found
+            self._matched.update((work.item, one) for one in found)
+        lines = [*self._lines()]
+        kept = cut(lines, LIMIT)
+        more = self._more(
+            self._left_out + sum(line.lstrip(" ").startswith("- ") for line in lines[len(kept) :])
+        )
+        date = f"\n{self._say.as_of(day=day(now))}"
+        return "\n".join((*kept[:1], date, *kept[1:], *more)) if lines else None
+
+    def _briefed(self, items: Iterable[IssueId]) -> list[IssueId]:
+        return [one for one in items if one in self._statements or one == self._draft.item]
+
+    def _named(self, item: IssueId) -> Markdown:
+        self.cited.add(item)
+        title = _quoted(self._audience.title_words(item) or "")
+        return Markdown(f"{self._audience.name(item)} {title}")
+
+    def _blockers(self, items: Sequence[IssueId]) -> Markdown:
+        names = [self._named(one) for one in self._briefed(items[:FEW])]
+        if 0 < len(names) < len(items):
+            names.append(self._say.other_work(count=len(items) - len(names)))
+        return Markdown(", ").join(names)
+
+    def _status(self, item: IssueId, found: Progress) -> Markdown:
+        return self._say.progress(
+            status=self._with_reason(item, found.status.value),
+            done=found.done,
+            total=found.total,
+            blockers=self._blockers(found.blockers if found.status is Status.BLOCKED else ()),
+        )
+
+    def _with_reason(self, item: IssueId, state: str) -> str:
+        return "not-planned" if ending(item, self._audience.state) is Why.NOT_PLANNED else state
+
+    def _waits_for(self, item: IssueId) -> list[IssueId]:
+        return [one.item for one in self._audience.work.blockers(item)]
+
+    def _how(self, item: IssueId, statement: TheoryFact) -> str:
+        """Marks a statement that does not name ``item`` itself."""
+        matched = (item, statement) in self._matched
+        return self._say.found_by(engine=self._engine.value) if matched else ""
+
+    def _work(self, items: Iterable[IssueId]) -> Iterator[str]:
+        """A row for each item. Those for the same entry of the plan stand under it."""
+        groups: dict[TheoryFact | IssueId, list[IssueId]] = {}
+        for item in items:
+            entries = (one for one in self._statements[item] if one.kind is not Theory.REFERENCE)
+            groups.setdefault(next(entries, None) or item, []).append(item)
+        for key, (first, *others) in groups.items():
+            if not isinstance(key, TheoryFact):
+                yield self._work_row(first)
+            elif not others:
+                yield self._work_row(first, self._how(first, key), self._entry(key.words))
+            else:
+                head = self._say.for_entry(entry=self._entry(key.words))
+                yield f"- {head}\n  {self._work_row(first, self._how(first, key))}"
+                yield from (f"  {self._work_row(one, self._how(one, key))}" for one in others)
+
+    def _work_row(self, item: IssueId, how: str = "", entry: str = "") -> str:
+        name, blockers = self._named(item), self._blockers(self._waits_for(item))
+        return f"- {self._say.work_for(name=name, entry=entry, how=how, blockers=blockers)}"
+
+    def _entry(self, words: str) -> Markdown:
+        """In full the first time; then its first words, unless another entry begins with them."""
+        start = "".join(wrap(words, SHORT)[:1])
+        known = [one for one in self._entries if one.startswith(start)] == [words]
+        self._entries.add(words)
+        return _quoted(f"{start} …" if known and start != words else words)
+
+    def _more(self, count: int) -> list[str]:
+        return [f"- {self._say.more(count=count)}"] if count > 0 else []
+
+
+class Updates(Report):
+    """The linked master issues that this one speaks of or links to, with the statements beside the state now.
+
+    Only those that changed, and their work that did. If none did and somebody asked, all of them.
+    """
+
+    def __init__(self, draft: Draft, audience: Audience) -> None:
+        super().__init__(draft, audience)
+        self._links = linked_masters(draft.item, audience)
+        self._progress = {one: progress(one, audience) for one in self._links}
+        self._news = {one.item for one in draft.news}
+
+    def subjects(self) -> Iterator[IssueId]:
+        yield from self._links
+        for found in self._progress.values():
+            yield from found.blockers[:FEW]
+        work = chain.from_iterable(map(self._work_of, self._links))
+        yield from sorted(work, key=lambda one: one not in self._news)
+
+    def _work_of(self, master: IssueId) -> list[IssueId]:
+        """Its work that is closed or open again, unless that has a part of its own."""
+        found = self._progress[master]
+        again = dict.fromkeys(one for one in (*found.left, *found.blockers) if one in self._news)
+        work = dict.fromkeys((*again, *found.ended))
+        return [one for one in work if one not in self._links]
+
+    def _lines(self) -> Iterator[str]:
+        parts = {}
+        for master in self._briefed(self._links):
+            told = [one for one in (master, *self._work_of(master)) if self._statements.get(one)]
+            if told or self._links[master].source == self._draft.item:
+                parts[master] = told
+        changed = {
+            master: [one for one in told if one == master or one in self._news]
+            for master, told in parts.items()
+            if self._has_news(master, told)
+        }
+        if shown := changed or ({} if self._draft.unasked else parts):
+            yield f"## {self._say.updates_title()}"
+        for master, told in shown.items():
+            yield f"\n{self._head(master)}\n"
+            if master not in told:
+                yield f"- {sentence(self._links[master], self._audience)}."
+            for item in told:
+                yield from (self._row(item, one) for one in self._statements[item][:FEW])
+
+    def _has_news(self, master: IssueId, told: Iterable[IssueId]) -> bool:
+        """Finished work also counts if the approved section names it, for example as a blocker."""
+        audience = self._audience
+        section = SECTIONS[Purpose.UPDATES].of(audience.state).get(self._draft.item)
+        approved = (audience.words(section.body) if section else None) or ""
+        found = self._progress[master]
+        finished = self._news.intersection(found.ended)
+        named = (one for one in finished if audience.name(one) in approved)
+        return not self._news.isdisjoint((master, *told, *named))
+
+    def _head(self, master: IssueId) -> str:
+        found, item = self._progress[master], self._draft.item
+        seen = seen_at(item, self._audience.state)
+        was = next((one.status for one in seen if one.master == one.item == master), None)
+        return self._say.linked_master(
+            name=self._named(master),
+            status=self._status(master, found),
+            was=was.value if was and was is not found.status else "",
+        )
+
+    def _row(self, item: IssueId, statement: TheoryFact) -> str:
+        state = self._audience.state.items[item].state
+        row = self._say.statement(
+            words=_quoted(statement.words),
+            box={True: "ticked", False: "unticked", None: ""}[statement.ticked],
+            work="" if item in self._links else self._named(item),
+            state=self._with_reason(item, state.value),
+            how=self._how(item, statement),
+        )
+        return f"- {row}"
+
+
+class Summary(Report):
+    """Where the issue stands, on one screen."""
+
+    def __init__(self, draft: Draft, audience: Audience) -> None:
+        super().__init__(draft, audience)
+        self._links = linked_masters(draft.item, audience)
+        self._own = own = progress(draft.item, audience)
+        self._lists = {
+            "finished": [*own.finished],
+            "not-planned": [*own.dropped],
+            "blocked": [one for one in own.left if audience.work.blockers(one)],
+            "open": [one for one in own.left if not audience.work.blockers(one)],
+        }
+
+    def subjects(self) -> Iterator[IssueId]:
+        for items in (self._own.blockers, *self._lists.values()):
+            yield from items[:FEW]
+        for one in self._lists["blocked"][:FEW]:
+            yield from self._waits_for(one)[:FEW]
+        yield from self._links
+
+    def _lines(self) -> Iterator[str]:
+        own = self._own
+        if not own.total and not self._links:
+            return
+        yield f"## {self._say.summary_title()}"
+        yield f"\n{self._say.own_status(status=self._status(self._draft.item, own))}"
+        for name, items in self._lists.items():
+            yield from self._list(name, [*self._work(self._briefed(items[:FEW]))], len(items))
+        yield from self._list(
+            "tasks", [f"- {_quoted(one)}" for one in own.tasks[:FEW]], len(own.tasks)
+        )
+        masters = [*map(self._master, self._briefed(self._links))]
+        yield from self._list("masters", masters, len(self._links))
+
+    def _master(self, one: IssueId) -> str:
+        status = self._status(one, progress(one, self._audience))
+        return f"- {self._say.linked_master(name=self._named(one), status=status, was='')}"
+
+    def _list(self, name: str, rows: Sequence[str], count: int) -> Iterator[str]:
+        if rows:
+            yield f"\n**{self._say.summary_list(name=name)}**\n"
+            yield from (*rows, *self._more(count - len(rows)))
+
+
+class Changelog(Report):
+    """The finished work by day, the newest first."""
+
+    def subjects(self) -> list[IssueId]:
+        finished = progress(self._draft.item, self._audience).finished
+        return [one for one in finished if self._audience.since(one) >= self._draft.since]
+
+    def _lines(self) -> Iterator[str]:
+        finished, since = self.subjects(), self._draft.since
+        if shown := self._briefed(finished):
+            yield f"## {self._say.changelog_title(since=day(since) if since else '')}"
+            for date, items in groupby(shown, self._day):
+                yield f"\n**{date}**\n"
+                yield from self._work(items)
+            self._left_out = len(finished) - len(shown)
+
+    def _day(self, item: IssueId) -> str:
+        at = self._audience.since(item)
+        return day(at) if at else self._say.undated()
+
+
+def _quoted(words: str) -> Markdown:
+    return Markdown(f"“{inert(borrowed(words)) or '…'}”")
+
+
+REPORTS: dict[Purpose, type[Report]] = {
+    Purpose.UPDATES: Updates,
+    Purpose.SUMMARY: Summary,
+    Purpose.CHANGELOG: Changelog,
+}

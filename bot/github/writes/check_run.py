@@ -1,0 +1,249 @@
+"""Check runs by ecos. One on the same commit is edited, so that none of its former texts stays readable.
+
+GitHub can only add annotations to a run. When they change, a new run is made, and GitHub shows the newest of a name.
+
+https://docs.github.com/rest/checks/runs
+"""
+
+import json
+from collections.abc import Mapping
+from dataclasses import asdict, astuple, dataclass, field
+from enum import StrEnum
+from hashlib import sha256
+from typing import Any
+
+from bot.errors import BrokenInvariant
+from bot.github.fields import Fields
+from bot.github.port import Call
+from bot.github.writes.classify import Denied, Later, Success, ask, failure
+from bot.github.writes.own_comments import repository_path
+from bot.github.writes.repetition import settle_at
+from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.record.action import Refresh
+from bot.record.detail import CheckKept, Details
+from bot.state.model import State
+from bot.vocabulary import RepoId
+
+DEPENDENCIES = "ecos / dependencies"
+"""The name of the check that a pull request may have to pass before it merges."""
+MOST_ANNOTATIONS = 50
+"""In one request."""
+MOST_TEXT = 65_535
+MOST_TITLE = 255
+MOST_MESSAGE = 16_000
+"""Characters of an annotation: GitHub takes 64 KB."""
+MOST_OLDER = 50
+"""Former runs that are remembered."""
+
+
+class Conclusion(StrEnum):
+    SUCCESS = "success"
+    NEUTRAL = "neutral"
+    FAILURE = "failure"
+
+
+@dataclass(frozen=True, slots=True)
+class Annotation:
+    """A remark on a line of ``path``, which need not exist."""
+
+    path: str
+    line: int
+    title: str
+    message: str
+    level: str = "warning"
+
+
+@dataclass(frozen=True, slots=True)
+class Button:
+    """GitHub takes three for each run, with texts of 20, 20 and 40 characters."""
+
+    identifier: str
+    label: str
+    description: str
+
+
+@dataclass(frozen=True, slots=True)
+class CheckRun:
+    """What a check says about ``commit``.
+
+    ``known``: the last run that ecos made for it, maybe on another commit. ``cleared``: what its former runs are to say
+    from now on, if they name something that was hidden since; else empty. ``hidden`` as in ``CheckKept``. ``details``:
+    what else the receipt notes.
+    """
+
+    name: str
+    commit: str
+    conclusion: Conclusion
+    title: str
+    summary: str
+    annotations: tuple[Annotation, ...] = ()
+    buttons: tuple[Button, ...] = ()
+    known: CheckKept | None = None
+    cleared: str = ""
+    hidden: tuple[RepoId, ...] = ()
+    details: Details = field(default_factory=Details)
+
+    def digest(self) -> str:
+        """Identifies all that it says."""
+        plain = (self.name, self.commit, self.conclusion, self.title, self.summary)
+        more = (*map(astuple, self.annotations), *map(astuple, self.buttons))
+        return _digest((*plain, *more))
+
+    def edited(self) -> int | None:
+        """The run to edit; ``None`` if a new one is needed."""
+        known = self.known
+        if known is None or (known.commit, known.notes) != (self.commit, self._notes()):
+            return None
+        return known.run
+
+    def replaced(self) -> tuple[int, ...]:
+        """The former runs, which stay as they are."""
+        if self.known is None:
+            return ()
+        return self.known.older if self.edited() else (*self.known.older, self.known.run)
+
+    def kept(self, run: int) -> CheckKept:
+        """What the receipt says of it once it is written as ``run``."""
+        older = () if self.cleared else self.replaced()[-MOST_OLDER:]
+        return CheckKept(run, self.commit, self._notes(), older, self.hidden)
+
+    def _notes(self) -> str:
+        return _digest([*map(astuple, self.annotations)]) if self.annotations else ""
+
+
+def idle(task: Task, state: State) -> Performed | None:
+    """The receipt if GitHub shows the check already, or if none is wanted. An old one stays with its commit."""
+    run, action = task.plan, task.action
+    assert isinstance(action, Refresh), "each check is kept up to date"
+    if run is None:
+        return Performed(0, as_of=task.as_of, already=True)
+    own = state.own.get((action.item, action.aspect))
+    if task.tries.uncertain or own is None or _run(task).cleared or own.text != _run(task).digest():
+        return None
+    return Performed(0, text=own.text, as_of=task.as_of, already=True)
+
+
+async def check_run(task: Task) -> Result:
+    """Write the check, unless an earlier attempt did."""
+    run = _run(task)
+    for older in run.replaced() if run.cleared else ():
+        output = {"title": run.title, "summary": run.cleared, "text": ""}
+        cleared = await ask(task, _edit(task, older, {"output": output}))
+        if isinstance(cleared, Later):
+            return failure(task, cleared)
+    if task.tries.uncertain:
+        seen = await _newest(task)
+        if not isinstance(seen, Success):
+            return failure(task, seen)
+        if seen.body is not None:
+            return _done(task, seen.body, seen, already=True)
+    written = await _write(task)
+    if not isinstance(written, Success):
+        return failure(task, written)
+    return _done(task, written.body, written, already=False)
+
+
+async def settle_check_run(task: Task) -> Settlement:
+    """Write the check again if an older write took effect after it."""
+    seen = await _newest(task)
+    if not isinstance(seen, Success):
+        return failure(task, seen)
+    if seen.body is not None:
+        return Settled()
+    written = await _write(task)
+    if not isinstance(written, Success):
+        return failure(task, written)
+    return Settled(rewritten=True, text=_run(task).digest(), as_of=task.as_of)
+
+
+async def _newest(task: Task) -> Success | Denied | Later:
+    """The number of the newest run of this name, if it says what is wanted."""
+    run = _run(task)
+
+    def read(body: Any) -> int | None:
+        found = Fields.of(body, "check runs").objects("check_runs")
+        ids = [one.number("id") for one in found if one.value.get("external_id") == run.digest()]
+        return max(ids, default=None)
+
+    path = f"{repository_path(task)}/commits/{run.commit}/check-runs"
+    query = (("check_name", run.name), ("filter", "latest"))
+    seen = await ask(task, Call(task.installation, "GET", path, query), read)
+    if isinstance(seen, Denied) and seen.status == 422:
+        # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
+        return Success(seen.status, None, seen.at, seen.request_id)
+    return seen
+
+
+async def _write(task: Task) -> Success | Denied | Later:
+    """Edit the run or make a new one, with all annotations. Returns its number."""
+    run = _run(task)
+    known = run.edited()
+    output = {"title": run.title[:MOST_TITLE], "summary": run.summary[:MOST_TEXT]}
+    body: dict[str, Any] = {
+        "name": run.name,
+        "external_id": run.digest(),
+        "conclusion": run.conclusion.value,
+        "output": output,
+        "actions": [asdict(one) for one in run.buttons],
+    }
+    if known is not None:
+        edited = await ask(task, _edit(task, known, body), _read)
+        if not (isinstance(edited, Denied) and edited.status == 404):
+            return edited
+    notes = [_annotation(one) for one in run.annotations]
+    first, rest = notes[:MOST_ANNOTATIONS], notes[MOST_ANNOTATIONS:]
+    # the id says that the run is complete, so it comes with the last annotations
+    body |= {"head_sha": run.commit, "output": output | {"annotations": first}}
+    body["external_id"] = "" if rest else run.digest()
+    path = f"{repository_path(task)}/check-runs"
+    made = await ask(task, Call(task.installation, "POST", path, body=body), _read)
+    while rest and isinstance(made, Success):
+        first, rest = rest[:MOST_ANNOTATIONS], rest[MOST_ANNOTATIONS:]
+        more = {
+            "output": output | {"annotations": first},
+            "external_id": "" if rest else run.digest(),
+        }
+        made = await ask(task, _edit(task, made.body, more), _read)
+    return made
+
+
+def _edit(task: Task, run: int, body: Mapping[str, Any]) -> Call:
+    path = f"{repository_path(task)}/check-runs/{run}"
+    return Call(task.installation, "PATCH", path, body=body)
+
+
+def _annotation(note: Annotation) -> dict[str, Any]:
+    return {
+        "path": note.path,
+        "start_line": note.line,
+        "end_line": note.line,
+        "annotation_level": note.level,
+        "title": note.title[:MOST_TITLE],
+        "message": note.message[:MOST_MESSAGE],
+    }
+
+
+def _read(body: Any) -> int:
+    return Fields.of(body, "check run").number("id")
+
+
+def _done(task: Task, run: int, heard: Success, *, already: bool) -> Performed:
+    return Performed(
+        heard.status,
+        text=_run(task).digest(),
+        as_of=task.as_of,
+        already=already,
+        request_id=heard.request_id,
+        settle_at=settle_at(task, heard.at),
+        details=_run(task).details | Details(_run(task).kept(run)),
+    )
+
+
+def _run(task: Task) -> CheckRun:
+    if not isinstance(task.plan, CheckRun):
+        raise BrokenInvariant(f"{task.id} is no check")
+    return task.plan
+
+
+def _digest(told: object) -> str:
+    return sha256(json.dumps(told, sort_keys=True).encode()).hexdigest()[:20]

@@ -1,0 +1,39 @@
+"""Reads and writes the body of an issue. GitHub has no write that fails if somebody was faster.
+
+The webhook of a write contains what it replaced (``changes.body.from``); the decision about it puts lost edits back.
+
+https://docs.github.com/rest/issues/issues#update-an-issue
+"""
+
+from functools import partial
+from typing import Any
+
+from bot.errors import Outage
+from bot.github.fields import Fields
+from bot.github.port import Call
+from bot.github.writes.classify import Denied, Later, Success, ask
+from bot.github.writes.own_comments import thread_path
+from bot.github.writes.task import Task
+
+BODY_LIMIT = 65_536
+"""Code points of one body; GitHub refuses more."""
+
+
+async def read_body(task: Task) -> Success | Denied | Later:
+    """The body of the action's item; ``""`` for an empty one."""
+    call = Call(task.installation, "GET", thread_path(task))
+    return await ask(task, call, partial(_body_of, task))
+
+
+async def write_body(task: Task, body: str) -> Success | Denied | Later:
+    return await ask(task, Call(task.installation, "PATCH", thread_path(task), body={"body": body}))
+
+
+def _body_of(task: Task, answer: Any) -> str:
+    """Raises Outage for another issue: GitHub redirects reads of a transferred issue, but not writes."""
+    issue = Fields.of(answer, "issue")
+    home = issue.text("repository_url").casefold()
+    there = home.endswith(f"/{task.repo.owner}/{task.repo.name}".casefold())
+    if not there or issue.number("number") != task.action.item.number:
+        raise Outage("the issue is elsewhere now")
+    return issue.text("body") if issue.has("body") else ""

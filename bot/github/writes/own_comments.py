@@ -1,0 +1,112 @@
+"""The App's own comments in one thread: found by marker and author; duplicates are deleted.
+
+https://docs.github.com/rest/issues/comments
+"""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import Any
+from urllib.parse import quote
+
+from bot.github.comment import comment_path as path_of
+from bot.github.fields import Fields, objects
+from bot.github.port import Call
+from bot.github.writes.classify import Denied, Later, Success, ask, ask_all
+from bot.github.writes.marker import marker_of
+from bot.github.writes.task import Task
+from bot.record.link import Origin
+from bot.vocabulary import CommentId, Instant, UserId
+
+CLOCKS_DIFFER = 10 * 60_000
+"""Milliseconds that GitHub's clock may be behind ours."""
+
+
+@dataclass(frozen=True, slots=True)
+class SeenComment:
+    """``at``: when it was written; ``author`` is ``None`` if the account was deleted. ``pinned``: it is shown first."""
+
+    id: CommentId
+    at: Instant
+    author: UserId | None
+    body: str
+    pinned: bool = False
+    edited: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    comments: tuple[SeenComment, ...]
+    at: Instant
+
+
+@dataclass(frozen=True, slots=True)
+class Removed:
+    count: int
+
+
+def repository_path(task: Task) -> str:
+    return f"/repos/{quote(task.repo.owner, safe='')}/{quote(task.repo.name, safe='')}"
+
+
+def thread_path(task: Task) -> str:
+    return f"{repository_path(task)}/issues/{task.action.item.number}"
+
+
+def comment_path(task: Task, comment: CommentId) -> str:
+    return path_of(task.repo, Origin(task.action.item, comment))
+
+
+async def find(
+    task: Task, wanted: Callable[[str | None], bool], since: Instant | None
+) -> Found | Denied | Later:
+    """The App's comments in the thread that changed at ``since`` or later; ``wanted`` checks the marker."""
+    query: tuple[tuple[str, str], ...] = (("per_page", "100"),)
+    if since is not None:
+        query = (*query, ("since", _iso(Instant(since - CLOCKS_DIFFER))))
+    call = Call(task.installation, "GET", f"{thread_path(task)}/comments", query)
+
+    def read(body: Any) -> list[SeenComment]:
+        listed = (read_comment(each.value) for each in objects(body, "comments"))
+        return [one for one in listed if one.author == task.me and wanted(marker_of(one.body))]
+
+    meaning = await ask_all(task, call, read)
+    return Found(meaning.body, meaning.at) if isinstance(meaning, Success) else meaning
+
+
+def kept_first(task: Task, found: Found) -> tuple[SeenComment, ...]:
+    """The one to keep, then its duplicates: that of the receipt, else the oldest, so that all replicas agree."""
+    return tuple(sorted(found.comments, key=lambda each: (each.id != task.comment, each.id)))
+
+
+async def remove(task: Task, comments: Sequence[SeenComment]) -> Removed | Denied | Later:
+    """Delete and count them. One that is gone already counts only if an earlier call of ours may have deleted it."""
+    removed = 0
+    for comment in comments:
+        call = Call(task.installation, "DELETE", comment_path(task, comment.id))
+        meaning = await ask(task, call)
+        unseen = isinstance(meaning, Later) and meaning.uncertain
+        if unseen:
+            meaning = await ask(task, call)
+        match meaning:
+            case Success():
+                removed += 1
+            case Denied(status=404 | 410):
+                removed += unseen
+            case _:
+                return meaning
+    return Removed(removed)
+
+
+def read_comment(body: Any) -> SeenComment:
+    """Raises Outage if ``body`` is no comment."""
+    seen = Fields.of(body, "comment")
+    author = UserId(seen.object("user").number("id")) if seen.has("user") else None
+    text = seen.text("body") if seen.has("body") else ""
+    at = seen.instant("created_at")
+    edited = seen.has("updated_at") and seen.instant("updated_at") != at
+    return SeenComment(CommentId(seen.number("id")), at, author, text, seen.has("pin"), edited)
+
+
+def _iso(at: Instant) -> str:
+    return datetime.fromtimestamp(at // 1000, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

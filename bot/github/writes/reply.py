@@ -1,0 +1,104 @@
+"""One reply, once: a comment that is created, never edited, and searched for before it is created again.
+
+https://docs.github.com/rest/issues/comments#create-an-issue-comment
+"""
+
+from bot.errors import BrokenInvariant
+from bot.github.port import Call
+from bot.github.writes.classify import Denied, Later, Success, ask, failure
+from bot.github.writes.marker import digest, reply_marker, signed, text_of
+from bot.github.writes.own_comments import (
+    Found,
+    Removed,
+    comment_path,
+    find,
+    kept_first,
+    read_comment,
+    remove,
+    thread_path,
+)
+from bot.github.writes.repetition import patient_failure, settle_at, too_soon
+from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.record.action import Withdraw
+
+
+async def reply(task: Task) -> Result:
+    """Raises BrokenInvariant if the task has no text."""
+    if task.text is None:
+        raise BrokenInvariant(f"reply {task.id} has no text")
+    if task.tries.uncertain or task.tries.unlogged is not None:
+        looked = await look(task)
+        if not isinstance(looked, Found):
+            return failure(task, looked)
+        if looked.comments:
+            return await _keep_one(task, looked)
+        if (wait := too_soon(task, looked.at)) is not None:
+            return wait
+    body = {"body": signed(task.text, reply_marker(task.id))}
+    call = Call(task.installation, "POST", f"{thread_path(task)}/comments", body=body)
+    meaning = await ask(task, call, read_comment)
+    if not isinstance(meaning, Success):
+        return patient_failure(task, meaning)
+    return Performed(
+        meaning.status,
+        comment=meaning.body.id,
+        text=digest(task.text),
+        as_of=task.as_of,
+        request_id=meaning.request_id,
+        settle_at=settle_at(task, meaning.at),
+    )
+
+
+async def settle_reply(task: Task) -> Settlement:
+    """Check again and delete our own duplicates. A reply that a person deleted stays deleted."""
+    looked = await look(task)
+    if not isinstance(looked, Found):
+        return failure(task, looked)
+    removed = await remove(task, kept_first(task, looked)[1:])
+    return Settled(removed.count) if isinstance(removed, Removed) else failure(task, removed)
+
+
+async def look(task: Task) -> Found | Denied | Later:
+    marker = reply_marker(task.id)
+    return await find(task, lambda seen: seen == marker, task.tries.unlogged or task.tries.first)
+
+
+async def _keep_one(task: Task, looked: Found) -> Result:
+    kept, *twins = kept_first(task, looked)
+    removed = await remove(task, twins)
+    if not isinstance(removed, Removed):
+        return failure(task, removed)
+    several_writes = task.tries.count > 1
+    return Performed(
+        200,
+        comment=kept.id,
+        text=digest(text_of(kept.body)),
+        already=True,
+        twins_removed=removed.count,
+        settle_at=settle_at(task, looked.at) if several_writes else None,
+    )
+
+
+# Withdraws a reply: deletes a comment by ecos. If it is gone already, nothing is searched for.
+#
+# https://docs.github.com/rest/issues/comments#delete-an-issue-comment
+
+
+async def withdrawal(task: Task) -> Result:
+    action = task.action
+    if not isinstance(action, Withdraw):
+        raise BrokenInvariant(f"{task.id} is no withdrawal")
+    call = Call(task.installation, "DELETE", comment_path(task, action.comment))
+    meaning = await ask(task, call)
+    match meaning:
+        case Success():
+            return Performed(meaning.status, request_id=meaning.request_id)
+        case Denied(status=404 | 410):
+            return Performed(meaning.status, already=True)
+        case _:
+            return failure(task, meaning)
+
+
+async def settle_withdrawal(task: Task) -> Settlement:
+    """Do nothing: a late deletion does no harm."""
+    return Settled()

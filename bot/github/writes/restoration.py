@@ -1,0 +1,71 @@
+"""Puts back what a person wrote into a body while ecos was writing it, and what ecos's write therefore replaced.
+
+Only if GitHub still shows what that write left. If somebody wrote since, both texts are by people: the last one stays,
+and one sentence in the thread says that they crossed. The same happens if it is in doubt which text is the last.
+"""
+
+from bot.errors import BrokenInvariant
+from bot.github.writes.classify import Success, failure
+from bot.github.writes.issue_body import BODY_LIMIT, read_body, write_body
+from bot.github.writes.repetition import patient_failure, too_soon
+from bot.github.writes.reply import reply, settle_reply
+from bot.github.writes.task import GivenUp, Performed, Postponed, Result, Settlement, Task
+from bot.record.action import Restore
+from bot.text.markdown.blocks import with_plain_ends
+from bot.text.section import with_sections_of, without_sections
+from bot.vocabulary import Duration, Instant
+
+DOUBT = Duration(15 * 60_000)
+"""How late a webhook may be that says whether an edit is lost: ecos asks for a missing one within minutes."""
+
+
+async def restoration(task: Task) -> Result:
+    """Replace ``task.over`` with ``task.restored``; ``task.text`` is the sentence for the thread if that fails."""
+    if task.restored is None or task.over is None:
+        return GivenUp("what people had written there is erased", task.tries.uncertain)
+    seen = await read_body(task)
+    if not isinstance(seen, Success):
+        return failure(task, seen)
+    action, people = _action(task), with_plain_ends(without_sections(seen.body))
+    stands = people == with_plain_ends(task.over)
+    if action.doubted:
+        since = seen.at if task.tries.since is None else task.tries.since
+        if seen.at < since + DOUBT:
+            why = "a person's edit may be lost; a webhook that tells may still come"
+            return Postponed(why, Instant(since + DOUBT), uncertain=False)
+        return await _told(task) if stands else _already(task)
+    if people == with_plain_ends(task.restored):
+        return await _told(task) if action.crossed else _already(task)
+    if not stands:
+        return await _told(task)
+    if (wait := too_soon(task, seen.at)) is not None:
+        return wait
+    whole = with_sections_of(seen.body, task.restored)
+    # a person's words matter more than the section, which may be written again
+    body = whole if len(whole) <= BODY_LIMIT else task.restored
+    written = await write_body(task, body)
+    if not isinstance(written, Success):
+        return patient_failure(task, written)
+    if action.crossed:
+        return await _told(task)
+    return Performed(written.status, as_of=task.as_of, request_id=written.request_id)
+
+
+async def settle_restoration(task: Task) -> Settlement:
+    """Only the sentence can have a duplicate. If a late write undid the body, the webhook of that write says so."""
+    return await settle_reply(task)
+
+
+async def _told(task: Task) -> Result:
+    """Post the sentence, if anything may be written there."""
+    return _already(task) if task.text is None else await reply(task)
+
+
+def _already(task: Task) -> Performed:
+    return Performed(200, as_of=task.as_of, already=True)
+
+
+def _action(task: Task) -> Restore:
+    if not isinstance(task.action, Restore):
+        raise BrokenInvariant(f"{task.id} puts nothing back")
+    return task.action

@@ -1,0 +1,1 @@
+"""GitHub's objects as frozen records, their store, and who may do what with them."""

@@ -1,0 +1,106 @@
+"""Commits and their files. Each repository has the default branch ``main``; pull requests bring the others."""
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Literal
+
+from immutables import Map
+
+from bot.lab.sandbox.model.records import Commit, Ref, Repository, Stamp
+from bot.lab.sandbox.model.store import Store
+from bot.vocabulary import IssueId, RepoId
+
+MAIN = "main"
+Files = Mapping[str, bytes | None]
+"""New contents by path; None removes a file."""
+Status = Literal["added", "modified", "removed"]
+
+
+@dataclass(frozen=True, slots=True)
+class Draft:
+    """A commit on top of ``parent``. Its id is made from ``seed``, so that it does not depend on other branches."""
+
+    repo: RepoId
+    parent: str | None
+    branch: str
+    seed: str
+    files: Files
+    message: str
+    pull: IssueId | None = None
+
+
+def commit(store: Store, author: Stamp, draft: Draft) -> tuple[Store, Commit]:
+    before = store.commits.get(draft.parent or "")
+    files = Map() if before is None else before.files
+    for path, content in draft.files.items():
+        if content is not None:
+            files = files.set(path, content)
+        elif path in files:
+            files = files.delete(path)
+    sha = sha_of(draft.seed)
+    made = Commit(
+        sha, draft.parent, draft.repo, draft.branch, files, draft.message, author, draft.pull
+    )
+    return replace(store, commits=store.commits.set(sha, made)), made
+
+
+def sha_of(seed: str) -> str:
+    return hashlib.sha1(seed.encode(), usedforsecurity=False).hexdigest()
+
+
+def blob(content: bytes) -> str:
+    """The id that git gives to a file with this content."""
+    text = f"blob {len(content)}\0".encode() + content
+    return hashlib.sha1(text, usedforsecurity=False).hexdigest()
+
+
+def tip(store: Store, repo: RepoId) -> str:
+    """The newest commit of the default branch. That of a new repository is empty."""
+    return store.tips.get(Ref(repo, MAIN)) or sha_of(f"{repo}/{MAIN}")
+
+
+def tip_of(store: Store, ref: Ref) -> str | None:
+    """The newest commit of a branch; None if there is no such branch."""
+    return tip(store, ref.repo) if ref == Ref(ref.repo, MAIN) else store.tips.get(ref)
+
+
+def parting(store: Store, head: str, base: str) -> str:
+    """The newest commit that both come from."""
+    behind = {*_ancestry(store, base)}
+    return next(sha for sha in _ancestry(store, head) if sha in behind)
+
+
+def _ancestry(store: Store, sha: str | None) -> Iterator[str]:
+    while sha is not None:
+        yield sha
+        sha = known.parent if (known := store.commits.get(sha)) else None
+
+
+def found(store: Store, repo: Repository, ref: str) -> Commit | None:
+    """The commit that a SHA or the name of a branch means; None if the repository does not have it."""
+    ref = ref.removeprefix("refs/").removeprefix("heads/")
+    if ref in (MAIN, tip(store, repo.id)):
+        empty = Commit(
+            tip(store, repo.id), None, repo.id, MAIN, Map(), "", Stamp(repo.owner, repo.created_at)
+        )
+        return store.commits.get(empty.sha, empty)
+    known = store.commits.get(store.tips.get(Ref(repo.id, ref), ref))
+    return known if known is not None and known.repo == repo.id else None
+
+
+def changes(store: Store, before: str | None, after: str) -> dict[str, Status]:
+    """What happened to each file between two commits."""
+    old, new = (
+        known.files if (known := store.commits.get(sha or "")) else Map[str, bytes]()
+        for sha in (before, after)
+    )
+    made: dict[str, Status] = {}
+    for path in sorted({*old, *new}):
+        if path not in old:
+            made[path] = "added"
+        elif path not in new:
+            made[path] = "removed"
+        elif old[path] != new[path]:
+            made[path] = "modified"
+    return made

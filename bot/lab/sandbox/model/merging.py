@@ -1,0 +1,71 @@
+"""Which checks a repository requires before a merge, and which of them a commit has not passed."""
+
+from dataclasses import dataclass
+from typing import Literal
+
+from bot.lab.sandbox.model.check_records import CheckRun, Required
+from bot.lab.sandbox.model.commits import MAIN
+from bot.lab.sandbox.model.records import Branch
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.store import Store
+from bot.vocabulary import RepoId, Visibility
+
+PASSED = ("success", "neutral", "skipped")
+
+
+@dataclass(frozen=True, slots=True)
+class Missing:
+    """A required check that does not allow to merge."""
+
+    check: str
+    why: Literal["expected", "in progress", "failing"]
+
+
+def has_rules(store: Store, repo: RepoId) -> bool:
+    """On the free plan only public repositories have. Rules from the time when one was public have no effect."""
+    found = store.repositories[repo]
+    return found.visibility is Visibility.PUBLIC or not store.users[found.owner].free
+
+
+def check_plan(store: Store, repo: RepoId) -> None:
+    """Raises Refusal(403) in GitHub's words."""
+    if not has_rules(store, repo):
+        raise Refusal(
+            403, "Upgrade to GitHub Pro or make this repository public to enable this feature."
+        )
+
+
+def required_in(store: Store, repo: RepoId) -> tuple[Required, ...]:
+    return store.required.get(repo, ()) if has_rules(store, repo) else ()
+
+
+def missing(store: Store, repo: RepoId, sha: str) -> tuple[Missing, ...]:
+    runs = store.checks_of(sha)
+    found = []
+    for one in required_in(store, repo):
+        own = [run for run in runs if run.name == one.check and one.app in (None, run.app)]
+        why = "expected" if not own else _why(own[-1])
+        if why is not None:
+            found.append(Missing(one.check, why))
+    return tuple(found)
+
+
+def _why(run: CheckRun) -> Literal["in progress", "failing"] | None:
+    if run.status != "completed":
+        return "in progress"
+    return None if run.conclusion in PASSED else "failing"
+
+
+def missing_on(store: Store, branch: Branch) -> tuple[Missing, ...]:
+    """Only the default branch requires checks."""
+    return missing(store, branch.ref.repo, branch.head) if branch.into == MAIN else ()
+
+
+def check_mergeable(store: Store, branch: Branch) -> None:
+    """Raises Refusal(405) in GitHub's words."""
+    if branch.draft:
+        raise Refusal(405, "Pull Request is still a draft")
+    lacking = missing_on(store, branch)
+    if lacking:
+        rules = "\n\n".join(f'Required status check "{one.check}" is {one.why}.' for one in lacking)
+        raise Refusal(405, f"Repository rule violations found\n\n{rules}")

@@ -1,0 +1,1 @@
+"""Reads stories. Those that ship with ecos are the YAML files here."""

@@ -1,0 +1,166 @@
+"""The ecosystem at the beginning of a story: accounts, repositories, and the items that exist already.
+
+This file only parses it. ``seed.py`` finds names that do not fit together.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from bot.lab.sandbox.model.commits import MAIN
+from bot.lab.sandbox.stories.table import Table, each
+from bot.vocabulary import ROLES, Instant, Permission, RepoName, Visibility
+
+_OF_PULLS = ("base", "head", "fork", "merged")
+_PAST = ("opened", "closed", "completed", "labels", "assignees", "comments")
+
+
+@dataclass(frozen=True, slots=True)
+class SeedComment:
+    at: Instant
+    by: str
+    body: str
+
+
+@dataclass(frozen=True, slots=True)
+class SeedItem:
+    """An issue or pull request that exists before the story starts; it sends no webhook."""
+
+    number: int
+    by: str
+    title: str
+    body: str
+    pull: bool
+    opened: Instant | None = None
+    closed: Instant | None = None
+    base: str = MAIN
+    head: str | None = None
+    fork: bool = False
+    merged: bool = False
+    completed: bool = True
+    labels: tuple[str, ...] = ()
+    assignees: tuple[str, ...] = ()
+    comments: tuple[SeedComment, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class SeedRepository:
+    name: RepoName
+    visibility: Visibility
+    roles: Mapping[str, Permission]
+    items: tuple[SeedItem, ...]
+    installed: bool
+
+
+@dataclass(frozen=True, slots=True)
+class SeedUser:
+    login: str
+    bot: bool
+    enterprise: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class SeedOwner:
+    """``installed`` is False if the App is installed later, by an act."""
+
+    login: str
+    organization: bool
+    enterprise: str | None
+    installed: bool
+    free: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Ecosystem:
+    slug: str
+    owners: tuple[SeedOwner, ...]
+    users: tuple[SeedUser, ...]
+    repositories: tuple[SeedRepository, ...]
+
+
+def read_ecosystem(one: Table) -> Ecosystem:
+    """Raises Misconfigured naming file and line."""
+    one.allow(("app", "owners", "users", "repositories"), ())
+    owners = tuple(_owner(login, table) for login, table in one.named("owners"))
+    if not owners:
+        raise one["owners"].mistake("is empty: name one, to whom the App belongs")
+    return Ecosystem(
+        one.text("app"),
+        owners,
+        tuple(_user(login, table) for login, table in one.named("users")),
+        tuple(_repository(name, table) for name, table in one.named("repositories")),
+    )
+
+
+def _owner(login: str, one: Table) -> SeedOwner:
+    one.allow((), ("kind", "enterprise", "installed", "plan"))
+    free = "plan" in one and one["plan"].one_of(("paid", "free")) == "free"
+    person = "kind" in one and one["kind"].one_of(("organization", "user")) == "user"
+    return SeedOwner(
+        login, not person, one.maybe("enterprise"), one.flag("installed", default=True), free
+    )
+
+
+def _user(login: str, one: Table) -> SeedUser:
+    one.allow((), ("bot", "enterprise"))
+    return SeedUser(login, one.flag("bot", default=False), one.maybe("enterprise"))
+
+
+def _repository(name: str, one: Table) -> SeedRepository:
+    one.allow(("visibility",), ("roles", "issues", "installed"))
+    owner, slash, short = name.partition("/")
+    if not slash or not owner or not short:
+        raise one.entry.mistake(f"{name} is not owner/name")
+    roles = one["roles"].named("anna: admin")
+    return SeedRepository(
+        RepoName(owner, short),
+        one["visibility"].one_of(Visibility),
+        {login: ROLES[role.one_of(ROLES)] for login, role in roles},
+        tuple(item for table in one.tables("issues") for item in _items(table)),
+        one.flag("installed", default=True),
+    )
+
+
+def _items(one: Table) -> Iterator[SeedItem]:
+    if "numbers" not in one:
+        yield _item(one)
+        return
+    for number, row in each(one, "numbers"):
+        yield _item(
+            replace(row, rows={**row.rows, "number": replace(row.entry, value=str(number))})
+        )
+
+
+def _item(one: Table) -> SeedItem:
+    one.allow(("number", "by", "title"), ("body", "pull", *_PAST, *_OF_PULLS))
+    body, pull = one.maybe("body") or "", one.flag("pull", default=False)
+    for name in _OF_PULLS:
+        if name in one and not pull:
+            raise one[name].mistake("needs `pull: true`")
+    if "merged" in one and "closed" in one:
+        raise one["merged"].mistake("closes it too: leave out `closed`")
+    if "completed" in one and (pull or "closed" not in one):
+        raise one["completed"].mistake("is for issues with `closed`")
+    opened = one.date("opened") if "opened" in one else None
+    end = "merged" if "merged" in one else "closed"
+    return SeedItem(
+        one.whole("number"), one.text("by"), one.text("title"), body, pull,
+        opened, _after(opened, one, end) if end in one else None,
+        one.maybe("base") or MAIN, one.maybe("head"), one.flag("fork", default=False),
+        merged="merged" in one,
+        completed=one.flag("completed", default=True),
+        labels=tuple(row.text() for row in one["labels"].rows("[bug]")),
+        assignees=tuple(row.text() for row in one["assignees"].rows("[anna]")),
+        comments=tuple(_comment(row, opened) for row in one.tables("comments")),
+    )  # fmt: skip
+
+
+def _comment(one: Table, opened: Instant | None) -> SeedComment:
+    one.allow(("at", "by", "body"), ())
+    return SeedComment(_after(opened, one, "at"), one.text("by"), one.text("body"))
+
+
+def _after(opened: Instant | None, one: Table, name: str) -> Instant:
+    at = one.date(name)
+    if opened is None or at < opened:
+        raise one[name].mistake("needs an earlier date under `opened`")
+    return at

@@ -1,0 +1,22 @@
+"""The page "break things": a button for each fault that ecos must survive. GET shows it, POST causes the fault."""
+
+from bot.errors import UserMistake
+from bot.lab.sandbox.control import Kill, smash
+from bot.lab.sandbox.web import forms, pages
+from bot.lab.sandbox.wire import Request, Response
+from bot.lab.sandbox.world import World
+from bot.vocabulary import Instant
+
+
+def respond(world: World, request: Request, now: Instant, kill: Kill | None) -> Response:
+    """Without ``kill`` there is no button to kill the bot."""
+    view, status = pages.View(world.store, world.journal, now, replicas=world.replicas), 200
+    if request.method == "POST":
+        try:
+            smash(world, kill, forms.fields_of(request.body), now)
+        except UserMistake as wrong:
+            view, status = view.told(str(wrong)), 422
+        else:
+            return Response(303, {"location": "/break"}, b"")
+    page = pages.breaking(view, world.faults, killable=kill is not None)
+    return Response(status, {"content-type": "text/html; charset=utf-8"}, page.encode())

@@ -1,0 +1,107 @@
+"""What pages show of checks and branches: whether a pull request can be merged, and what ``main`` requires."""
+
+from collections import Counter
+from dataclasses import dataclass
+
+from bot.lab.sandbox.model.check_records import CONCLUSIONS, CheckRun, Required
+from bot.lab.sandbox.model.commits import MAIN, found
+from bot.lab.sandbox.model.merging import PASSED, missing_on, required_in
+from bot.lab.sandbox.model.records import Issue, Repository
+from bot.lab.sandbox.model.store import Store
+
+_WORDS = {
+    "success": "successful",
+    "failure": "failing",
+    "timed_out": "timed out",
+    "action_required": "action required",
+    "in_progress": "in progress",
+}
+_LOOKS = ("failed", "running", "neutral", "passed")
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One check. ``run`` is None if it is required and nobody has written it yet. ``look``: its icon."""
+
+    name: str
+    run: CheckRun | None
+    look: str
+    said: str
+    required: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Checklist:
+    """``counts``: such as "1 failing, 2 successful". ``blocked``: why it cannot be merged, one sentence each."""
+
+    head: str
+    rows: tuple[Row, ...]
+    heading: str
+    counts: str
+    blocked: tuple[str, ...]
+    queued: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Branch:
+    """What the page of a repository shows of the default branch; ``checks``: the names that may be required."""
+
+    files: tuple[tuple[str, str], ...]
+    required: tuple[Required, ...]
+    checks: tuple[str, ...]
+    pulls: tuple[Issue, ...]
+    conclusions: tuple[str, ...] = CONCLUSIONS
+
+
+def branch_of(store: Store, repo: Repository) -> Branch:
+    commit = found(store, repo, MAIN)
+    files = {} if commit is None else dict(commit.files)
+    items = sorted(store.issues_in(repo.id), key=lambda item: item.at.number)
+    return Branch(
+        tuple((path, text.decode("utf-8", "replace")) for path, text in sorted(files.items())),
+        required_in(store, repo.id),
+        tuple(sorted({run.name for run in store.checks.values() if run.repo == repo.id})),
+        tuple(item for item in items if item.open and item.branch is not None),
+    )
+
+
+def checklist(store: Store, pull: Issue) -> Checklist | None:
+    """None for an issue."""
+    if pull.branch is None:
+        return None
+    sha, repo = pull.branch.head, pull.at.repo
+    required = {one.check for one in required_in(store, repo) if pull.branch.into == MAIN}
+    lacking = missing_on(store, pull.branch)
+    rows = [_row(run, run.name in required) for run in store.checks_of(sha)]
+    rows += [
+        Row(one.check, None, "running", one.why, True) for one in lacking if one.why == "expected"
+    ]
+    rows.sort(key=lambda row: (_LOOKS.index(row.look), row.name))
+    said = Counter(row.said for row in rows)
+    looks = {row.look for row in rows}
+    heading = "All checks have passed"
+    if not rows:
+        heading = "No checks yet"
+    elif "failed" in looks:
+        heading = "Some checks were not successful"
+    elif "running" in looks:
+        heading = "Some checks haven’t completed yet"
+    return Checklist(
+        sha,
+        tuple(rows),
+        heading,
+        ", ".join(f"{count} {word}" for word, count in said.items()),
+        tuple(f"Required check “{one.check}” is {one.why}." for one in lacking),
+        any(one.pull == pull.at for one in store.queues.get(repo, ())),
+    )
+
+
+def _row(run: CheckRun, required: bool) -> Row:
+    state = run.conclusion or run.status
+    if run.conclusion is None:
+        look = "running"
+    elif run.conclusion in PASSED:
+        look = "passed" if run.conclusion == "success" else "neutral"
+    else:
+        look = "failed"
+    return Row(run.name, run, look, _WORDS.get(state, state), required)

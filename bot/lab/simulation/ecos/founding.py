@@ -1,0 +1,68 @@
+"""The ledger of the first member: empty, or with what one replica and an earlier group wrote. Then the opening."""
+
+from collections.abc import Sequence
+from functools import partial
+
+from bot.cluster.group import founding
+from bot.cluster.group.ownership import assign
+from bot.cluster.group.roster import KEY
+from bot.cluster.raft.journal import replica_of
+from bot.config.policy import policy_hash
+from bot.lab.sandbox.wire import Webhook
+from bot.lab.simulation.ecos.census import FOUNDER, GROUP, version_of
+from bot.lab.simulation.ecos.github import APP_ID
+from bot.lab.simulation.ecos.pipeline import salt
+from bot.lab.simulation.host import Host, Program
+from bot.log.history import Change, Slot, Vote
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
+from bot.record import codec
+from bot.record.entry import Proposal
+from bot.record.group import GroupChanged, Seat
+from bot.record.payload import MembershipChanged, PolicyAdopted, Received, cause_of
+from bot.record.policy import Policy
+from bot.vocabulary import Index, ReplicaId, Term
+from bot.webhooks.translate import Ignored, Texts, translate
+
+
+def ran_alone(host: Host[Program], policy: Policy) -> None:
+    adopted = PolicyAdopted(policy_hash(policy), policy)
+    _write(host, Proposal(TERM_STARTED, "alone", b""), codec.encode(adopted, adopted.hash))
+    host.disk.write(Change(commit_to=host.disk.tip().index))
+
+
+def was_in_a_group(host: Host[Program]) -> None:
+    """That group had a member with a name that the new one uses too."""
+    replica, seat = ReplicaId("replica-7"), Seat("2", "99", "earlier")
+    _write(
+        host,
+        Proposal(TERM_STARTED, replica, b""),
+        codec.encode(GroupChanged("earlier", (seat,), ((seat.serial, replica),)), KEY),
+        codec.encode(MembershipChanged("auto: voter 8"), MEMBERSHIP_CHANGED),
+    )
+
+
+def received(host: Host[Program], webhook: Webhook) -> int:
+    """Returns the status. The disk does not say yet that the entry is committed, as on a follower."""
+    meaning = translate(webhook.event, webhook.guid, webhook.body, Texts(partial(salt, host.dice)))
+    if isinstance(meaning, Ignored):
+        return 204
+    key = cause_of(APP_ID, webhook.guid)
+    _write(host, codec.encode(Received(meaning.inbound), key, meaning.texts))
+    return 202
+
+
+def found(host: Host[Program], seats: Sequence[Seat]) -> None:
+    """What ``ecos group init`` does with the ledger."""
+    disk, founder = host.disk, replica_of(FOUNDER)
+    first = GroupChanged(GROUP, tuple(seats), ((seats[0].serial, founder),), agreed=version_of(0))
+    disk.write(founding.opening(disk, first, "founding", host.now))
+    assign(disk, GROUP, seats[0].name, founder)
+    disk.sync()
+
+
+def _write(host: Host[Program], *proposals: Proposal) -> None:
+    for one in proposals:
+        tip = host.disk.tip()
+        index, term = Index(tip.index + 1), Term(tip.term + (one.kind == TERM_STARTED))
+        slot = Slot(index, term, one.kind, one.key, one.payload, host.now, one.texts)
+        host.disk.write(Change(Vote(term), slots=[slot]))

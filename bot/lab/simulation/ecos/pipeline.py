@@ -1,0 +1,335 @@
+"""One process of a member: the parts of production, started and stopped in the order of ``bot/running.py``.
+
+Only the disk, and the connections to other members, to GitHub and to a crew are simulated.
+"""
+
+import asyncio
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection, MutableMapping, Sequence
+from contextlib import suppress
+from contextvars import ContextVar
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from bot.cluster.group.changes import Changes
+from bot.cluster.group.member import Member, refuse_older
+from bot.cluster.group.roster import KEY, Roster
+from bot.cluster.raft.engine import Membership
+from bot.cluster.raft.journal import node_of, replica_of
+from bot.crews.matching import alike
+from bot.crews.port import Finished, Job, Step
+from bot.errors import Misconfigured, NewerLedger, Outage
+from bot.github.pacer import Pacer
+from bot.github.port import Call, Outcome
+from bot.lab.sandbox.wire import Webhook
+from bot.lab.simulation.checks import Violated
+from bot.lab.simulation.dice import Dice
+from bot.lab.simulation.disk import Failure
+from bot.lab.simulation.ecos.census import (
+    DISKS,
+    FOUNDER,
+    GROUP,
+    NOVELTY,
+    Census,
+    digest,
+    version_of,
+)
+from bot.lab.simulation.ecos.engine import EngineProcess
+from bot.lab.simulation.ecos.github import APP_ID, SECRET, GitHub
+from bot.lab.simulation.ecos.watch import Watch
+from bot.lab.simulation.host import Host, Program
+from bot.lab.simulation.timeline import SECOND, Micros
+from bot.lab.simulation.world import World
+from bot.log.port import Fence, Receipt
+from bot.messaging.peers import Identity
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.ports import Ports
+from bot.record.codec import kind_of
+from bot.record.draft import Engine, Spent
+from bot.record.entry import Committed, Proposal
+from bot.record.payload import Attempting, Decided, Payload, cause_of
+from bot.record.policy import Policy
+from bot.record.text import SALT_BYTES
+from bot.replica import App, Replica
+from bot.state.model import State
+from bot.vocabulary import Index, Term
+from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, Door, Hook
+
+# A simulated crew: slow, sometimes with intermediate steps, and sometimes it never returns.
+#
+# It matches by title. It must not read the state: it has only its job.
+
+_LOST = 0.05
+"""The share of runs that never return."""
+_STEPWISE = 0.5
+_AGENTS = ("matching", "review")
+_LONGEST: Micros = SECOND
+"""The most time for one step."""
+_SPENT = Spent(calls=1, tokens=100, millis=400, micros=50)
+
+
+class Crew:
+    """``started`` is called with each job."""
+
+    def __init__(self, dice: Dice, started: Callable[[Job], None]) -> None:
+        self._dice = dice
+        self._started = started
+
+    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+        self._started(job)
+        if self._dice.chance(_LOST):
+            await asyncio.Event().wait()
+        done = {step.name for step in job.done}
+        agents = [one for one in _AGENTS if one not in done]
+        for name in agents if self._dice.chance(_STEPWISE) else ():
+            await job.book(_SPENT)
+            await self._work()
+            stepped(Step(name, f"{name} has looked at it.", _SPENT))
+        await self._work()
+        return Finished(alike(job.brief), Engine.TEMPLATE)
+
+    async def close(self) -> None:
+        """There is nothing to close."""
+
+    async def _work(self) -> None:
+        await asyncio.sleep(self._dice.between(1, _LONGEST) / SECOND)
+
+
+_LATE = 5
+"""The most seconds by which a slow disk keeps a change of the group from the state."""
+_BEFORE_WRITES = (kind_of(Decided), kind_of(Attempting))
+_ENTRIES = 400
+"""So many of these entries bring as many pauses as one minute."""
+
+
+@dataclass(frozen=True, slots=True)
+class Town:
+    """What all members share."""
+
+    world: World
+    github: GitHub
+    limits: Limits
+    watch: Watch
+    census: Census
+
+    @property
+    def reigning(self) -> Term:
+        """The term of the newest committed entry, as seen from outside."""
+        return self.world.checks.agreed[-1].entry.term
+
+
+@dataclass(slots=True)
+class Setup:
+    """What is installed on a host. ``serial``: of its certificate; ``None`` once it has learned that it is revoked."""
+
+    serial: str | None
+    release: int = 0
+    policy: Policy | None = None
+
+
+class _Watched:
+    """The member's log, and GitHub. ``_asked``: the term, and ``reigning``, when this task confirmed its lead."""
+
+    def __init__(self, process: "Pipeline", town: Town) -> None:
+        self._process = process
+        self._town = town
+        self._log = process.member.log
+        self._asked: ContextVar[tuple[Term, Term] | None] = ContextVar("asked", default=None)
+
+    async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
+        """The process may freeze right before a write on GitHub, for longer than an election takes."""
+        receipts, options = await self._log.append(batch), self._town.world.options
+        if batch[0].kind in _BEFORE_WRITES and self._strikes(options.machines.pauses / _ENTRIES):
+            self._process.pause(2 * options.timeout)
+            await asyncio.sleep(1 / SECOND)
+        return receipts
+
+    async def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+        dice, stalls = self._process.dice, self._town.world.options.disks.stalls
+        async for run in self._log.tail(after):
+            if self._strikes(5 * stalls) and any(one.entry.key == KEY for one in run):
+                await asyncio.sleep(dice.between(1, _LATE))
+            yield run
+
+    async def confirm(self, fence: Fence) -> None:
+        reigning = self._town.reigning
+        await self._log.confirm(fence)
+        self._asked.set((fence.term, reigning))
+
+    async def send(self, call: Call) -> Outcome:
+        """If a task writes without having confirmed its lead, the current ``reigning`` counts."""
+        process, town = self._process, self._town
+        if process.ended:
+            raise asyncio.CancelledError
+        if call.writes:
+            term, reigning = self._asked.get() or (process.state.term, town.reigning)
+            self._asked.set(None)
+            town.watch.wrote(process.name, term, reigning, call)
+        future: asyncio.Future[Outcome] = process.events.create_future()
+        town.github.send(call, lambda outcome: process.do(partial(_answer, future, outcome)))
+        return await future
+
+    def _strikes(self, rate: float) -> bool:
+        world, process = self._town.world, self._process
+        calm = process.ended or world.timeline.now >= world.options.seconds * SECOND
+        return not calm and process.dice.chance(rate)
+
+
+class Pipeline(EngineProcess):
+    """Raises ``NewerLedger`` if its release is too old. ``diverged``: its state was damaged on purpose."""
+
+    def __init__(self, host: Host[Program], town: Town, me: Identity, setup: Setup) -> None:
+        self.release = setup.release
+        roster, version = Roster(GROUP, host.disk), version_of(self.release)
+        refuse_older(version, roster)
+        membership = Membership.of(me.replica, replica_of(FOUNDER), town.census.founded)
+        super().__init__(host, town.world, me, membership)
+        self.dice = Dice(host.dice.bits(), "process")
+        self.diverged = self.stopping = False
+        self._town, self._setup = town, setup
+        self._tasks: set[asyncio.Task[None]] = set()
+        with self.events.running():
+            hashed = partial(digest, self.release)
+            self.member = member = Member(self.engine, self.peers, roster, version, hashed)
+            self.changes = Changes(member)
+            way, crew = _Watched(self, town), Crew(self.dice, self._started)
+            ports = Ports(lambda: host.now, host.disk, way, way, crew, lambda _: None, self._folded)
+            self.replica = Replica(
+                App(APP_ID), ports, partial(salt, self.dice), Pacer(), town.limits
+            )
+            self.replica.recover()
+        self.peers.on_expect = self._dials
+        self._door = self.replica.door(Hook(APP_ID, (SECRET.encode(),)), self._answered, member)
+        self.start(partial(self.replica.shell.run, self.state.applied))
+        prepare = partial(self.replica.adopt, setup.policy)
+        self._belonging = self.start(partial(member.run, self.replica, prepare))
+        self.start(self._leave)
+        self.start(self._supervise)
+        if self.release:
+            self.start(self._innovate)
+
+    @property
+    def state(self) -> State:
+        return self.replica.state
+
+    def start(self, work: Callable[[], Awaitable[object]]) -> "asyncio.Task[None]":
+        async def run() -> None:
+            await work()
+
+        task = self.events.create_task(run())
+        self._tasks.add(task)
+        task.add_done_callback(self._done)
+        return task
+
+    def diverge(self) -> None:
+        """Change a counter that no decision reads."""
+        self.diverged = True
+        self.state.saved += 1
+
+    async def stop(self, why: str) -> None:
+        """As after SIGTERM."""
+        if self.stopping:
+            return
+        self.stopping = True
+        self._belonging.cancel()
+        await asyncio.wait({self._belonging})
+        await self.replica.shell.stop()
+        await self.engine.close()
+        self.after(0, partial(self.host.ended, why))
+
+    async def receive(self, webhook: Webhook) -> None:
+        status = await delivered(self._door, webhook)
+        heard = not self.ended and self._town.github.delivered(webhook, status)
+        if heard and status == COMMITTED.status:
+            self._town.watch.accepted.append(webhook.guid)
+            if not self.host.disk.by_key(cause_of(APP_ID, webhook.guid)):
+                raise Violated("P1", f"{webhook.guid} is answered 202, and is not committed")
+
+    async def _supervise(self) -> None:
+        """Raise the error that stops the engine at once, even if the state is behind."""
+        async for _ in self.engine.tail(self.state.applied):
+            pass
+
+    async def _leave(self) -> None:
+        await self.peers.removed.wait()
+        serial = self.peers.me.serial
+        self._town.census.dismiss(serial)
+        if self._setup.serial == serial:
+            self._setup.serial = None
+        await self.stop("because it was removed")
+
+    async def _innovate(self) -> None:
+        while True:
+            await asyncio.sleep(1)
+            with suppress(Outage):
+                await self.member.log.append([NOVELTY])
+                return
+
+    def _folded(self, before: State, after: State, payload: Payload | None) -> None:
+        self.member.folded(before, after, payload)
+        census, acts = self._town.census, self.replica.shell.leading
+        if acts and self.leads is None:
+            raise Violated("P4", f"{self.name} acts at {after.applied}, and does not lead")
+        if acts and self.release > census.release:
+            raise Violated("upgrade", f"{self.name} acts with release {self.release} too early")
+
+    def _dials(self, addresses: Collection[str]) -> None:
+        """A member that is up to date must connect to every voter."""
+        checks = self._world.checks
+        if self.state.applied == len(checks.agreed):
+            for node in sorted(map(node_of, self.engine.electorate.voters)):
+                if checks.disks[node] is not None and f"{node // DISKS}" not in addresses:
+                    raise Violated("connection", f"{self.name} does not dial the voter {node}")
+
+    def _answered(self, event: str, outcome: str) -> None:
+        """People begin only when their owner is listed."""
+        if outcome == NOT_LISTED.outcome:
+            raise Violated("P1", f"{self.name} answers 204 to {event} of a listed owner")
+
+    def _started(self, job: Job) -> None:
+        if not self.ended:
+            self._town.watch.started(self.name, self.leads, job, self.state.applied)
+
+    def _done(self, task: "asyncio.Task[None]") -> None:
+        """An error ends the process if a fault explains it. Any other one fails the run."""
+        self._tasks.remove(task)
+        if self.ended or task.cancelled() or (error := task.exception()) is None:
+            return
+        if isinstance(error, NewerLedger) and self.release < self._town.census.release:
+            how = "with too old a release"
+        elif isinstance(error, Misconfigured):
+            if not self.diverged:
+                raise Violated("P5", f"{self.name} stops: {error}")
+            how = "with another state"
+        elif isinstance(error, Outage) and (failure := self.engine.status().fault) in [*Failure]:
+            how = "with a full disk" if failure == Failure.FULL else "with a failed sync"
+        else:
+            raise error.__cause__ or error
+        self._world.counts[f"ends {how}"] += 1
+        self.host.ended(how)
+
+
+def salt(dice: Dice) -> bytes:
+    return (dice.bits() << 64 | dice.bits()).to_bytes(SALT_BYTES, "big")
+
+
+def _answer(future: "asyncio.Future[Outcome]", outcome: Outcome) -> None:
+    """The caller may have been cancelled meanwhile."""
+    if not future.cancelled():
+        future.set_result(outcome)
+
+
+async def delivered(door: Door, webhook: Webhook) -> int:
+    """Pass ``webhook`` to the door as the web server does. Returns the status of the answer."""
+    answers: list[MutableMapping[str, Any]] = []
+
+    async def receive() -> MutableMapping[str, Any]:
+        return {"type": "http.request", "body": webhook.body, "more_body": False}
+
+    async def send(answer: MutableMapping[str, Any]) -> None:
+        answers.append(answer)
+
+    headers = [(name.lower().encode(), value.encode()) for name, value in webhook.headers.items()]
+    scope = {"type": "http", "method": "POST", "path": "/webhooks", "headers": headers}
+    await door(scope, receive, send)
+    return int(answers[0]["status"])

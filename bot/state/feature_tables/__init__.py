@@ -1,0 +1,1 @@
+"""The tables that one feature writes and others read too."""

@@ -1,0 +1,1 @@
+"""How one committed entry changes the state. ``evolve`` is the entry point."""

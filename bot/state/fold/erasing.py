@@ -1,0 +1,131 @@
+"""The texts to erase because their place is gone, until an ``Erased`` says that it is done.
+
+The fold never reads texts. It stores their places, so that the next leader can finish what the last one left undone.
+"""
+
+from collections.abc import Iterator
+
+from bot.record.fact import (
+    GONE,
+    EvidenceStated,
+    Fact,
+    InstallationRemoved,
+    ItemRemoved,
+    RepositoryRemoved,
+)
+from bot.record.inbound import CommentWritten, CrewInbound, Inbound
+from bot.record.link import Origin
+from bot.record.listed import PageListed
+from bot.record.payload import Erased
+from bot.record.text import CREW, Place
+from bot.state.model import State
+from bot.state.pending import Doom, Waiting
+from bot.vocabulary import Index, IssueId, Visibility
+
+_REMOVING = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
+"""The facts after which texts are gone, besides the statement of a deleted comment."""
+
+
+def doom(branch: State, fact: Fact, cause: str, index: Index) -> None:
+    """Note which texts must be erased because of ``fact``. Call it before the fact is folded.
+
+    A repository may return, so texts that arrived after the webhook about its removal are kept.
+    """
+    deleted = type(fact) is EvidenceStated and fact.at == GONE
+    if not deleted and type(fact) not in _REMOVING:
+        return
+    for place, why in _gone(branch, fact):
+        waiting = branch.waiting.get(cause)
+        upto = index if place.number or waiting is None else waiting.received
+        branch.erasing = branch.erasing.set(place, Doom(upto, cause, why))
+        for told in told_of(branch, place):
+            branch.erasing = branch.erasing.set(told, Doom(index, cause, why))
+            branch.briefed = branch.briefed.delete(IssueId(told.repo, told.number))
+
+
+def doom_ignored(branch: State, waiting: Waiting, cause: str) -> None:
+    """Note the texts of a late webhook from a repository that left, unless ecos still follows that as a public one."""
+    assert waiting.repo is not None
+    place, known = Place(waiting.repo), branch.repositories.get(waiting.repo)
+    if known is None or known.snapshot.visibility is not Visibility.PUBLIC:
+        noted = branch.erasing.get(place)
+        upto = max(waiting.received, noted.upto) if noted else waiting.received
+        branch.erasing = branch.erasing.set(place, Doom(upto, cause, "the repository is gone"))
+
+
+def told_of(state: State, gone: Place) -> list[Place]:
+    """The places of what crews were given, and wrote, about texts at ``gone``. Crews are never given comments."""
+    return [
+        Place(target.repo, target.number, CREW)
+        for target, others in state.briefed.items()
+        if any(gone.holds(Place(one.repo, one.number)) for one in others)
+    ]
+
+
+def doom_late(branch: State, inbound: Inbound, cause: str, index: Index) -> None:
+    """Note what arrives after its place is gone: a webhook with the text of a deleted comment, or a crew's report on
+    items that were removed meanwhile.
+    """
+    match inbound:
+        case CommentWritten():
+            doom_words(branch, Origin(inbound.item.id, inbound.comment.id), cause, index)
+        case PageListed():
+            for one in inbound.texts:
+                doom_words(branch, one.origin, cause, index)
+        case CrewInbound():
+            _doom_told(branch, inbound, cause, index)
+        case _:
+            pass
+
+
+def doom_words(branch: State, origin: Origin, cause: str, index: Index) -> None:
+    """If a comment was deleted before the webhook with its text arrived, note that the text must be erased."""
+    known = branch.statements.get(origin)
+    if known is not None and known.at == GONE:
+        doomed = Doom(index, cause, "the comment was deleted")
+        branch.erasing = branch.erasing.set(place_at(origin), doomed)
+
+
+def _doom_told(branch: State, inbound: CrewInbound, cause: str, index: Index) -> None:
+    """Store whose texts the crew was given. If one of these items is gone, the crew's texts must be erased at once."""
+    target, told = inbound.item, branch.briefed.get(inbound.item)
+    if inbound.told is not None:
+        told = tuple(sorted({*(told or ()), *inbound.told} - {target}))
+        branch.briefed = branch.briefed.set(target, told)
+    if told is None or any(one not in branch.items for one in told):
+        place = Place(target.repo, target.number, CREW)
+        branch.erasing = branch.erasing.set(place, Doom(index, cause, "what it tells of is gone"))
+        branch.briefed = branch.briefed.delete(target) if told is not None else branch.briefed
+
+
+def settle(branch: State, erased: Erased, key: str) -> None:
+    """Drop the place of ``erased``, unless something is left there or another cause noted it again."""
+    place = erased.place
+    if place is None or erased.rest:
+        return
+    known = branch.erasing.get(place)
+    if known is not None and known.cause == key:
+        branch.erasing = branch.erasing.delete(place)
+
+
+def place_at(origin: Origin) -> Place:
+    return Place(origin.item.repo, origin.item.number, origin.comment)
+
+
+def _gone(state: State, fact: Fact) -> Iterator[tuple[Place, str]]:
+    match fact:
+        case EvidenceStated(origin):
+            if origin.comment:
+                yield place_at(origin), "the comment was deleted"
+        case ItemRemoved(item, None):
+            yield Place(item.repo, item.number), "the item was deleted"
+        case ItemRemoved(item):
+            yield Place(item.repo, item.number), "the item moved away"
+        case RepositoryRemoved(repo):
+            yield Place(repo), "the repository is gone"
+        case InstallationRemoved(installation):
+            for repo, known in state.repositories.items():
+                if known.installation == installation:
+                    yield Place(repo), "ecos was uninstalled"
+        case _:
+            pass

@@ -1,0 +1,39 @@
+"""What the end of an action changes in the state, besides the outbox. For what is kept up to date, see ``kept``."""
+
+from collections.abc import Callable
+from functools import cache
+from typing import Any, Generic, TypeVar
+
+from bot.frozen import dataclass
+from bot.record.action import Action
+from bot.record.features import with_features
+from bot.record.payload import Done
+from bot.state.model import State
+from bot.state.pending import Pending
+from bot.vocabulary import Index, Instant
+
+Wanted = TypeVar("Wanted", bound=Action)
+
+
+def _nothing(branch: State, *ended: object) -> None:
+    """Change nothing else."""
+
+
+@dataclass(frozen=True, slots=True)
+class Receipt(Generic[Wanted]):
+    """What else changes in the state when an ``action`` is ``done``, or permanently ``refused``, for a reason."""
+
+    action: type[Wanted]
+    done: Callable[[State, Pending, Done, Index, Instant], None] = _nothing
+    refused: Callable[[State, Wanted, str, Index], None] = _nothing
+
+
+@cache
+def _by_action() -> dict[type[Action], tuple[Receipt[Any], ...]]:
+    rows: tuple[Receipt[Any], ...] = with_features((), "receipts")
+    return {one.action: tuple(row for row in rows if row.action is one.action) for one in rows}
+
+
+def receipts(action: Action) -> tuple[Receipt[Any], ...]:
+    """The rows for the class of ``action``; most have none."""
+    return _by_action().get(type(action), ())

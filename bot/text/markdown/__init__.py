@@ -1,0 +1,1 @@
+"""Parses GitHub Flavored Markdown into the lines that a reader sees."""

@@ -1,0 +1,145 @@
+"""What a heading, or a line before a list, says of the items below it."""
+
+import re
+from dataclasses import dataclass, replace
+
+from bot.text.address import whole_row
+from bot.text.headings import Topic, topic_of
+from bot.text.markdown.document import Block, Line
+from bot.text.phrases import NEEDS, VAGUE
+from bot.text.relations import Grammar, RelationWord
+from bot.text.sentences.groups import ONE_OF, Named
+from bot.text.sentences.labels import label
+from bot.text.sentences.tokens import tokens
+from bot.text.sentences.word_lists import NOT, OPTIONS, OTHERWISE, RETRACTED, WAITING
+from bot.vocabulary import Relation
+
+LONGEST_LABEL = 120
+"""Code points of a line that may be a label, at most."""
+
+_ONE_OF = re.compile(rf"{ONE_OF}|\beither\b", re.IGNORECASE)
+_COUNTED = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
+"""The beginning of a list entry that Markdown does not recognise."""
+
+
+@dataclass(frozen=True, slots=True)
+class Over:
+    """What a label says of the entries below it. ``either``: not 0 if one of them is enough.
+
+    Without a ``word`` it weakens what they say: ``Options:`` leaves guesses, and ``Removed:`` (``void``) nothing.
+    """
+
+    word: RelationWord | None
+    vague: bool = False
+    either: int = 0
+    sure: bool = True
+    void: bool = False
+
+
+@dataclass(slots=True)
+class Above:
+    """The label above the lines, which are passed in one after the other."""
+
+    grammar: Grammar
+    _heading: Over | None = None
+    _line: tuple[int, Over | None] | None = None
+    """The depth of the line before a list, and what it says."""
+    _end: int = -9
+    _depth: int = 0
+    _outer: tuple[int, Over | None] = (0, None)
+    """The level of the last heading that is about dependencies, and what it says."""
+    _child: int | None = None
+    """The depth of the entry, which began with an item, that the lines are in."""
+
+    def over(self, named: Named, source: str) -> Over | None:
+        """What is said of the items of a line."""
+        line = named.line
+        if line.block is Block.HEADING:
+            self._below(line, source, named=bool(named.groups))
+            return None
+        nested = self._child is not None and line.depth > self._child
+        if not nested:
+            self._child = line.depth if line.depth and named.opens and named.names else None
+        said = self._over(named, source)
+        said = Over(None) if nested and said is None else said
+        return said if said is None or said.word or _is_in_list(line, source) else None
+
+    def _below(self, heading: Line, source: str, *, named: bool) -> None:
+        level = source.count("#", whole_row(source, heading.start)[0], heading.start)
+        said = None if named else self._label(heading)
+        if said is not None and said.word == NEEDS:
+            self._outer = (level, said)
+        elif level <= self._outer[0]:
+            self._outer = (0, None)
+        elif said is None and not named:
+            said = _continued(self._outer[1], heading)
+        self._heading, self._line, self._child = said, None, None
+
+    def _over(self, named: Named, source: str) -> Over | None:
+        line = named.line
+        if not line.text.strip(" \x02"):
+            return None
+        follows = source[max(0, self._end) : line.start] in ("\n", "\r\n") or _COUNTED.match(
+            line.text
+        )
+        goes_on = follows or (self._depth == line.depth and self._goes_on(named))
+        self._end, self._depth = line.end, line.depth
+        if self._line is not None and line.depth <= self._line[0] and not goes_on:
+            self._line = None
+        if named.groups:
+            return self.label()
+        said = self._label(line)
+        if said is not None:
+            self._line = (line.depth, said)
+        elif self._line is None or line.depth <= self._line[0]:
+            introduces = line.text.rstrip().endswith(":")
+            self._line = (line.depth, _continued(self._heading, line)) if introduces else None
+        return None
+
+    def _goes_on(self, named: Named) -> bool:
+        """Whether a paragraph is one more value of ``Depends on:``. It begins with items, and is no sentence."""
+        over = self.label()
+        if over is None or over.word != NEEDS or not named.opens:
+            return False
+        end = named.groups[0].end
+        return not named.line.text[end : end + 9].lstrip(" ,'’")[:1].isalpha()
+
+    def label(self) -> Over | None:
+        """What is said of the items of a table at this place."""
+        return self._line[1] if self._line is not None else self._heading
+
+    def _label(self, line: Line) -> Over | None:
+        if len(line.text) > LONGEST_LABEL:
+            return None
+        words = tokens(line.text)
+        said, word = [one.word for one in words if one.word.isalpha()], label(words, self.grammar)
+        if 0 < len(said) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
+            if said[0] in RETRACTED and (len(said) == 1 or said[1] in VAGUE):
+                return Over(None, void=True) if line.block is not Block.HEADING else None
+            if said[-1] in OPTIONS:
+                return Over(None)
+        if word is None or word.relation is Relation.CLOSES:
+            return None
+        either = line.start + 1 if _ONE_OF.search(line.text) else 0
+        return Over(word, line.folded or not VAGUE.isdisjoint(said), either)
+
+
+def _is_in_list(line: Line, source: str) -> bool:
+    """Whether it has a list mark or is indented. To Markdown, a line right below an entry is in it even without."""
+    return whole_row(source, line.start)[0] < line.start or bool(_COUNTED.match(line.text))
+
+
+def _continued(heading: Over | None, line: Line) -> Over | None:
+    """What a heading still says after a sentence that introduces the list, or after the name of a group."""
+    if heading is None or heading.word is None:
+        return heading
+    said = {one.word for one in tokens(line.text[: 3 * LONGEST_LABEL])}
+    if not said.isdisjoint(OTHERWISE):
+        return None
+    if heading.word == NEEDS and not said.isdisjoint(WAITING):
+        denied = not said.isdisjoint(NOT) and said.isdisjoint(("until", "before", "avant", "tant"))
+        either = line.start + 1 if _ONE_OF.search(line.text) else heading.either
+        return None if denied else replace(heading, either=either)
+    if not said.isdisjoint(NOT) or topic_of(line.text) in (Topic.EXCLUDED, Topic.REMARKS):
+        return None
+    return replace(heading, sure=heading.word != NEEDS and len(said) <= 6)

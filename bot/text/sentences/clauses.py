@@ -1,0 +1,281 @@
+"""How the item with a text relates to the items that a sentence in it names, if the sentence says so.
+
+It is a statement if this item is one end, named or implied, and the items are the direct object; or the other way
+round. With another noun between, or with an unclear subject, it is a guess. Questions, conditions, negations, quoted
+and retracted words and the past say nothing. Pure, and bounded: only the words near the items are read.
+"""
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+
+from bot.frozen import dataclass
+from bot.text.phrases import CLOSES, EVERYDAY, NEEDS, PARTS
+from bot.text.relations import Grammar, RelationWord
+from bot.text.sentences import constructions
+from bot.text.sentences.objects import Phrase, is_whole, phrase_before
+from bot.text.sentences.subjects import Subject, clause_of, subject_of
+from bot.text.sentences.tokens import ITEM, Naming, Token
+from bot.text.sentences.word_lists import (
+    ARTICLES,
+    BEFORE,
+    CONDITIONS,
+    DENIED,
+    ENDS,
+    FILLERS,
+    NOT,
+    ORDER,
+    PAST,
+    POINTERS,
+    QUESTIONS,
+    RETRACTED,
+    SELF,
+    TAGS,
+    UNSURE,
+    VERBS,
+)
+from bot.vocabulary import Relation
+
+REACH = 40
+"""Words on either side of the items that may say something of them."""
+
+_NO_ITEM = (Naming.LOOKALIKE, Naming.ADDRESS)
+"""Such a word is like any other noun, unless something is said of it."""
+_DUPLICATES = RelationWord(Relation.DUPLICATES)
+_COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
+_CLOSING = frozenset(("closes", "fixes", "resolves", "corrige", "ferme"))
+_REBASED = frozenset(("rebased", "rebasing"))
+_PROPOSED = frozenset(("can", "should", "to"))
+_BEFORE_OBJECT = frozenset(
+    (
+        "to",
+        "from",
+        "of",
+        "as",
+        "for",
+        "like",
+        "after",
+        "up",
+        "followup",
+        "follows",
+        "continues",
+        "extends",
+        "replaces",
+        "supersedes",
+        "reverts",
+        "de",
+        "a",
+        "comme",
+    )
+)
+_OF_A_SUBJECT = (VERBS - {"of", "by", "a"}) | {":", "which", "that", "qui"}
+"""After an item, they show that the sentence goes on about it."""
+_NOT_NOW = UNSURE | PAST | DENIED
+_CLOSING_QUOTE = {'"': '"', "“": "”", "«": "»"}
+
+
+@dataclass(frozen=True, slots=True)
+class Stated:
+    """``begin``: where the words that say so start in the line. ``sure``: a statement, and no guess."""
+
+    word: RelationWord
+    begin: int
+    sure: bool = True
+
+
+@dataclass(frozen=True, slots=True)
+class _Sentence:
+    """The words before and behind one :data:`ITEM`.
+
+    ``told``: the items named before it in the line have a relation. ``continues``: the sentence follows a semicolon.
+    """
+
+    said: Sequence[str]
+    rest: Sequence[str]
+    naming: Naming
+    told: bool
+    continues: bool
+
+
+def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
+    """What is said of each :data:`ITEM` of a line, in order; ``None`` if it is only named."""
+    spelt = [one.word for one in words]
+    same, quoted = _is_same_and_closed(words, spelt), _quoted(spelt)
+    first, told = 0, False
+    ends = [nth for nth, word in enumerate(spelt) if word in ENDS and _ends(words, nth)]
+    for last in [*ends, len(words)]:
+        asked, continues = spelt[last : last + 1] == ["?"], spelt[first - 1 : first] == [";"]
+        for at in [nth for nth in range(first, last) if spelt[nth] == ITEM]:
+            begin = max(first, at - REACH)
+            said, rest = spelt[begin:at], spelt[at + 1 : min(last, at + REACH)]
+            found = None
+            if not (asked and _asks(said, rest)) and not (at in quoted and at - 1 in quoted):
+                sentence = _Sentence(said, rest, words[at].naming, told, continues)
+                found = _stated(sentence, words[begin : at + 1], grammar)
+            if same and (found is None or found.word == _DUPLICATES):
+                found = Stated(_DUPLICATES, found.begin if found else words[at].begin)
+            if found is None and words[at].naming in _NO_ITEM:
+                spelt[at] = "x"
+            else:
+                told = found is not None
+            yield found
+        first = last + 1
+
+
+def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> Stated | None:
+    """``words``: those before the items, and the items."""
+    said, rest = sentence.said, sentence.rest
+    if _is_conditional(said) or _is_retracted(said):
+        return None
+    phrase = phrase_before(said, grammar)
+    ordered = sentence.naming not in _NO_ITEM or not (
+        ORDER.isdisjoint(said) and ORDER.isdisjoint(rest)
+    )
+    if ordered and (phrase is None or not phrase.direct):
+        meaning = constructions.stated(said, rest)
+        if meaning is not None and (meaning.sure or phrase is None):
+            sure = meaning.sure and sentence.naming is not Naming.ADDRESS
+            return Stated(meaning.word, words[-1].begin, sure)
+    if phrase is None or not _holds(sentence, phrase):
+        return None
+    subject = subject_of(said[: phrase.begin], told=sentence.told)
+    if subject is Subject.UNCLEAR and not phrase.direct and not _is_a_thing(said[: phrase.begin]):
+        return None
+    return Stated(phrase.word, words[phrase.begin].begin, _is_sure(sentence, phrase, subject))
+
+
+def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
+    """Whether ``phrase`` is true now, and may be said of this item."""
+    said, rest = sentence.said, sentence.rest
+    clause = clause_of(said[: phrase.begin])
+    other = constructions.is_of_another(said[: phrase.begin - len(clause)], clause)
+    if other and phrase.word == NEEDS and said[0] in _CLOSING and said.count(ITEM) == 1:
+        other = False  # "Fixes #3 (blocked by #4)": this waits for what the issue waits for
+    passed = (
+        phrase.word in (NEEDS, CLOSES) and not clause and _follows_an_object(said[: phrase.begin])
+    )
+    if (other and not passed) or _is_denied(clause) or constructions.is_over(rest):
+        return False
+    if said[phrase.begin : phrase.end] == ["use"] and {"please"}.issuperset(clause):
+        return False  # "Use #3 for questions"
+    if _lists_parts(said, phrase):
+        return True
+    if ITEM in said and not (sentence.told or passed) and (not clause or clause[0] == "it"):
+        return False  # "#3 is late, blocked by #4", "For whoever takes #3: it needs #4"
+    if clause:
+        return ITEM not in clause and "you" not in clause and "that one" not in " ".join(clause)
+    if not POINTERS.isdisjoint(said[phrase.end :]) or said[phrase.end - 1] in BEFORE:
+        return True
+    if not rest or (phrase.word == NEEDS and rest[0] in _COMPLEMENTS):
+        return True  # "Needs #7 merged"
+    if phrase.word == CLOSES and rest[0] == "by":
+        return True  # "Fixes #7 by retrying"
+    return rest[0] not in VERBS  # "Part of #7 was merged": the label is the subject
+
+
+def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
+    said, rest = sentence.said, sentence.rest
+    if not phrase.direct or not is_whole(said, rest, phrase):
+        return False
+    if _lists_parts(said, phrase):
+        return True
+    if list(said[: phrase.begin][-2:]) == [ITEM, "("] and said[0] not in _CLOSING:
+        return False  # "Follow-up of #3 (depends on #5)" may be said of either
+    if not _REBASED.isdisjoint(clause_of(said)):
+        return False  # it tells what was done, as often after the other was merged as before
+    if said[: phrase.end] == ["as", "part", "of"] and SELF.isdisjoint(rest):
+        return False  # "As part of #3, it turned out that"
+    if " ".join(said[phrase.begin : phrase.end]).removesuffix(" this") not in EVERYDAY:
+        return subject is not Subject.UNCLEAR
+    proposed = not _PROPOSED.isdisjoint(clause_of(said[: phrase.begin]))
+    if rest[:1] == ["by"] or (proposed and said[phrase.begin] not in ("wait", "done", "do")):
+        return False  # "Based on #3 by Ada", "I'd like to see this based on #3"
+    if sentence.continues and not phrase.begin and not sentence.told:
+        return False  # "Tighter warnings; solved by #3"
+    return subject is Subject.NAMED and sentence.naming is Naming.PLAIN and not phrase.described
+
+
+def _follows_an_object(said: Sequence[str]) -> bool:
+    """Whether the last item named is no subject: ``Split from #3,`` but not ``The fix for #3 is late,``."""
+    if ITEM not in said:
+        return False
+    at = len(said) - 1 - said[::-1].index(ITEM)
+    before = [word for word in clause_of(said[:at]) if word not in FILLERS]
+    return not _BEFORE_OBJECT.isdisjoint(before[-1:]) and _OF_A_SUBJECT.isdisjoint(said[at:])
+
+
+def _is_a_thing(said: Sequence[str]) -> bool:
+    """Whether the subject may be what this item is about: ``the export needs the parser from #3``."""
+    clause = clause_of(said)
+    return 0 < len(clause) <= 3 and (clause[0] in ARTICLES or clause[0] in ("ces", "these"))
+
+
+def _lists_parts(said: Sequence[str], phrase: Phrase) -> bool:
+    """``Every chapter has its own sub-issue: #3, #4``."""
+    return phrase.word == PARTS and said[phrase.end : phrase.end + 1] == [":"]
+
+
+def _is_denied(clause: Sequence[str]) -> bool:
+    if not _NOT_NOW.isdisjoint(clause) or "peut etre" in " ".join(clause):
+        return True
+    return not NOT.isdisjoint(clause) and "que" not in clause  # "ne … que" is "only"
+
+
+def _is_conditional(said: Sequence[str]) -> bool:
+    """Not so what follows ``If you review this, note that``."""
+    if CONDITIONS.isdisjoint(said):
+        return False
+    return not CONDITIONS.isdisjoint(" ".join(said).rpartition(" note that ")[2].split())
+
+
+def _is_retracted(said: Sequence[str]) -> bool:
+    """``Removed: depends on #3``, ``(was: blocked by #3)``."""
+    return not RETRACTED.isdisjoint(said) and any(
+        word in RETRACTED
+        and sign in (":", "]", ")")
+        and len(clause_of(said[:nth])) <= (1 if sign == ":" else 0)
+        for nth, (word, sign) in enumerate(pairwise(said))
+    )
+
+
+def _quoted(spelt: Sequence[str]) -> set[int]:
+    """Which words are between quotation marks."""
+    found = set[int]()
+    if _CLOSING_QUOTE.keys().isdisjoint(spelt):
+        return found
+    opened, closing = 0, ""
+    for nth, word in enumerate(spelt):
+        if word == closing:
+            found.update(range(opened + 1, nth))
+            closing = ""
+        elif not closing and word in _CLOSING_QUOTE:
+            opened, closing = nth, _CLOSING_QUOTE[word]
+    return found
+
+
+def _is_same_and_closed(words: Sequence[Token], said: Sequence[str]) -> bool:
+    """Whether a line closes its item for another: ``It is the same crash as #3, closing here``."""
+    if not constructions.closes(said) or said.count(ITEM) != 1 or "?" in said:
+        return False
+    first = last = said.index(ITEM)
+    while first and not _ends(words, first - 1):
+        first -= 1
+    while last < len(words) and not _ends(words, last):
+        last += 1
+    return constructions.is_same(said[first:last]) and not _is_denied(said[first:last])
+
+
+def _ends(words: Sequence[Token], at: int) -> bool:
+    """Whether a token ends a sentence. A period inside a word or before a colon does not."""
+    if words[at].word not in ENDS or at + 1 == len(words):
+        return words[at].word in ENDS
+    following = words[at + 1]
+    return following.word != ":" and (words[at].word != "." or words[at].end < following.begin)
+
+
+def _asks(said: Sequence[str], rest: Sequence[str]) -> bool:
+    """Whether the relation is in question. Not so in ``Part of #3, can somebody set the parent?``."""
+    pause = next((nth for nth, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None)
+    if (said and said[0] in QUESTIONS) or pause is None:
+        return True
+    asked = rest[pause + 1 :]
+    return len(asked) < 5 or asked[0] in TAGS
