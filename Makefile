@@ -106,11 +106,11 @@ pytest: setup ## only run the tests
 
 # The folders of tests/ in each part. `rest` has all that no other part has.
 LONG_PARTS := simulation replica properties processes groups rest
-FOLDERS.simulation := simulation consensus
-FOLDERS.replica := replica promises
+FOLDERS.simulation := lab/simulation consensus
+FOLDERS.replica := replica orchestrator promises
 FOLDERS.properties := properties work record state text fuzz
 FOLDERS.processes := end_to_end cli
-FOLDERS.groups := faults group cluster untrusted sessions messaging
+FOLDERS.groups := faults cluster log api messaging features/sessions
 PATHS = $(addprefix tests/,$(FOLDERS.$(1)))
 REST = $(addprefix --ignore=,$(foreach part,$(LONG_PARTS),$(call PATHS,$(part))))
 PARTS ?= $(LONG_PARTS)
@@ -200,7 +200,7 @@ $(FUZZ)/atheris/.installed: | $(BIN)/python
 	@touch $@
 
 reach: setup ## which lines and branches of the consensus core simulated groups reach by themselves
-	@$(BIN)/python -m tests.simulation.reach 1 40 95 95
+	@$(BIN)/python -m tests.lab.simulation.reach 1 40 95 95
 
 clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed ## install clients of GitHub, MCP and Yjs, and Mermaid, which some long tests use (needs npm)
 

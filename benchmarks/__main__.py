@@ -25,7 +25,6 @@ from benchmarks import (
     group,
     growth,
     ingest,
-    machine,
     messaging,
     pbft,
     performance,
@@ -35,7 +34,8 @@ from benchmarks import (
     sessions,
     teams,
 )
-from benchmarks.size import FULL, TINY, Size
+from benchmarks.harness import machine
+from benchmarks.harness.size import FULL, TINY, Size
 
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "ingest": ingest.run,

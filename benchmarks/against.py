@@ -10,8 +10,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from benchmarks.report import Rows
-from benchmarks.size import Size
+from benchmarks.harness.report import Rows
+from benchmarks.harness.size import Size
 
 ROOT = Path(__file__).parents[1]
 

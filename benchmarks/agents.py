@@ -10,12 +10,13 @@ from typing import Any
 
 import uvloop
 
-from benchmarks import machine, town
-from benchmarks.claimants import Caller, Table, measure
-from benchmarks.process import Process, free_port, python
-from benchmarks.report import Rows, spread
+from benchmarks.harness import machine
+from benchmarks.harness.claimants import Caller, Table, measure
+from benchmarks.harness.process import Process, free_port, python
+from benchmarks.harness.report import Rows, spread
+from benchmarks.harness.size import Size
+from benchmarks.inputs import sandbox
 from benchmarks.servers.backlog import REPOSITORIES, ready
-from benchmarks.size import Size
 from bot.app import open_ledger
 from bot.config.folder import token_in
 from bot.config.settings import read_settings
@@ -33,7 +34,7 @@ SQLITE = "SQLite, "
 
 
 def run(size: Size) -> dict[str, Any]:
-    rows, there, port, api = Rows(), town.found(town.private_key()), free_port(), free_port()
+    rows, there, port, api = Rows(), sandbox.found(sandbox.private_key()), free_port(), free_port()
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
         folder = Path(name)
         (folder / "key").write_text(there.key, "ascii")

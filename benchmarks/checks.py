@@ -9,13 +9,13 @@ from typing import Any
 
 import structlog
 
-from benchmarks.report import Measures, Rows
-from benchmarks.size import Size
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import RepoName
-from tests.replica.test_many_checks import busy, conclusions
-from tests.replica.village import Village, policy
+from tests.features.checks.test_many_checks import busy, conclusions
+from tests.replica.harness import Village, policy
 
 MINUTE = 60_000
 FIRST, THEN = "first checks of all", "the issue is closed: checks of its dependants"

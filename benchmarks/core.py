@@ -8,9 +8,9 @@ import time
 from collections import deque
 from typing import Any
 
-from benchmarks import machine
-from benchmarks.report import Measures, Rows
-from benchmarks.size import Size
+from benchmarks.harness import machine
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Position, Snapshot

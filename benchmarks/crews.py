@@ -9,9 +9,9 @@ import time
 from pathlib import Path
 from typing import Any
 
-from benchmarks import beside, machine
-from benchmarks.report import Measures, Rows, percentile
-from benchmarks.size import Size
+from benchmarks.harness import beside, machine
+from benchmarks.harness.report import Measures, Rows, percentile
+from benchmarks.harness.size import Size
 from bot.config.crews import crew_python
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
 from bot.crews.pipe import SWITCHES

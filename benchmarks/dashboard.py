@@ -11,10 +11,11 @@ from typing import Any
 
 import httpx
 
-from benchmarks import machine, plans, town
-from benchmarks.process import Process, free_port, python
-from benchmarks.report import Measures, Rows, percentile
-from benchmarks.size import Size
+from benchmarks.harness import machine
+from benchmarks.harness.process import Process, free_port, python
+from benchmarks.harness.report import Measures, Rows, percentile
+from benchmarks.harness.size import Size
+from benchmarks.inputs import plans, sandbox
 from bot.config.folder import events_in
 from bot.config.settings import read_settings
 from bot.dashboard.cookies import Cookies
@@ -24,7 +25,7 @@ from bot.messaging.events.store import Store
 from bot.system.clock import wall_clock
 from bot.system.garbage_collector import resting_collector
 
-MASTER = f"/masters/{town.SPEAKER}/{plans.REPOSITORIES[0]}/1"
+MASTER = f"/masters/{sandbox.SPEAKER}/{plans.REPOSITORIES[0]}/1"
 BARE = "Starlette and Jinja"
 PAUSE = 0.02
 Asked = tuple[str, dict[str, str]]
@@ -76,14 +77,18 @@ def run(size: Size) -> dict[str, Any]:
 @contextmanager
 def _bot(size: Size) -> Iterator[tuple[Process, str, dict[str, str]]]:
     """Also yields the dashboard's address, and the headers of the owner, who sees everything."""
-    there = town.found(town.private_key(), empty=plans.REPOSITORIES)
+    there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES)
     port, api = free_port(), free_port()
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
-        folder, masters = Path(name), [f"{town.SPEAKER}/{one}#1" for one in plans.REPOSITORIES]
+        folder, masters = Path(name), [f"{sandbox.SPEAKER}/{one}#1" for one in plans.REPOSITORIES]
         (folder / "key").write_text(there.key, "ascii")
         (folder / "ecosystem.yml").write_text(
             json.dumps(
-                {"master_issues": masters, "owners": [town.SPEAKER], "adopted": [town.SPEAKER]}
+                {
+                    "master_issues": masters,
+                    "owners": [sandbox.SPEAKER],
+                    "adopted": [sandbox.SPEAKER],
+                }
             )
         )
         environment = there.environment(f"http://127.0.0.1:{api}/api", folder, free_port()) | {
@@ -91,7 +96,7 @@ def _bot(size: Size) -> Iterator[tuple[Process, str, dict[str, str]]]:
             "ECOS_DASHBOARD_PORT": str(port),
             "ECOS_DASHBOARD_OPEN": "public",
             "ECOS_CLIENT_ID": "benchmark",
-            "ECOS_CLIENT_SECRET": town.SECRET,
+            "ECOS_CLIENT_SECRET": sandbox.SECRET,
         }
         settings = read_settings(environment)
         with resting_collector():

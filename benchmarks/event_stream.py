@@ -7,8 +7,8 @@ from contextlib import ExitStack, aclosing
 from pathlib import Path
 from time import monotonic
 
-from benchmarks import town
-from benchmarks.process import Process, free_port, python
+from benchmarks.harness.process import Process, free_port, python
+from benchmarks.inputs import sandbox
 from benchmarks.reply import beside
 from benchmarks.servers.fanout import PATIENCE, WARM_UP, idle
 from bot.agents.tools import TOOLS, Ready
@@ -26,7 +26,7 @@ _REQUEST = "GET /events?type=linked HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization
 
 async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], list[float]]:
     """Milliseconds until each delivery: from the stored event, and from the comment on GitHub."""
-    there, port = town.found(town.private_key()), free_port()
+    there, port = sandbox.found(sandbox.private_key()), free_port()
     rounds: list[tuple[float, list[float]]] = []
     async with shell.running(there.world, None, None, wall_clock) as box:
         box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
@@ -37,12 +37,12 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
                 streams = [
                     await _open(stack, port, issued[n // MOST_BY_TOKEN]) for n in range(readers)
                 ]
-                for number in range(1, town.ISSUES, 2)[: WARM_UP + messages]:
+                for number in range(1, sandbox.ISSUES, 2)[: WARM_UP + messages]:
                     arrivals = asyncio.gather(*map(_arrival, streams))
                     await idle()
                     said, text = monotonic(), f"Depends on #{number + 1}"
                     there.world.act(
-                        acts.Comment(town.SPEAKER, town.REPO, number, text), wall_clock()
+                        acts.Comment(sandbox.SPEAKER, sandbox.REPO, number, text), wall_clock()
                     )
                     box.touched()
                     rounds.append((said, await asyncio.wait_for(arrivals, PATIENCE)))
@@ -57,7 +57,9 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
 
 async def _tokens(data: Path, port: int, readers: int) -> list[str]:
     address = Address(f"http://127.0.0.1:{port}", token_in(data).read_text())
-    rows = (TokenRow(str(n), repository=str(town.REPO)) for n in range(0, readers, MOST_BY_TOKEN))
+    rows = (
+        TokenRow(str(n), repository=str(sandbox.REPO)) for n in range(0, readers, MOST_BY_TOKEN)
+    )
     async with aclosing(Client(address, LONGEST)) as client:
         async with asyncio.timeout(PATIENCE):
             while not (await client.call(TOOLS["ready"], Ready()))["ready"]:  # noqa: ASYNC110 until it knows the repository

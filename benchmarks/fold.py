@@ -16,9 +16,10 @@ from typing import Any
 import apsw
 from immutables import Map
 
-from benchmarks import history, machine, peers
-from benchmarks.report import Measures, Rows
-from benchmarks.size import Size
+from benchmarks.harness import machine, peers
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
+from benchmarks.inputs import history
 from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader

@@ -12,10 +12,11 @@ from typing import Any
 
 import httpx
 
-from benchmarks import machine, peers, town
-from benchmarks.process import PATIENCE, Process, free_port
-from benchmarks.report import Measures, Rows
-from benchmarks.size import Size
+from benchmarks.harness import machine, peers
+from benchmarks.harness.process import PATIENCE, Process, free_port
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
+from benchmarks.inputs import sandbox as town
 from bot.lab import sandbox
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.journal import Delivered

@@ -14,7 +14,7 @@ from random import Random
 from statistics import median
 from typing import Any, NamedTuple
 
-from benchmarks.report import percentile, spread
+from benchmarks.harness.report import percentile, spread
 from bot.dashboard.bootstrap import TRIALS, WINDOW, Days, days_until, pace_at
 
 SIZES = (5, 10, 20, 50, 100)

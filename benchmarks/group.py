@@ -6,12 +6,13 @@ import time
 from dataclasses import replace
 from typing import Any
 
-from benchmarks import group_reply, machine, peers
-from benchmarks.nodes import Nodes, System, started
-from benchmarks.process import python
-from benchmarks.report import Measures, Rows
+from benchmarks import group_reply
+from benchmarks.harness import machine, peers
+from benchmarks.harness.nodes import Nodes, System, started
+from benchmarks.harness.process import python
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
 from benchmarks.servers.proposer import PAYLOAD
-from benchmarks.size import Size
 from tests.cluster import etcd_servers
 
 QUICK_ETCD = ("--pre-vote", "--heartbeat-interval=10", "--election-timeout=100")

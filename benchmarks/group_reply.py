@@ -6,11 +6,12 @@ from contextlib import AsyncExitStack
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from benchmarks import machine, town
-from benchmarks.process import Process, python
+from benchmarks.harness import machine
+from benchmarks.harness.process import Process, python
+from benchmarks.harness.report import Rows
+from benchmarks.harness.size import Size
+from benchmarks.inputs import sandbox
 from benchmarks.reply import PATIENCE, WARM_UP, Play, Watch, beside, latencies, now
-from benchmarks.report import Rows
-from benchmarks.size import Size
 from bot.cli.admin.group import ask
 from bot.cli.admin.group_init import init
 from bot.cluster.group.founding import GroupFolder
@@ -39,7 +40,7 @@ async def measure(rows: Rows, size: Size) -> None:
 async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, dict[str, int]]:
     """Also returns the port for the webhooks of each row."""
     watch, files, (floor, *ports) = Watch(), GroupFolder(folder / "group"), free_ports(7)
-    there = town.found(town.private_key(), watch)
+    there = sandbox.found(sandbox.private_key(), watch)
     box = await stack.enter_async_context(shell.running(there.world, None, None, now))
     doors, alone = {name: ports.pop() for name in names}, len(names) == 1
     if not alone:
@@ -47,7 +48,7 @@ async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, 
         await asyncio.to_thread(init, folder / names[0], files, seats)
     processes = [Process(python("synced", floor, folder / "floor"), core=None)]
     for name, port in doors.items():
-        command = python("river") if alone else python("river", files.file(name))
+        command = python("unpaced_bot") if alone else python("unpaced_bot", files.file(name))
         environment = there.environment(box.api_url, folder / name, port)
         processes.append(Process(command, environment, core=None))
     for process in processes:

@@ -5,9 +5,9 @@ import subprocess
 import sys
 from typing import Any
 
-from benchmarks import machine
-from benchmarks.report import Measures, Rows
-from benchmarks.size import Size
+from benchmarks.harness import machine
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
 
 FLOOR = "one set of a dict"
 ROLL_UP = "roll-up of 2,000 children"

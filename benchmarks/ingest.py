@@ -9,12 +9,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from benchmarks import machine, peers, town
-from benchmarks.delivery import Template, template
-from benchmarks.load import Load
-from benchmarks.process import Process, free_port, python
-from benchmarks.report import Measures, Rows
-from benchmarks.size import Size
+from benchmarks.harness import machine, peers
+from benchmarks.harness.load import Load
+from benchmarks.harness.process import Process, free_port, python
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
+from benchmarks.inputs import sandbox as town
+from benchmarks.inputs.delivery import Template, template
 from bot.log.reader import LedgerReader
 
 WARM_UP = 1.0
@@ -102,7 +103,7 @@ def door(bench: Bench, pause: float = 0.0) -> Measures:
     port = free_port()
     with _data(bench) as data:
         environment = bench.town.environment("http://127.0.0.1:1", data, port)
-        with Process(python("door", port), environment) as server:
+        with Process(python("endpoint", port), environment) as server:
             measures = _loaded(bench, server, port, pause)
         kept = _kinds(data)["received"]
         answered = measures["requests_per_s"] * bench.size.seconds
@@ -120,7 +121,7 @@ def _river(bench: Bench) -> Measures:
         environment = bench.town.environment(f"http://127.0.0.1:{github}/api", data, port)
         with (
             Process(python("sandbox", github, key), core=machine.LOAD_CORE),
-            Process(python("river"), environment) as server,
+            Process(python("unpaced_bot"), environment) as server,
         ):
             before = server.cpu_seconds()
             measures = dict(_loaded(bench, server, port))

@@ -12,10 +12,11 @@ from typing import Any
 
 import uvloop
 
-from benchmarks import event_stream, machine, peers
+from benchmarks import event_stream
+from benchmarks.harness import machine, peers
+from benchmarks.harness.report import Rows
+from benchmarks.harness.size import Size
 from benchmarks.reply import latencies
-from benchmarks.report import Rows
-from benchmarks.size import Size
 from tests.messaging import redis_servers
 from tests.messaging.redis_servers import RedisServer
 

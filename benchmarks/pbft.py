@@ -3,11 +3,11 @@
 from typing import Any
 
 from benchmarks.group import under_load
-from benchmarks.nodes import System, started
-from benchmarks.process import python
-from benchmarks.report import Rows
+from benchmarks.harness.nodes import System, started
+from benchmarks.harness.process import python
+from benchmarks.harness.report import Rows
+from benchmarks.harness.size import Size
 from benchmarks.servers.proposer import PAYLOAD
-from benchmarks.size import Size
 
 SIZES, LOADS = (4, 7), (1, 64)
 

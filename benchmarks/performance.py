@@ -7,9 +7,10 @@ from pathlib import Path
 from time import process_time
 from typing import Any
 
-from benchmarks import fold, history
-from benchmarks.report import Rows
-from benchmarks.size import Size
+from benchmarks import fold
+from benchmarks.harness.report import Rows
+from benchmarks.harness.size import Size
+from benchmarks.inputs import history
 from bot.features.claims.facts import ClaimEnded, End, ItemClaimed
 from bot.features.claims.performance.report import WORK, report
 from bot.features.claims.performance.samples import Samples

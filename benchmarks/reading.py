@@ -6,9 +6,9 @@ from typing import Any
 
 from markdown_it import MarkdownIt
 
-from benchmarks import machine
-from benchmarks.report import Rows
-from benchmarks.size import Size
+from benchmarks.harness import machine
+from benchmarks.harness.report import Rows
+from benchmarks.harness.size import Size
 from bot.commands.parser import parse
 from bot.text.links import read_links
 from bot.text.markdown.reader import LENGTH_LIMIT, read

@@ -13,10 +13,11 @@ from typing import Any
 
 import httpx
 
-from benchmarks import machine, town
-from benchmarks.process import Process, free_port, python
-from benchmarks.report import Measures, Rows, percentile
-from benchmarks.size import Size
+from benchmarks.harness import machine
+from benchmarks.harness.process import Process, free_port, python
+from benchmarks.harness.report import Measures, Rows, percentile
+from benchmarks.harness.size import Size
+from benchmarks.inputs import sandbox
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.wire import Request, Response, Webhook
 from bot.vocabulary import Instant
@@ -37,7 +38,7 @@ class Watch:
     def sent(self, webhook: Webhook) -> None:
         if webhook.event == "issue_comment":
             payload = json.loads(webhook.body)
-            if payload["sender"]["login"] == town.SPEAKER:
+            if payload["sender"]["login"] == sandbox.SPEAKER:
                 self.asked[payload["issue"]["number"]] = time.perf_counter()
 
     def exchanged(self, request: Request, response: Response) -> None:
@@ -65,14 +66,14 @@ def run(size: Size) -> dict[str, Any]:
 async def _run(size: Size) -> Rows:
     rows, watch = Rows(), Watch()
     machine.pin(machine.LOAD_CORE)
-    there = town.found(town.private_key(), watch)
+    there = sandbox.found(sandbox.private_key(), watch)
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
         data, port, floor = Path(name), free_port(), free_port()
         async with shell.running(there.world, None, None, now) as box:
             box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
             environment = there.environment(box.api_url, data, port)
             async with (
-                beside(Process(python("river"), environment)) as server,
+                beside(Process(python("unpaced_bot"), environment)) as server,
                 beside(Process(python("synced", floor, data / "floor"))),
             ):
                 play = Play(there, box, watch, floor)
@@ -100,7 +101,7 @@ async def beside(process: Process) -> AsyncIterator[Process]:
 class Play:
     """``floor``: the port of the floor's server."""
 
-    there: town.Town
+    there: sandbox.Town
     box: shell.Sandbox
     watch: Watch
     floor: int
@@ -119,7 +120,7 @@ class Play:
         return [self._taken(number) for number in numbers], floor
 
     def _say(self, number: int) -> None:
-        act = acts.Comment(town.SPEAKER, town.REPO, number, "/ecos help")
+        act = acts.Comment(sandbox.SPEAKER, sandbox.REPO, number, "/ecos help")
         self.there.world.act(act, now())
         self.box.touched()
 

@@ -15,12 +15,14 @@ from typing import Any
 
 import httpx
 
-from benchmarks import against, machine, town
-from benchmarks.generated import OWNER, Shape
-from benchmarks.process import Process, free_port, python
-from benchmarks.report import Measures, Rows
+from benchmarks import against
+from benchmarks.harness import machine
+from benchmarks.harness.process import Process, free_port, python
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import Size
+from benchmarks.inputs import sandbox
+from benchmarks.inputs.generated import OWNER, Shape
 from benchmarks.servers.github import TOKEN, Counts
-from benchmarks.size import Size
 
 REVISION = "72cb5ce3"
 """The last one without ``ecos scan``."""
@@ -146,8 +148,8 @@ def _download(github: Served, pages: list[str]) -> Measures:
 
 def _import(github: Served, folder: Path, tree: Path) -> Measures:
     """``ecos serve`` of ``tree``, from its start until no import waits."""
-    data, port, key = folder / "data", free_port(), town.private_key()
-    environment = town.found(key).environment(github.url, data, port) | {"PYTHONPATH": str(tree)}
+    data, port, key = folder / "data", free_port(), sandbox.private_key()
+    environment = sandbox.found(key).environment(github.url, data, port) | {"PYTHONPATH": str(tree)}
     command = [sys.executable, "-P", "-m", "bot", "serve"]  # -P: not the bot of the current folder
     github.counts()
     start = time.perf_counter()

@@ -16,11 +16,13 @@ from typing import Any
 
 import uvloop
 
-from benchmarks import group_reply, machine, town
-from benchmarks.claimants import Caller
-from benchmarks.process import python
-from benchmarks.report import Measures, Rows, percentile
-from benchmarks.size import Size
+from benchmarks import group_reply
+from benchmarks.harness import machine
+from benchmarks.harness.claimants import Caller
+from benchmarks.harness.process import python
+from benchmarks.harness.report import Measures, Rows, percentile
+from benchmarks.harness.size import Size
+from benchmarks.inputs import sandbox
 from bot.config.folder import address_in, token_in
 from bot.system.garbage_collector import calm_collector
 from tests.clients.with_pycrdt import Client
@@ -56,7 +58,7 @@ async def _measure(rows: Rows, folder: Path, size: Size) -> None:
         await group_reply.imported((await group_reply.start(stack, folder, "abc"))[0])
         ports = [int(address_in(folder / one).read_text().rpartition(":")[2]) for one in "abc"]
         with closing(Caller(ports[0], token_in(folder / "a").read_text("ascii"))) as terminal:
-            added = await terminal.call("agents.add", name="ada", repositories=[town.REPO.name])
+            added = await terminal.call("agents.add", name="ada", repositories=[sandbox.REPO.name])
         prober = await asyncio.create_subprocess_exec(
             *python("prober", *ports), stdin=PIPE, stdout=PIPE
         )
@@ -196,7 +198,7 @@ class _Bench:
 
     async def _create(self) -> None:
         await self.leave()
-        self.session = (await self._tool("create", item=f"{town.REPO}#{next(self.issues)}"))[
+        self.session = (await self._tool("create", item=f"{sandbox.REPO}#{next(self.issues)}"))[
             "session"
         ]
         self.clients = self._three()

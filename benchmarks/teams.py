@@ -8,8 +8,8 @@ from random import Random
 from statistics import mean
 from typing import Any
 
-from benchmarks.report import Measures, Rows
-from benchmarks.size import TINY, Size
+from benchmarks.harness.report import Measures, Rows
+from benchmarks.harness.size import TINY, Size
 from bot.config.crews import crew_python
 from bot.crews.settings import CrewSettings
 from bot.features.claims.teams.fit import FULL, fits

@@ -30,9 +30,9 @@ from tests.choice import left_out
 from tests.cluster import etcd_servers
 from tests.conformance.github_schema import Conformance
 from tests.conformance.observer import GitHubObserver
+from tests.lab.simulation.tally import PROPERTY, told
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
-from tests.simulation.tally import PROPERTY, told
 
 CONFORMANCE = "ECOS_CONFORMANCE_DATA"
 STATE = "XDG_STATE_HOME"

@@ -13,8 +13,8 @@ from typing import Any
 import httpx
 import pytest
 
-from benchmarks.claimants import Held, doubles
-from benchmarks.generated import Shape, generate
+from benchmarks.harness.claimants import Held, doubles
+from benchmarks.inputs.generated import Shape, generate
 from benchmarks.reading import TEXTS
 from benchmarks.servers.github import READER_TOKEN, GitHub, serving
 from tests.cluster import etcd_servers

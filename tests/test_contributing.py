@@ -179,7 +179,7 @@ def test_the_page_names_every_edit_and_no_other_file() -> None:
         "docs/reference/commands.md",
         "tests/example/wave.py",
         "tests/test_contributing.py",
-        "tests/test_features.py",
+        "tests/features/test_rows.py",
     }
     assert f"REWRITE=1 .venv/bin/pytest -q {' '.join(REWRITTEN)}\n" in told
 
@@ -209,7 +209,7 @@ def test_parser_permission_reply_and_help_follow(copy: Path) -> None:
 def test_the_copy_holds_what_this_project_holds(copy: Path) -> None:
     python(copy, *PYTEST, *REWRITTEN)
     python(copy, *PYTEST, "-k", "sitting or screen or parameters", "tests/test_tidy.py")
-    python(copy, *PYTEST, "tests/test_features.py", "tests/state/test_snapshot.py")
+    python(copy, *PYTEST, "tests/features/test_rows.py", "tests/state/test_snapshot.py")
 
 
 @pytest.mark.long

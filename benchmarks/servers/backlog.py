@@ -13,8 +13,8 @@ from collections import Counter
 import structlog
 import uvloop
 
-from benchmarks.servers.river import UNPACED
 from benchmarks.servers.run import until_told
+from benchmarks.servers.unpaced_bot import UNPACED
 from bot.app import Bot
 from bot.config.salts import salt
 from bot.config.settings import read_settings

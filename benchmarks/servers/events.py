@@ -1,4 +1,5 @@
-"""The whole bot, as in ``river``. At its end it writes to the file ``argv[1]`` at which times it stored events."""
+"""The whole bot, as in ``unpaced_bot``. At its end it writes to the file ``argv[1]`` at which times it stored
+events."""
 
 import json
 import os
@@ -10,8 +11,8 @@ from unittest.mock import patch
 import structlog
 import uvloop
 
-from benchmarks.servers.river import UNPACED
 from benchmarks.servers.run import until_told
+from benchmarks.servers.unpaced_bot import UNPACED
 from bot.config.settings import read_settings
 from bot.running import running
 

@@ -25,9 +25,9 @@ from urllib.parse import parse_qsl, unquote, urlencode, urlsplit
 
 import msgspec
 
-from benchmarks.generated import OWNER, Comment, Item, Repository, Shape, generate
+from benchmarks.inputs.generated import OWNER, Comment, Item, Repository, Shape, generate
+from benchmarks.inputs.sandbox import APP_ID
 from benchmarks.servers.github_json import Json, Located, View, iso, user
-from benchmarks.town import APP_ID
 from bot.github.grant import EVENTS, PERMISSIONS
 
 TOKEN = "ghp_generated"

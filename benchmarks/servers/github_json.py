@@ -7,7 +7,7 @@ from functools import cache, cached_property
 from typing import Any
 from zlib import crc32
 
-from benchmarks.generated import OWNER, START, Comment, Item, Place, Repository
+from benchmarks.inputs.generated import OWNER, START, Comment, Item, Place, Repository
 
 Json = dict[str, Any]
 Located = tuple[Repository, Item]

@@ -11,8 +11,8 @@ from statistics import median
 
 import uvloop
 
-from benchmarks import machine
-from benchmarks.report import Measures
+from benchmarks.harness import machine
+from benchmarks.harness.report import Measures
 from bot.features.rollup.layout import roll_up
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call

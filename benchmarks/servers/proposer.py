@@ -9,7 +9,7 @@ import sys
 import time
 from abc import ABC, abstractmethod
 
-from benchmarks.report import Measures, percentile
+from benchmarks.harness.report import Measures, percentile
 
 PAYLOAD = b"x" * 200
 PROBE = 0.005

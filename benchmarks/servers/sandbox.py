@@ -1,11 +1,11 @@
-"""The simulated GitHub over HTTP, with the key and ids of ``town``, for the benchmark of the whole bot."""
+"""The simulated GitHub over HTTP, with the key and ids of ``inputs/sandbox.py``, for the benchmark of the whole bot."""
 
 import asyncio
 import sys
 import time
 from pathlib import Path
 
-from benchmarks import town
+from benchmarks.inputs import sandbox as town
 from benchmarks.servers.run import until_told
 from bot.lab.sandbox import shell
 from bot.vocabulary import Instant

@@ -17,7 +17,7 @@ from bot.lab.sandbox.world import World
 from bot.running import Running, running
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
-from tests.sandbox.client import APP_ID, SECRET, private_key, world_from
+from tests.lab.sandbox.client import APP_ID, SECRET, private_key, world_from
 
 PATIENT = Tempo(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)
 """No limit that a slow machine could miss."""

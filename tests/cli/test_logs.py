@@ -16,7 +16,7 @@ from bot.github.port import GitHub
 from bot.log.history import Reading
 from bot.log.port import Log
 from bot.orchestrator.runtime.ports import Ports
-from tests.sandbox.client import START, app_jwt, private_key
+from tests.lab.sandbox.client import START, app_jwt, private_key
 
 GUID = "72d3162e-cc78-11e3-81ab-4c9367dc0958"
 SECRETS = {

@@ -23,7 +23,7 @@ from bot.features.mute import commands as mute_commands
 from bot.orchestrator.inputs import name_lookup
 from bot.state.model import State
 from tests.cli.conftest import Ecos
-from tests.sandbox.client import private_key
+from tests.lab.sandbox.client import private_key
 
 
 def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> None:

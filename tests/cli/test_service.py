@@ -20,7 +20,7 @@ from bot.lab.sandbox.world import World
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.cli.played import SMALL
 from tests.end_to_end.process import ecos, until
-from tests.replica.village import Village
+from tests.replica.harness import Village
 
 pytestmark = pytest.mark.anyio
 

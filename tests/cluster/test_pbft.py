@@ -1,4 +1,4 @@
-"""The PBFT engine on real ledgers. Liars and faults are in ``tests/simulation/``."""
+"""The PBFT engine on real ledgers. Liars and faults are in ``tests/lab/simulation/``."""
 
 import asyncio
 from collections.abc import Sequence

@@ -12,7 +12,7 @@ from tests.cli.conftest import Ecos
 from tests.cli.conftest import ecos as ecos
 from tests.cli.conftest import folder as folder
 from tests.cli.conftest import life as life
-from tests.sandbox.client import private_key
+from tests.lab.sandbox.client import private_key
 
 SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 MISPLACED = {

@@ -20,7 +20,7 @@ from bot.config.settings import read_settings
 from bot.errors import Misconfigured
 from bot.github.app_auth import load_key
 from tests.config.variants import SAME, Save
-from tests.sandbox.client import private_key
+from tests.lab.sandbox.client import private_key
 
 REST = {"ECOS_APP_ID": "7", "ECOS_WEBHOOK_SECRET": "a secret"}
 MODEL = REST | {"ECOS_PRIVATE_KEY": "a key", "ECOS_LLM": "openai/some-model"}

@@ -13,7 +13,7 @@ from bot.features.drafts.texts import TEXTS
 from bot.record.draft import Engine
 from bot.vocabulary import FactId, ItemState, Language
 from tests.crews.gold import FILES, OWN, Gold, load
-from tests.orchestrator.sections import sentences
+from tests.features.drafts.sections import sentences
 
 GOLD = [load(file) for file in FILES]
 PLANS = pytest.mark.parametrize("gold", GOLD, ids=lambda gold: gold.name)

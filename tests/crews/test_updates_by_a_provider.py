@@ -6,8 +6,8 @@ from bot.crews.port import Finished, Job, Step
 from tests.crews.conftest import Home
 from tests.crews.provider import Provider
 from tests.crews.test_provider import playing
-from tests.replica.test_updates import approved, close, linked, rest, work
-from tests.replica.village import Village
+from tests.features.drafts.test_updates import approved, close, linked, rest, work
+from tests.replica.harness import Village
 from tests.replica.virtual import Course
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.dashboard.registry import all_pages
-from tests.end_to_end.test_showcase import showing
+from tests.end_to_end.demo.test_showcase import showing
 
 HERE = Path(__file__).parent
 MODULES = HERE.parents[1] / ".clients/browser/node_modules"

@@ -10,7 +10,7 @@ from bot.dashboard.page import Data, Viewer
 from bot.dashboard.pages import masters
 from tests.dashboard.test_masters import PAGE
 from tests.dashboard.visitor import Visitor, dashboard_of
-from tests.features.claims.office import Office
+from tests.features.claims.harness import Office
 
 
 @pytest.fixture(scope="module")

@@ -16,8 +16,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
 from tests.features.awareness.team import Team
-from tests.orchestrator.test_rollup import PLAN, Scene
-from tests.replica.village import VILLAGE, Village, place, village_store
+from tests.features.rollup.test_rollup import PLAN, Scene
+from tests.replica.harness import VILLAGE, Village, place, village_store
 
 TODAY = 20_000
 """2024-10-04."""

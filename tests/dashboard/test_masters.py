@@ -11,8 +11,8 @@ from bot.dashboard.view import seen_by
 from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.office import Office
-from tests.replica.village import place
+from tests.features.claims.harness import Office
+from tests.replica.harness import place
 
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
 TASKS = "- [ ] #31\n- [ ] gerivdb/FLUENCE#20\n- [x] Think\n- [ ] Announce it"

@@ -17,8 +17,8 @@ from bot.record.payload import Parked, Received, Refused
 from bot.state.fold import refusals
 from bot.vocabulary import CommentId, Term
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
-from tests.features.claims.office import Office
-from tests.replica.village import place
+from tests.features.claims.harness import Office
+from tests.replica.harness import place
 
 
 @pytest.fixture(scope="module")

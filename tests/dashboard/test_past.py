@@ -5,19 +5,19 @@ from pathlib import Path
 
 import pytest
 
-from benchmarks import plans, town
+from benchmarks.inputs import plans, sandbox
 from bot.dashboard import past
 from bot.dashboard.replay import replayed
 from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
 from bot.vocabulary import IssueId
 from tests.dashboard.visitor import parts_of
-from tests.features.claims.office import Office
+from tests.features.claims.harness import Office
 
 
 @pytest.mark.long
 def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    there = town.found(town.private_key(), empty=plans.REPOSITORIES)
+    there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES)
     plans.write(tmp_path / "ledger", there, 2_000)
     master, other, *_ = (IssueId(repo, 1) for repo in there.world.store.repositories)
     monkeypatch.setattr(past, "SHORT", 0)

@@ -12,7 +12,7 @@ from bot.record.payload import Erased, Received
 from bot.vocabulary import Relation, RepoName
 from tests.dashboard.test_similar import alike
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.office import Office
+from tests.features.claims.harness import Office
 
 PAGE = "/suggestions"
 PAIR = "gerivdb/FLUENCE/21 gerivdb/ECOYSTEM/237"

@@ -21,8 +21,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.shell import create_sandbox
 from bot.vocabulary import Permission
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, parts_of
-from tests.features.claims.office import MINUTE, Office
-from tests.replica.village import place
+from tests.features.claims.harness import MINUTE, Office
+from tests.replica.harness import place
 
 ERRORS = {"400": UserMistake("<b>"), "503": Outage("Vault"), "500": KeyError("Vault")}
 

@@ -9,7 +9,7 @@ from bot.dashboard.page import Parts
 from bot.dashboard.web import Dashboard
 from bot.record.snapshots import Actor
 from bot.vocabulary import UserId
-from tests.features.claims.office import Office
+from tests.features.claims.harness import Office
 
 URL = "https://ecos.test"
 SETTINGS = DashboardSettings(

@@ -12,7 +12,7 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import IssueRef, RepoName
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos
-from tests.sandbox.client import Client
+from tests.lab.sandbox.client import Client
 
 pytestmark = pytest.mark.anyio
 KIVA = RepoName("gerivdb", "KIVA")

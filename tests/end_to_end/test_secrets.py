@@ -9,7 +9,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Observer
 from tests.cli.living import Life, sandbox
 from tests.end_to_end.process import ecos, serving
-from tests.sandbox.client import SECRET, private_key
+from tests.lab.sandbox.client import SECRET, private_key
 
 pytestmark = pytest.mark.anyio
 LOOKS_SECRET = re.compile(

@@ -14,7 +14,7 @@ from bot.record.entry import Entry
 from bot.record.payload import cause_of
 from tests.faults.github import GitHub
 from tests.faults.processes import Group
-from tests.sandbox.client import APP_ID
+from tests.lab.sandbox.client import APP_ID
 
 
 def log_of(group: Group, name: str) -> list[Entry]:

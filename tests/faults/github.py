@@ -24,7 +24,7 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 from tests.cli.living import STORY, WAZAA
-from tests.sandbox.client import world_from
+from tests.lab.sandbox.client import world_from
 
 CONTESTED = (1, 2)
 """The issues that agents claim."""

@@ -26,7 +26,7 @@ from tests.faults.github import GitHub
 from tests.faults.machines import BRIDGE, UNSHARE, Machines, obstacle
 from tests.faults.processes import Group
 from tests.faults.scenarios import Scenarios
-from tests.sandbox.client import APP_ID
+from tests.lab.sandbox.client import APP_ID
 
 AGENTS = ("one", "two", "three", "four")
 LOOKS = 100

@@ -58,8 +58,8 @@ from bot.vocabulary import (
 from tests.conformance.github_schema import Conformance
 from tests.conformance.observer import GitHubObserver
 from tests.github.app import Clock
-from tests.sandbox.client import APP_ID, START, private_key, world_from
-from tests.sandbox.conftest import SMALL
+from tests.lab.sandbox.client import APP_ID, START, private_key, world_from
+from tests.lab.sandbox.conftest import SMALL
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN = IssueRef(WAZAA, 29)

@@ -18,8 +18,8 @@ from bot.record.message import HelpShown
 from bot.vocabulary import Relation
 from tests.github.test_performer import say, write
 from tests.github.virtual import Stage
-from tests.replica.village import Village, place
-from tests.sandbox.client import app_jwt
+from tests.lab.sandbox.client import app_jwt
+from tests.replica.harness import Village, place
 
 
 @pytest.fixture(autouse=True)

@@ -26,7 +26,7 @@ from bot.lab.sandbox.world import World
 from bot.orchestrator.act.action_run import earliest, perform, settle
 from bot.record.action import Action, ActionId
 from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoName
-from tests.sandbox.client import public_key
+from tests.lab.sandbox.client import public_key
 
 START = Instant(1_772_442_000_000)
 NAME = RepoName("gerivdb", "WAZAA")

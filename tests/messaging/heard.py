@@ -18,7 +18,7 @@ from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
-from tests.replica.village import Village
+from tests.replica.harness import Village
 
 
 @dataclass

@@ -13,7 +13,7 @@ from bot.messaging.access import TRUSTED, Access
 from bot.record.clients import Grant
 from bot.vocabulary import Visibility
 from tests.messaging.heard import GitHubOf, as_user, events_in, heard, sent
-from tests.replica.village import Village, place, policy
+from tests.replica.harness import Village, place, policy
 
 
 def close(village: Village, where: str) -> None:

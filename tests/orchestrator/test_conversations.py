@@ -21,7 +21,7 @@ from bot.lab.sandbox.stories.story import VERBS, StoryAct
 from bot.lab.sandbox.wire import Observer
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import RepoId
-from tests.replica.village import Village, policy
+from tests.replica.harness import Village, policy
 
 FILES = sorted((Path(__file__).parent / "conversations").glob("*.txt"))
 GATES = {"default": "observe", "gerivdb/WAZAA": "gate", "gerivdb/FLUENCE": "advise"}

@@ -14,7 +14,7 @@ from bot.orchestrator.say.wording import TEXTS
 from bot.text.section import Standing
 from bot.vocabulary import Duration, Language
 from tests.conftest import LONG
-from tests.replica.sectioned import PLAN, WORDS, Sectioned
+from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
 from tests.replica.virtual import Course
 
 CROSSED = str(TEXTS[Language.ENGLISH].edits_crossed())

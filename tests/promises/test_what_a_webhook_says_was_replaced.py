@@ -12,8 +12,8 @@ from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.markdown.blocks import with_plain_ends
 from bot.vocabulary import Language
-from tests.replica.sectioned import PLAN, WORDS, Sectioned
-from tests.replica.village import saying
+from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
+from tests.replica.harness import saying
 from tests.replica.virtual import Course
 
 CROSSED = str(TEXTS[Language.ENGLISH].edits_crossed())

@@ -45,15 +45,15 @@ from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.conftest import CONFORMANCE
+from tests.end_to_end.demo.test_demo_of_pbft import FIELDS as FIELDS_WITH_PBFT
+from tests.end_to_end.demo.test_demo_of_replicas import FIELDS as FIELDS_WITH_REPLICAS
 from tests.end_to_end.process import ecos as run
-from tests.end_to_end.test_demo_of_pbft import FIELDS as FIELDS_WITH_PBFT
-from tests.end_to_end.test_demo_of_replicas import FIELDS as FIELDS_WITH_REPLICAS
 from tests.programs import free_ports
 
 pytestmark = pytest.mark.anyio
 
 STORY = Path(__file__).parents[1] / "stories/every-key.yml"
-"""It uses all that the page about stories offered, and is played and audited by ``tests/cli/test_stories.py``."""
+"""It uses all that the page about stories offered, and is played and audited by ``tests/cli/lab/test_stories.py``."""
 ABSENT = {404, 405}
 VALUES = {
     "after": "0",

@@ -16,8 +16,8 @@ from bot.features.claims.offers import OFFERS
 from bot.features.suggestions import ranking
 from bot.lab.sandbox import acts
 from tests.dashboard.test_similar import alike
-from tests.features.claims.office import Office
-from tests.replica.village import place
+from tests.features.claims.harness import Office
+from tests.replica.harness import place
 
 PLAN, CHORE, OTHER, PULL = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
 WAZAA = place(PLAN).repo

@@ -12,7 +12,7 @@ from bot.config.policy import policy_in
 from bot.lab.sandbox.model.store import Store
 from bot.record.policy import Policy
 from bot.vocabulary import Permission, Visibility
-from tests.replica.village import village_store
+from tests.replica.harness import village_store
 
 PEOPLE = ("nora", "rita", "tom", "wim", "max", "anna", "renobot")
 BOT = "renobot"

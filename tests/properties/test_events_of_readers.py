@@ -27,7 +27,7 @@ from tests.properties.test_hidden_traffic import (
     says,
 )
 from tests.properties.test_who_may_know import Open
-from tests.replica.village import Village
+from tests.replica.harness import Village
 
 LINKING = tuple(one for one in OPENLY if "#" in one)
 openly = st.lists(doings(DOINGS, (29, 30, 7), LINKING), min_size=2, max_size=4).map(tuple)

@@ -24,9 +24,9 @@ from bot.orchestrator.inputs import visibility
 from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.vocabulary import Instant, IssueId, IssueRef, RepoName, Visibility
+from tests.lab.sandbox.client import START
 from tests.properties.test_who_may_know import HIDDEN, Open, Secret, leak, policy_of, store_of
-from tests.replica.village import Village
-from tests.sandbox.client import START
+from tests.replica.harness import Village
 
 OPEN, FRIEND = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Friend")
 TURN = 150_000

@@ -15,7 +15,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.state.fold import moves
 from bot.vocabulary import IssueId, RepoName, Visibility
-from tests.replica.village import Village, policy, village_store
+from tests.replica.harness import Village, policy, village_store
 
 REPOS = ("Alder", "Birch", "Cedar")
 TITLES = ("ashen", "bronze", "copper", "dusky", "ebony", "fawn")

@@ -20,9 +20,9 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.replica import Replica
 from bot.state.feature_tables.claims import CLAIMS
 from tests.conftest import LONG
-from tests.features.claims.office import MINUTE, Office
+from tests.features.claims.harness import MINUTE, Office
 from tests.properties.claim_model import Call, Deed, Issue, later, outcomes
-from tests.replica.village import place
+from tests.replica.harness import place
 from tests.replica.virtual import Course
 
 ITEMS = ("gerivdb/WAZAA#31", "gerivdb/WAZAA#32")

@@ -30,7 +30,7 @@ from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission
 from tests.conftest import LONG
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
-from tests.features.claims.office import MINUTE, Office
+from tests.features.claims.harness import MINUTE, Office
 from tests.properties.all_pages import (
     CHORE,
     OTHER,
@@ -45,7 +45,7 @@ from tests.properties.all_pages import (
     twin,
 )
 from tests.properties.test_rights_of_agents import RELATIONS, Broken, private, role
-from tests.replica.village import place, policy
+from tests.replica.harness import place, policy
 from tests.replica.virtual import Course
 
 SECRET = "Login forgets Geheimnis"

@@ -31,8 +31,8 @@ from bot.vocabulary import DAY, Permission, Visibility
 from bot.work.board import Board
 from bot.work.status import for_readers
 from tests.conftest import LONG
-from tests.features.claims.office import MINUTE, OPEN, Office
-from tests.replica.village import place, policy
+from tests.features.claims.harness import MINUTE, OPEN, Office
+from tests.replica.harness import place, policy
 from tests.replica.virtual import Course
 
 PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"

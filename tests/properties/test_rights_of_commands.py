@@ -16,7 +16,7 @@ from bot.record.action import Reply
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided
 from bot.vocabulary import CommentId, Instant
-from tests.replica.village import VILLAGE, Village, village_store
+from tests.replica.harness import VILLAGE, Village, village_store
 
 TARGETS = range(100, 106)
 MAY = {"anna", "tom"}

@@ -16,7 +16,7 @@ from bot.record.session import NoteKind, SessionId
 from bot.state.feature_tables.claims import CLAIMS, Holder
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.office import Office
+from tests.features.claims.harness import Office
 from tests.properties.all_pages import (
     CHORE,
     PLAN,

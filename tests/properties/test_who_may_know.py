@@ -21,7 +21,7 @@ from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.record.policy import Policy
 from bot.vocabulary import RepoName, Visibility
-from tests.replica.village import Village, policy, village_store
+from tests.replica.harness import Village, policy, village_store
 from tests.replica.virtual import Course
 
 TURN = 60_000

@@ -30,7 +30,7 @@ from tests.properties.lattice import (
     store_of,
     text_of,
 )
-from tests.replica.village import Village
+from tests.replica.harness import Village
 
 GAP = 90_000
 """Between two steps: more than the second in which GitHub's times are equal, and the minute that a roll-up tells."""

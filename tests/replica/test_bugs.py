@@ -12,7 +12,7 @@ from bot.features.rollup import wanted
 from bot.orchestrator.inputs import text_parsing
 from bot.record.payload import ParkedChoice, Unparked
 from bot.state.views import parked
-from tests.replica.village import Village, policy
+from tests.replica.harness import Village, policy
 
 
 def plant(patch: pytest.MonkeyPatch, module: object, name: str, when: Callable[..., bool]) -> None:

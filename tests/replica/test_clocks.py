@@ -10,9 +10,9 @@ from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
 from bot.record.draft import Engine, Spent
 from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR
-from tests.replica.test_drafts import DOCS, planned
-from tests.replica.test_missed import lose
-from tests.replica.village import Village
+from tests.features.drafts.test_drafts import DOCS, planned
+from tests.orchestrator.sync.test_missed import lose
+from tests.replica.harness import Village
 from tests.replica.virtual import Course
 
 MINUTE = 60_000

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
-from tests.replica.village import Village
+from tests.replica.harness import Village
 
 PLAN = "WAZAA#29"
 

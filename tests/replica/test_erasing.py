@@ -17,8 +17,8 @@ from bot.state.fold.evolve import fold_to
 from bot.state.snapshot import save, state_hash
 from bot.vocabulary import RepoName
 from tests.conftest import LONG
-from tests.replica.test_drafts import DOCS, drafted, planned
-from tests.replica.village import Village, place
+from tests.features.drafts.test_drafts import DOCS, drafted, planned
+from tests.replica.harness import Village, place
 from tests.replica.virtual import Course, Crew, plainly
 
 SHOP = RepoName("partner", "Shop")

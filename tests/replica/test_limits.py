@@ -21,8 +21,8 @@ from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked
 from bot.state.fold import evolve, outbox
 from bot.vocabulary import Duration, Instant
-from tests.replica.test_agreeing import in_flight
-from tests.replica.village import Village, place
+from tests.orchestrator.decide.test_commit import in_flight
+from tests.replica.harness import Village, place
 from tests.replica.virtual import Course
 
 

@@ -20,7 +20,7 @@ from bot.state.snapshot import state_hash
 from bot.text.section import without_sections
 from bot.vocabulary import CommentId, Duration, Visibility
 from tests.conftest import LONG
-from tests.replica.village import Village, place
+from tests.replica.harness import Village, place
 from tests.replica.virtual import Course
 
 PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")

@@ -5,8 +5,8 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.vocabulary import HOUR
-from tests.replica.test_older_servers import FOR_EVER, without
-from tests.replica.village import Village
+from tests.orchestrator.act.test_older_servers import FOR_EVER, without
+from tests.replica.harness import Village
 
 MINUTE = 60_000
 

@@ -42,7 +42,7 @@ from bot.replica import ONCE_KINDS, App, Replica
 from bot.state.model import State
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.webhooks.endpoint import Hook
-from tests.sandbox.client import app_jwt
+from tests.lab.sandbox.client import app_jwt
 
 REPLICA = ReplicaId("replica")
 RESTART = 1_000

@@ -6,8 +6,8 @@ from typing import Any
 from bot.github.writes.check_run import DEPENDENCIES
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
-from tests.features.claims.office import AGENTS, Office
-from tests.replica.village import VILLAGE, policy, village_store
+from tests.features.claims.harness import AGENTS, Office
+from tests.replica.harness import VILLAGE, policy, village_store
 
 STORY = VILLAGE.replace(
     "    partner: {}\n", "    partner: {}\n    far: {installed: false}\n"

@@ -13,8 +13,8 @@ from bot.github.writes.check_run import Conclusion
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.conftest import LONG
-from tests.replica.village import place
-from tests.sandbox.client import Client
+from tests.lab.sandbox.client import Client
+from tests.replica.harness import place
 from tests.work.gate import Gate
 
 DONE = ("#31", "FLUENCE#20", "https://github.com/gerivdb/FLUENCE/issues/20", "far/lib#1")

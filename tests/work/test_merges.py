@@ -2,7 +2,7 @@
 
 from bot.agents import tools
 from bot.lab.sandbox import acts
-from tests.replica.village import place
+from tests.replica.harness import place
 from tests.work.gate import Gate
 
 

@@ -22,9 +22,9 @@ from bot.work.order import open_items, sort_out
 from bot.work.status import Status, Work, for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.office import Office
+from tests.features.claims.harness import Office
 from tests.messaging.heard import as_user, heard
-from tests.replica.village import place, policy
+from tests.replica.harness import place, policy
 
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
 PUBLIC = ("WAZAA", "FLUENCE", "DevTools", "Extension", "ECOYSTEM")

@@ -10,9 +10,9 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility
 from bot.work.texts import as_data
-from tests.features.claims.office import AGENTS, Office
+from tests.features.claims.harness import AGENTS, Office
 from tests.messaging.heard import as_user, heard
-from tests.replica.village import place, policy
+from tests.replica.harness import place, policy
 
 PLAN, CHORE, PULL, FLUENCE, TOOLS = "WAZAA#29", "WAZAA#31", "WAZAA#30", "FLUENCE#20", "DevTools#162"
 

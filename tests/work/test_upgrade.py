@@ -6,7 +6,7 @@ from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
 from bot.orchestrator.sync.earlier_entries import SINCE
 from bot.vocabulary import HOUR
-from tests.replica.village import Village
+from tests.replica.harness import Village
 
 PLAN = "## Phase 1\n- [ ] #31\n- [ ] FLUENCE#20 (after #31)\n- [x] Think"
 

@@ -15,7 +15,7 @@ from bot.cli.main import main
 from bot.cli.scan import github
 from tests.cli.conftest import Told
 from tests.cli.scan.hub import ANNA, Hub, Json, populate, story
-from tests.sandbox.client import world_from
+from tests.lab.sandbox.client import world_from
 
 
 @dataclass

@@ -15,7 +15,7 @@ from bot.lab.sandbox.wire import Answered, Request
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, CommentId, Instant, IssueRef, RepoName
-from tests.sandbox.client import person
+from tests.lab.sandbox.client import person
 
 Json = dict[str, Any]
 Trouble = Callable[[httpx.Request], httpx.Response | None]

@@ -13,7 +13,7 @@ from typing import Any
 import httpx
 import pytest
 
-from benchmarks.generated import Shape
+from benchmarks.inputs.generated import Shape
 from benchmarks.servers.github import TOKEN, Found, Query, serving
 from bot.lab.sandbox import acts
 from bot.orchestrator.inputs import text_parsing

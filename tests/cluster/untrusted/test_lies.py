@@ -29,7 +29,7 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from tests.cli.living import WAZAA
 from tests.cluster.untrusted.parties import TIMES, Parties, parties
-from tests.sandbox.client import APP_ID, SECRET
+from tests.lab.sandbox.client import APP_ID, SECRET
 
 pytestmark = pytest.mark.anyio
 LINK = "/ecos link FLUENCE#20"

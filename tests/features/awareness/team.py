@@ -7,7 +7,7 @@ from bot.lab.sandbox.stage import play
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant
-from tests.replica.village import Village
+from tests.replica.harness import Village
 
 PLAN = "WAZAA#29"
 

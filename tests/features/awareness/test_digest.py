@@ -15,8 +15,8 @@ from bot.state.feature_tables.plans import DIGESTS
 from bot.state.snapshot import load, save
 from bot.vocabulary import HOUR
 from tests.features.awareness.team import PLAN, Team
-from tests.orchestrator.test_texts import HOSTILE
-from tests.replica.village import place, policy
+from tests.orchestrator.say.test_texts import HOSTILE
+from tests.replica.harness import place, policy
 
 THREAD, RULE = "WAZAA#30", "critical-path"
 

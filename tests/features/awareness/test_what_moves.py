@@ -6,7 +6,7 @@ from bot.lab.sandbox import acts
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, Instant
 from tests.features.awareness.team import Team
-from tests.replica.village import place
+from tests.replica.harness import place
 
 ITEM = "WAZAA#31"
 

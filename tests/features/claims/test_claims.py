@@ -13,8 +13,8 @@ from bot.lab.sandbox.direct import Port
 from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR, DeliveryId
 from bot.webhooks.translate import Texts, Translated, translate
-from tests.features.claims.office import MINUTE, Office
-from tests.replica.village import place
+from tests.features.claims.harness import MINUTE, Office
+from tests.replica.harness import place
 
 CHORE, PULL = "WAZAA#31", "WAZAA#30"
 

@@ -20,8 +20,8 @@ from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record.policy import Policy
 from bot.record.snapshots import Marks
 from bot.vocabulary import DAY, HOUR
-from tests.features.claims.office import OPEN, Office
-from tests.replica.village import place, policy
+from tests.features.claims.harness import OPEN, Office
+from tests.replica.harness import place, policy
 
 CHORE, NET, CI, BOARD, ECO = "WAZAA#31", "FLUENCE#20", "DevTools#162", "Extension#1", "ECOYSTEM#236"
 LABELS = {CHORE: "Docs", NET: "area/net", CI: "skill: Rust", BOARD: "python", ECO: "hush-hush"}

@@ -18,8 +18,8 @@ from bot.record import codec
 from bot.vocabulary import Instant
 from bot.work.order import open_items, sort_out
 from bot.work.status import for_readers
-from tests.features.claims.office import MINUTE, Office
-from tests.replica.village import place
+from tests.features.claims.harness import MINUTE, Office
+from tests.replica.harness import place
 
 PLAN, CHORE, A, B, C = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33", "WAZAA#34"
 Story = tuple[Office, Instant]

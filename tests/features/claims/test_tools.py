@@ -14,7 +14,7 @@ from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
 from bot.text.skills import priority_of
-from tests.features.claims.office import MINUTE, Office
+from tests.features.claims.harness import MINUTE, Office
 from tests.replica.virtual import Course
 
 CHORE = "WAZAA#31"

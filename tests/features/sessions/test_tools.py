@@ -20,7 +20,7 @@ from bot.errors import UserMistake
 from bot.features.sessions.yjs import service
 from bot.features.sessions.yjs.store import Store
 from bot.messaging.events.formats import timestamp
-from tests.features.claims.office import Office
+from tests.features.claims.harness import Office
 
 PLAN = "WAZAA#29"
 

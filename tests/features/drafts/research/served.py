@@ -12,7 +12,7 @@ from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.world import World
 from bot.orchestrator.runtime.library import Library
 from bot.vocabulary import Instant
-from tests.replica.village import village_store
+from tests.replica.harness import village_store
 
 
 class Served:

@@ -12,9 +12,9 @@ from bot.vocabulary import Language
 from tests.cli.living import STORY, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos
 from tests.features.drafts.research.test_references import CITING
-from tests.replica.test_drafts import proposals
-from tests.replica.test_findings import APPROVE, HERE, say
-from tests.replica.village import Village
+from tests.features.drafts.test_drafts import proposals
+from tests.features.drafts.test_findings import APPROVE, HERE, say
+from tests.replica.harness import Village
 from tests.replica.virtual import Course
 
 SYNC = "/ecos research --papers-sync --domain swarms"

@@ -1,0 +1,1 @@
+"""Starts and measures processes, puts load on them, and reports."""

@@ -1,0 +1,1 @@
+"""The generated data that benchmarks run on."""

@@ -1,0 +1,216 @@
+"""The commands of operators with a PBFT group that does not run: what they make, and what they refuse."""
+
+import json
+import shutil
+import socket
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from bot.app import open_ledger
+from bot.cli.main import main
+from bot.cli.orchestrate import folder
+from bot.cli.orchestrate.pbft import for_replicas
+from bot.cluster.group.local import LocalGroup
+from bot.cluster.untrusted.founding import enrol
+from bot.config.folder import ledger_in, ledger_to_read, local_group_in, sessions_in
+from bot.config.pbft import PbftFile, read_member_file
+from bot.config.variables import VARIABLES
+from bot.errors import Misconfigured
+from bot.log.history import Change, Slot
+from bot.log.port import TERM_STARTED
+from bot.log.reader import LedgerReader
+from bot.vocabulary import Index, Instant, Term
+from tests.cli.living import environment
+from tests.cluster.group.bots import free_address
+from tests.end_to_end.admin.test_orchestrate import refused
+
+Captured = pytest.CaptureFixture[str]
+PBFT = "--consensus-algorithm pbft"
+FOUR = "a=a.invalid:1 b=b.invalid:1 c=c.invalid:1 d=d.invalid:1"
+GROUP = f"{PBFT} --executor x.invalid:1 {FOUR}"
+
+
+@pytest.fixture(autouse=True)
+def _in_an_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def ecos(words: str, data: str = ".ecos", **more: str) -> int:
+    return main(words.split(), {"ECOS_DATA_DIR": data, **more})
+
+
+def member(path: Path | str) -> PbftFile:
+    file = read_member_file(Path(path))
+    assert isinstance(file, PbftFile)
+    return file
+
+
+def start(file: PbftFile, data: Path) -> None:
+    """As far as the ledger is concerned."""
+    data.mkdir(exist_ok=True)
+    with closing(open_ledger(ledger_in(data))) as ledger:
+        enrol(ledger, file, ledger.path)
+
+
+def append(data: Path, *, commit: bool) -> None:
+    data.mkdir(exist_ok=True)
+    with closing(open_ledger(ledger_in(data))) as ledger:
+        index, term = Index(ledger.tip().index + 1), Term(ledger.tip().term + 1)
+        slot = Slot(index, term, TERM_STARTED, "a", b"", Instant(1))
+        ledger.write(Change(slots=[slot], commit_to=index if commit else None))
+
+
+@pytest.mark.parametrize(
+    ("more", "sentence"),
+    [
+        ("", "Of 4 replicas, 1 may lie or fail."),
+        ("e=e:1 f=f:1", "Of 6 replicas, 2 may fail, but only 1 may lie."),
+        ("e=e:1 f=f:1 g=g:1", "Of 7 replicas, 2 may lie or fail."),
+    ],
+)
+def test_init_says_how_to_go_on(more: str, sentence: str, capsys: Captured) -> None:
+    assert ecos(f"group init {GROUP} {more}") == 0
+    said = capsys.readouterr().out
+    for words in (sentence, "executor --group ecos-group/executor.yml", "--group d.yml", "trusted"):
+        assert words in said
+    assert "ledger.sqlite" not in said
+    assert {one.stat().st_mode & 0o777 for one in Path("ecos-group").iterdir()} == {0o600}
+    start(member("ecos-group/executor.yml"), Path(".ecos"))
+    start(member("ecos-group/d.yml"), Path("d"))
+
+
+@pytest.mark.parametrize(
+    ("words", "sentence"),
+    [
+        (f"{PBFT} {FOUR}", "go together"),
+        (f"--executor x:1 {FOUR}", "go together"),
+        (f"{PBFT} --executor x:1 a=a:1 b=b:1 c=c:1", "not 3: give more"),
+        (f"{GROUP} e=e:1 f=f:1 g=g:1 h=h:1", "not 8: give fewer"),
+        (f"{GROUP} Executor=e:1", "is reserved"),
+        (f"{GROUP} e=x.invalid:1", "cannot share x.invalid:1"),
+        (f"{PBFT} --executor x {FOUR}", "write HOST:PORT"),
+        (f"{GROUP} --etcd http://127.0.0.1:1", "leave out the options for etcd"),
+        (f"--consensus-algorithm paxos {FOUR}", "raft or pbft"),
+    ],
+)
+def test_a_wrong_init_changes_nothing(words: str, sentence: str, capsys: Captured) -> None:
+    assert ecos(f"group init {words}") in (1, 2)
+    assert sentence in capsys.readouterr().err
+    assert not [*Path().iterdir()]
+
+
+def test_a_log_goes_from_raft_to_pbft_to_other_replicas_and_back(capsys: Captured) -> None:
+    assert ecos(f"group init {FOUR} --folder raft", "one") == 0
+    append(Path("one"), commit=False)
+    assert ecos("backup first", "one") == 0
+    assert ecos(f"group init {GROUP} --from first", "two") == 0
+    assert "a copy of ecos-group/ledger.sqlite" in capsys.readouterr().out
+    file = member("ecos-group/b.yml")
+    assert file.founded == 3
+    with pytest.raises(Misconfigured, match="began with a log of 3 entries"):
+        start(file, Path("b"))
+    shutil.copy("ecos-group/ledger.sqlite", "b")
+    start(file, Path("b"))
+    assert ecos(f"group init {GROUP} --folder again", "two") == 2
+    assert "group add" not in capsys.readouterr().err
+    assert (ecos("backup second", "b"), ecos("backup third", "two")) == (0, 0)
+    assert ecos(f"group init {GROUP} --from second --folder new", "three") == 0
+    assert member("new/b.yml").founded_hash == file.founded_hash
+    assert member("new/b.yml").group != file.group
+    assert ecos(f"group init {FOUR} --from third --folder back", "four") == 0
+
+
+def test_commands_say_what_a_member_cannot_do(capsys: Captured) -> None:
+    ecos(f"group init {GROUP}")
+    start(member("ecos-group/a.yml"), Path("a"))
+    for data, words, sentence in (
+        (".ecos", "group add e=e:1", "fixed members"),
+        ("a", "group remove b", "fixed members"),
+        ("a", "group transfer b", "choose their primary"),
+        (".ecos", "group status", "`ecos executor --group executor.yml`"),
+        ("a", "group status", "`ecos serve --group a.yml`"),
+        ("a", "ready", "run this at the executor"),
+        (".ecos", "ready", "no bot runs"),
+    ):
+        assert ecos(words, data) == 1
+        assert sentence in capsys.readouterr().err
+
+
+def test_doctor_wants_no_key_at_a_replica(capsys: Captured) -> None:
+    ecos(f"group init {GROUP}")
+    ecos("doctor --all --group ecos-group/a.yml", "a")
+    said = capsys.readouterr().out
+    assert "ok     ECOS_PRIVATE_KEY: not set" in said
+    assert ("the files fit" in said, "no bot runs" in said) == (True, False)
+    Path("ecos-group/c.pem").replace("ecos-group/d.pem")
+    ecos("doctor --group ecos-group/d.yml", "d")
+    assert "wrong  group: ecos-group/d.pem is not that of d" in capsys.readouterr().out
+    start(member("ecos-group/a.yml"), Path("a"))
+    ecos("doctor", "a", ECOS_PRIVATE_KEY_PATH="app.pem")
+    said = capsys.readouterr().out
+    assert "wrong  ECOS_PRIVATE_KEY_PATH: only the executor" in said
+    assert "crews, " not in said
+
+
+@pytest.mark.parametrize(
+    ("executor", "options", "expected"),
+    [
+        ("x", "", ""),
+        ("x", "--parties 4", ""),
+        ("x", "--parties 3", "distrust:parties"),
+        ("a.invalid", "", "shared-machine:executor"),
+    ],
+)
+def test_wazaa_knows_pbft(executor: str, options: str, expected: str, capsys: Captured) -> None:
+    ecos(f"group init {PBFT} --executor {executor}:2 {FOUR}")
+    capsys.readouterr()
+    ecos(f"wazaa --validate-architecture --json {options}")
+    found = json.loads(capsys.readouterr().out)["findings"]
+    assert [one["id"] for one in found if one["level"] in ("warn", "wrong")] == expected.split()
+    assert any("1 of 4 replicas may fail, and 1 may lie" in one["reason"] for one in found)
+
+
+def test_orchestrate_gives_the_ledger_to_all_and_the_rest_to_the_executor() -> None:
+    data, local = Path("data"), LocalGroup(local_group_in(Path("data")))
+    append(data, commit=True)
+    sessions_in(data).touch()
+    assert folder.make(data, [*"abcd"], None, pbft=True) == 1
+    assert [*data.rglob("sessions.db")] == [sessions_in(local.folder("executor"))]
+    assert sorted(one.parent.name for one in data.rglob("ledger.sqlite")) == local.names()
+    with LedgerReader(ledger_to_read(data)) as ledger:
+        assert str(ledger.meta("group")).startswith("executor of ")
+    for name in local.names():
+        start(member(local.files.file(name)), local.folder(name))
+
+
+def test_replicas_get_only_the_settings_that_they_need() -> None:
+    names = (*(row.name for row in VARIABLES), "OPENAI_API_KEY", "GITHUB_TOKEN", "PATH")
+    expected = "ECOS_APP_ID ECOS_WEBHOOK_SECRET ECOS_GITHUB_API_URL ECOS_DATA_DIR PATH"
+    assert [*for_replicas(dict.fromkeys(names, "x"))] == expected.split()
+
+
+def test_mistakes_of_orchestrate_get_one_sentence(tmp_path: Path, capsys: Captured) -> None:
+    data, url = tmp_path / "data", f"http://{free_address()}"
+    given = environment(data, url)
+
+    def said(words: str) -> str:
+        return refused(capsys, given, f"orchestrate {words}")
+
+    assert "not 3" in said(f"{PBFT} --agents a,b,c")
+    assert "is reserved" in said(f"{PBFT} --agents a,b,c,executor")
+    assert "options for etcd" in said(f"{PBFT} --agents a,b,c,d --state-sync etcd")
+    data.mkdir()
+    folder.make(data, [*"abcd"], None, pbft=True)
+    ecos("log verify", str(data))  # a reader leaves files beside the ledger
+    capsys.readouterr()
+    assert "are a, b, c, d, and a PBFT group has fixed members" in said("--agents a,b,c,e")
+    assert "fixed members" in said("--add e")
+    assert "options for etcd" in said(f"--etcd {url}")
+    assert "has --consensus-algorithm pbft" in said("--consensus-algorithm raft")
+    with socket.create_server(member(data / "local-group/files/c.yml").listen):
+        assert "reach c, is taken: free it, or change it" in said("--agents d,c,b,a")
+    shutil.rmtree(local_group_in(data))
+    folder.make(data, ["executor"], None)
+    assert "has --consensus-algorithm raft" in said(PBFT)

@@ -1,0 +1,83 @@
+"""What the terminal and the dashboard show of a lie is enough for anybody to verify it."""
+
+import asyncio
+import json
+import re
+from contextlib import closing
+from dataclasses import replace
+from pathlib import Path
+
+import httpx
+import pytest
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+
+from bot.app import open_ledger
+from bot.cli.admin.group_init import init_pbft, seat_of
+from bot.cli.main import main
+from bot.cluster.group.founding import GroupFolder
+from bot.cluster.untrusted.advice import after_lies
+from bot.config.folder import ledger_in
+from bot.config.settings import read_settings
+from bot.consensus.pbft.committee import Committee
+from bot.consensus.pbft.ed25519 import Ed25519
+from bot.consensus.pbft.messages import Phase, Proof, encode, hash_of
+from bot.consensus.pbft.storage import Kind
+from bot.log.history import Change
+from bot.running import running
+from tests.cli.admin.test_pbft_group import member
+from tests.cli.living import PATIENT, sandbox
+from tests.cluster.group.bots import free_address
+
+pytestmark = pytest.mark.anyio
+
+
+def store_lie(data: Path, liar: Path) -> None:
+    """Put two contradicting votes of the member whose file is ``liar`` into the ledger in ``data``."""
+    file = member(liar)
+    own = Committee(file.group, len(file.members) - 1, file.me, Ed25519(file.key, {}))
+    proof = Proof(*(own.vote(Phase.PREPARE, 0, 7, hash_of(one)) for one in (b"one", b"other")))
+    with closing(open_ledger(ledger_in(data))) as ledger:
+        ledger.write(Change(records=[(Kind.PROOF.value, file.me, encode(proof))]))
+
+
+def verify(shown: str, public_key: bytes) -> None:
+    key, *votes = map(bytes.fromhex, re.findall(r"\b[0-9a-f]{64,}\b", shown)[-7:])
+    assert key == public_key
+    for digest, message, signature in (votes[:3], votes[3:]):
+        Ed25519PublicKey.from_public_bytes(key).verify(signature, message)
+        assert digest in message
+    assert votes[0] != votes[3]
+    assert votes[1].replace(votes[0], votes[3]) == votes[4]
+
+
+async def test_each_place_has_the_whole_proof(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    files, data = GroupFolder(tmp_path / "files"), tmp_path / "data"
+    init_pbft(data, files, [seat_of(f"{name}={free_address()}") for name in ("executor", *"abcd")])
+    store_lie(data, files.file("b"))
+    file = member(files.file("executor"))
+    key = file.members[2].public_key
+    async with sandbox(tmp_path) as life:
+        given = life.environment | {"ECOS_DASHBOARD_PORT": "0", "ECOS_DASHBOARD_OPEN": "everything"}
+        given["ECOS_CREW_PYTHON"] = "missing"
+
+        async def ecos(words: str) -> str:
+            assert await asyncio.to_thread(main, words.split(), given) == 1
+            return capsys.readouterr().out
+
+        async with (
+            running(replace(read_settings(given, pbft=file), crews=None), PATIENT) as run,
+            httpx.AsyncClient(base_url=str(run.dashboard), trust_env=False, timeout=None) as client,
+        ):
+            pages = [(await client.get(path)).text for path in ("/replicas", "/replicas.json")]
+            for shown in (*pages, await ecos("doctor"), await ecos("group status")):
+                assert "b voted to prepare two different batches as number 7" in shown
+                assert "Tell whoever runs b" in shown
+                verify(shown, key)
+            verify(json.dumps(json.loads(await ecos("group status --json"))["lies"]), key)
+            assert "member-lied:b" in await ecos("wazaa --validate-architecture")
+            assert run.bot.pbft is not None
+            status = run.bot.pbft.status()
+            assert "Stop the executor" in after_lies(replace(status, lies=status.lies * 2))
+            run.kill()

@@ -1,0 +1,185 @@
+"""What the doctor says where it cannot see something, or sees something else than the log has."""
+
+import os
+import re
+import shutil
+import threading
+from collections.abc import Iterator, Mapping
+from datetime import UTC, datetime
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from bot.cli.checkup import deliveries, doctor, gates, machine
+from bot.config.folder import address_in, ledger_in, settings_in
+from bot.github.writes.check_run import DEPENDENCIES
+from bot.log.reader import LedgerReader
+from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait
+from bot.state.backlog import What
+from bot.state.model import State
+from bot.vocabulary import DAY, InstallationId, Instant
+from tests.cli.conftest import Ecos
+from tests.cli.living import WAZAA
+from tests.lab.sandbox.client import APP_ID
+
+NO_CREW = {"ECOS_CREW_PYTHON": "/nowhere"}
+"""Saves the start of an interpreter."""
+
+
+def passed(out: str) -> set[str]:
+    return {*re.findall(r"(?m)^ok +([^:]+):", out)}
+
+
+def test_problems_come_first_and_what_passed_is_one_line(ecos: Ecos) -> None:
+    short, whole = (ecos("doctor", *more, **NO_CREW) for more in ((), ("--all",)))
+    *problems, last = short.out.splitlines()
+    words = [line.split()[0] for line in whole.out.splitlines()]
+
+    assert words == sorted(words, key=["wrong", "warn", "skip", "ok"].index)
+    assert problems == whole.out.splitlines()[: words.index("ok")]
+    assert last == f"ok     {words.count('ok')} checks passed: `ecos doctor --all` shows them"
+    assert short.code == whole.code == 1
+
+
+def test_without_a_bot_nothing_about_github_passes(ecos: Ecos, tmp_path: Path) -> None:
+    (policy := tmp_path / "ecosystem.yml").write_text("owners: [gerivdb]")
+    found = passed(ecos("doctor", "--all", ECOS_ECOSYSTEM=str(policy), **NO_CREW).out)
+
+    assert found >= {"log", "disk"}
+    assert not found & {"deliveries", "service", "owner gerivdb"}
+
+
+@pytest.mark.parametrize("place", [ledger_in, settings_in])
+def test_what_depends_on_a_file_that_cannot_be_read_does_not_pass(
+    ecos: Ecos, folder: Path, place: Any
+) -> None:
+    place(folder).write_text("neither a ledger nor settings " * 200)
+
+    assert not passed(ecos("doctor", "--all", **NO_CREW).out) & {"policy", "crews, budget"}
+
+
+@pytest.mark.parametrize(("free", "verdict"), [(9, "wrong"), (499, "warn"), (500, "ok")])
+def test_free_space_is_checked_even_before_the_folder_is_made(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, verdict: str
+) -> None:
+    given = {"ECOS_DATA_DIR": str(tmp_path / "not/yet")}
+    assert f" MB free for {tmp_path}/not/yet" in machine.disk(given).words
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=free * machine.MB))
+
+    assert machine.disk(given).verdict == verdict
+
+
+def test_too_little_space_for_a_backup_is_a_warning(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ledger_in(tmp_path).touch()
+    os.truncate(ledger_in(tmp_path), 700 * machine.MB)  # sparse
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=600 * machine.MB))
+
+    assert machine.disk({"ECOS_DATA_DIR": str(tmp_path)}).verdict == "warn"
+
+
+@pytest.mark.parametrize("body", [b"<html>", b"{}", b'{"checks": {}}'])
+def test_another_program_at_the_bots_address_is_no_running_bot(tmp_path: Path, body: bytes) -> None:
+    class Other(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response_only(200)
+            self.end_headers()
+            self.wfile.write(body)
+
+    with HTTPServer(("127.0.0.1", 0), Other) as server:
+        address_in(tmp_path).write_text(f"http://127.0.0.1:{server.server_port}")
+        threading.Thread(target=server.handle_request, daemon=True).start()
+        (found,) = machine.replica({"ECOS_DATA_DIR": str(tmp_path)})
+
+    assert re.match("wrong  replica: what answers at .* is not ecos", str(found))
+
+
+@pytest.fixture
+def history(folder: Path) -> Iterator[LedgerReader]:
+    with LedgerReader(ledger_in(folder)) as reader:
+        yield reader
+
+
+@pytest.mark.parametrize(
+    ("changes", "line"),
+    [
+        ({}, "warn   deliveries: the log lacks 1 webhook that GitHub sent: "),
+        ({"status_code": 202}, "warn   deliveries: the log lacks 1 webhook"),
+        ({"age": 1}, "skip   deliveries: the log lacks 1 webhook"),
+        ({"status_code": 204}, "ok     deliveries: none missing of the newest 1 "),
+        ({"event": "star"}, "ok     deliveries: none missing"),
+        ({"age": 2 * DAY // 1000}, "skip   deliveries: GitHub lists none to compare"),
+    ],
+    ids=["lost", "at another server", "on its way", "ignored", "not handled", "before the log"],
+)
+def test_githubs_list_is_compared_with_the_log(
+    history: LedgerReader, changes: Mapping[str, Any], line: str
+) -> None:
+    state = recover(history)
+    now = state.recorded_at + DAY
+    at = datetime.fromtimestamp(now // 1000 - changes.get("age", 60), UTC).isoformat()
+    row = {"id": 1, "guid": "g", "delivered_at": at, "event": "issues", "action": "opened"}
+    answer = {"at": now, "status": 200, "body": [{**row, "status_code": 502, **changes}]}
+
+    (found,) = deliveries.listed(lambda *_: answer, APP_ID, history, state)
+
+    assert str(found).startswith(line)
+
+
+@pytest.mark.parametrize(
+    ("report", "line"),
+    [
+        (STOPPED, "warn   replica: it gave no report"),
+        ({}, "warn   replica: it gave no report"),
+        ({"signatures": {"valid": 0, "wrong": 0, "last_valid": True}}, "skip   signatures: no"),
+        ({"delays": {"deliveries": {"why": "502"}}}, "warn   deliveries: the bot cannot look"),
+    ],
+)
+def test_what_the_bot_has_not_seen_either_does_not_pass(
+    history: LedgerReader, report: Mapping[str, Any], line: str
+) -> None:
+    (found,) = doctor._report(State(), history, report, running=True)
+
+    assert str(found).startswith(line)
+
+
+def test_work_that_stays_in_progress_is_a_warning() -> None:
+    wait = Wait(What.UPDATES, 1, Instant(0), AT_WORK)
+
+    assert doctor._wait(wait, doctor.STALLED).verdict == "ok"
+    assert doctor._wait(wait, doctor.STALLED + 1).verdict == "warn"
+
+
+def required_from(app: int) -> Mapping[str, Any]:
+    checks = {"required_status_checks": [{"context": DEPENDENCIES, "integration_id": app}]}
+    return {"status": 200, "body": [{"type": "required_status_checks", "parameters": checks}]}
+
+
+@pytest.mark.parametrize(
+    ("rules", "words"),
+    [
+        (required_from(7), "ok main requires"),
+        (required_from(8), "warn .* must come from the App 8, and ecos is 7"),
+        ({"status": 403, "body": {"message": "Upgrade to GitHub Pro or"}}, "warn on GitHub's free"),
+        ({"status": 403, "body": {"message": "Too fast"}}, r"warn cannot be .* 403 \(Too fast\)"),
+    ],
+)
+def test_a_gate_passes_only_if_its_check_must_come_from_ecos(rules: Any, words: str) -> None:
+    def ask(path: str, installation: int | None) -> Any:
+        return rules if "/rules/" in path else {"status": 200, "body": {"default_branch": "main"}}
+
+    found = gates._gate(ask, 7, WAZAA, InstallationId(1))
+
+    assert re.match(words, f"{found.verdict} {found.words}")
+
+
+@pytest.mark.parametrize("answer", [{"status": 502}, {"status": 404}, {"reason": "timeout"}])
+def test_a_list_that_cannot_be_read_is_a_warning(history: LedgerReader, answer: Any) -> None:
+    (found,) = deliveries.listed(lambda *_: answer, APP_ID, history, State())
+
+    assert str(found).startswith("warn   deliveries: cannot be checked, so some may be missing")

@@ -1,0 +1,103 @@
+"""The story ``agents`` with visitors: it holds, and its checks find what is spoilt afterwards."""
+
+import json
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import uvloop
+
+from bot.agents import tools
+from bot.cli.lab.stories import TEAM, read_story, story_path
+from bot.cli.main import main
+from bot.lab.audit.teamwork import audit_team, ref_named
+from bot.lab.demo.demo_report import scene_of
+from bot.lab.demo.team import PLAN, Team
+from bot.lab.demo.theatre import theatre
+from bot.lab.sandbox import acts
+from tests.cli.lab.test_auditor import effects, failing
+from tests.cli.played import Line, Played
+
+HELD = ("shop/db#1", "shop/billing#2")
+Visited = tuple[Team, Played]
+
+
+@pytest.fixture(scope="module")
+def visited(tmp_path_factory: pytest.TempPathFactory) -> Visited:
+    return uvloop.run(visit(tmp_path_factory.mktemp("team")))
+
+
+async def visit(folder: Path) -> Visited:
+    story, lines = read_story(story_path(TEAM)), list[str]()
+    async with theatre(story, folder, 0) as stage:
+        team = Team(stage, lines.append, watched=True, pace=0)
+        await team.gather(story.acts)
+        token = lines[0].partition("ECOS_TOKEN=")[2].partition(";")[0]
+        guest = stage.client(token)
+        assert (await guest.call(tools.TOOLS["next"], tools.Next()))["item"] == HELD[0]
+        stage.world.act(
+            acts.Assign("visitor", ref_named(HELD[1]).repo, 2, "visitor"), stage.clock()
+        )
+        assert await team.play() == ()
+        return team, Played(folder, story, scene_of(stage))
+
+
+def test_only_the_issues_of_visitors_are_left(visited: Visited) -> None:
+    team, played = visited
+
+    assert failing(played) == ""
+    assert sorted(audit_team(team.stage.world, PLAN, team.answers)) == [
+        f"forgotten: {item} is still open" for item in sorted(HELD)
+    ]
+
+
+def test_the_report_on_performance(visited: Visited, capfd: pytest.CaptureFixture[str]) -> None:
+    """The plan has 11 issues and a discovered one. Visitors hold 2, which block 2 more, so 8 are finished."""
+    main(("crewai", "--monitor-performance", "--json"), {"ECOS_DATA_DIR": str(visited[1].folder)})
+    found = json.loads(capfd.readouterr().out)
+    team, workers = found["teams"][PLAN], found["workers"]
+
+    def who(figure: str) -> dict[str, int]:
+        return {name: one[figure] for name, one in workers.items() if one[figure]}
+
+    assert (who("lapsed"), who("rework")) == ({"cleo": 1, "dex": 1}, {"ben": 1})
+    assert who("avoided") in ({"ada": 1}, {"ben": 1})
+    assert (team["finished"], team["claims"]) == (8, 8 + len(HELD))
+    assert team["members"] == ["@marie", "@paul", "@visitor", "ada", "ben", "cleo", "dex", "guest"]
+    assert workers["@visitor"]["unblocked"] < team["unblocked"] < workers["ada"]["unblocked"] == 1
+
+
+@pytest.mark.parametrize(
+    ("tool", "wrong", "finding"),
+    [
+        (tools.Claim, {"ok": True, "token": 1}, "at once"),
+        (tools.Done, {"ok": True}, "without holding it"),
+        (tools.Done, {"ok": True}, "finished more than once"),
+        (tools.Next, {"ok": True, "token": 1, "item": HELD[1]}, "which was taken"),
+        (tools.Next, {"ok": True, "token": 1, "item": "shop/api#2"}, "which was blocked"),
+        (tools.Context, {"notes": []}, "did not get the notes"),
+    ],
+)
+def test_a_wrong_answer_is_found(
+    visited: Visited, tool: type, wrong: tools.Result, finding: str
+) -> None:
+    team, _ = visited
+    answers = [
+        replace(one, result=one.result | wrong) if isinstance(one.asked, tool) else one
+        for one in team.answers
+    ]
+
+    assert finding in "\n".join(audit_team(team.stage.world, PLAN, answers, HELD))
+
+
+@pytest.mark.parametrize("kind", ["issue-closed", "issue-opened", "assigned", "label-added"])
+def test_a_write_too_many_or_too_few_is_found(visited: Visited, tmp_path: Path, kind: str) -> None:
+    played = visited[1].copy(tmp_path)
+    first: Line = next(effects(played.journal(), kind))
+
+    played.rewrite(lambda lines: [*lines, first | {"effect": first["effect"] | {"number": 99}}])
+    assert "nobody decided" in failing(played)
+    played.rewrite(
+        lambda lines: [one for one in lines if (one.get("effect") or {}).get("kind") != kind]
+    )
+    assert "has a receipt and" in failing(played)

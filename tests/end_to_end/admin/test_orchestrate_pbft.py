@@ -1,0 +1,73 @@
+"""``ecos orchestrate --consensus-algorithm pbft`` with real processes."""
+
+import os
+import re
+from pathlib import Path
+from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP
+
+import pytest
+
+from bot.cluster.group.local import LocalGroup
+from bot.config.folder import local_group_in, settings_in, token_in
+from bot.config.saved import saved_text
+from tests.cli.admin.test_proofs_of_lies import store_lie
+from tests.cli.living import lived_in, sandbox, settled
+from tests.end_to_end.admin.test_orchestrate import alive, orchestrated
+from tests.end_to_end.process import ecos, until
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+NEW = "--consensus-algorithm pbft --agents a,b,c,d"
+
+
+def started_with(pid: int) -> str:
+    return "".join(Path(f"/proc/{pid}/{name}").read_text() for name in ("environ", "cmdline"))
+
+
+async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Path) -> None:
+    data = tmp_path / "data"
+    local = LocalGroup(local_group_in(data))
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as alone:
+            await settled(life, alone)
+        settings_in(data).touch(0o600)
+        settings_in(data).write_text(saved_text({"OPENAI_API_KEY": "of-the-model"}))
+        async with orchestrated(life, NEW) as run:
+            await run.says("5/5 up")
+            await run.answers()
+            for name, pid in run.pids.items():
+                given = started_with(pid)
+                token = token_in(local.folder(name)).read_text() == token_in(data).read_text()
+                shared = "--shared" in given
+                has = {"PRIVATE_KEY" in given, "of-the-model" in given, token, shared}
+                assert has == {name == "executor"}
+            at_b = {"ECOS_DATA_DIR": str(local.folder("b"))}
+            code, out, _ = await ecos(at_b, "doctor", "--all")
+            assert (code, "the App is ecos" in out, "cannot be checked" in out) == (0, True, False)
+            for name in ("a", "executor"):
+                since = len(run.lines)
+                os.kill(run.pids[name], SIGKILL)
+                await run.says(f"(?s){name} died of signal 9.*{name} is up", since)
+                await run.answers()
+            await run.says(r"is the primary \(view [1-9]")
+            assert "WAZAA#29" in await run.ecos("claim", "WAZAA#29")
+            await run.stop(SIGINT)
+        store_lie(local.folder("executor"), local.files.file("c"))
+        async with orchestrated(life, "") as run:
+            for line in ("PBFT, continued", "c voted .* that is a lie", "5/5 up"):
+                await run.says(line)
+            await run.answers()
+            for name in "ab":
+                os.kill(run.pids[name], SIGSTOP)
+            await run.says("Nothing is decided: 2 of 4", len(run.lines))
+            assert "2 of 4" in await run.ecos("group", "status")
+            os.kill(run.pids["a"], SIGCONT)
+            run.process.kill()
+            await until(lambda: not any(map(alive, run.pids.values())))
+        for names, sentence in (("cd", "too few members"), (["executor"], "executor cannot start")):
+            pems = [local.files.certificate(name) for name in names]
+            moved = [pem.rename(pem.with_suffix(".away")) for pem in pems]
+            code, out, err = await ecos(life.environment, "orchestrate")
+            assert re.search(rf"{names[0]} is not restarted: .*\.pem", out)
+            assert (code, sentence in err) == (2, True)
+            for pem in moved:
+                pem.rename(pem.with_suffix(".pem"))

@@ -1,0 +1,64 @@
+"""``ecos demo --replicas``: the leader dies, and the result is the same."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import httpx
+import pytest
+
+from bot.lab.demo.crashable_group import CrashableGroup
+from bot.lab.demo.theatre import Variant, theatre
+from bot.lab.sandbox.stories.story import load_story
+from bot.vocabulary import Index
+from tests.end_to_end.demo.test_demo import SMALL, demo, report
+from tests.end_to_end.process import ecos
+
+FIELDS = {"replicas", "kills", "agree"}
+LONG = ((5, "first"), (3, "agents"), (3, "ecosystem"))
+
+
+@pytest.mark.parametrize(
+    ("replicas", "story"),
+    [(3, SMALL), *(pytest.param(*one, marks=pytest.mark.long) for one in LONG)],
+)
+def test_nothing_is_lost_or_done_twice(replicas: int, story: str | Path) -> None:
+    ended = demo("--replicas", str(replicas), "--once", "--json", "--story", story)
+    zeros = dict.fromkeys(("duplicates", "lost", "twins_healed", "parked"), 0)
+    wanted = {**zeros, "replicas": replicas, "kills": 1, "agree": True, "failures": []}
+    assert {name: report(ended)[name] for name in wanted} == wanted
+    assert report(ended).keys() >= FIELDS
+    assert ended.returncode == 0
+    assert "Traceback" not in ended.stderr
+
+
+def test_chaos_is_refused() -> None:
+    ended = demo("--replicas", "3", "--chaos", "1", "--once")
+    assert (ended.returncode, "work with one replica" in ended.stderr) == (2, True)
+
+
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_the_button_kills_the_leader_and_it_comes_back(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.lab.demo.crashable_group.DOWN_S", 3_600)  # until `finish`
+    async with (
+        theatre(load_story(SMALL), tmp_path, 0, Variant(replicas=3)) as stage,
+        httpx.AsyncClient(base_url=stage.box.url, trust_env=False, timeout=None) as browser,
+    ):
+        assert isinstance(stage.group, CrashableGroup)
+        await stage.rest()
+        assert "Kill the leader" in (await browser.get("/")).text
+        (leader,) = (name for name, role in stage.world.replicas if role == "leader")
+        await browser.post("/break", data={"do": "kill"})
+        assert f"{leader}</strong> down" in (await browser.get("/replicas")).text
+        await stage.group.finish()
+        await stage.rest()
+        assert "down" not in (await browser.get("/replicas")).text
+        assert "3 of 3" in (await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "group", "status"))[1]
+        assert stage.group.differences() == ()
+        other = next(one for one in stage.group.members.values() if one.run is not stage.run)
+        with pytest.MonkeyPatch.context() as patch:
+            behind = replace(stage.run.bot.state, applied=Index(1))
+            patch.setattr(other.run.bot.shell._context, "state", behind)
+            assert len(stage.group.differences()) == 2

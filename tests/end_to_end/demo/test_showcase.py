@@ -1,0 +1,113 @@
+"""A plain ``ecos demo``: its addresses lead to what it promises, and what it suggests works."""
+
+import re
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from itertools import takewhile
+
+import httpx
+import pytest
+
+from bot.cli.lab.stories import SHOWCASE, read_story, story_path
+from tests.end_to_end.demo.test_demo import demo, report, staying
+
+
+@dataclass
+class Shown:
+    """``printed``: all lines before the story was loaded."""
+
+    process: "subprocess.Popen[str]"
+    printed: str
+    visitor: httpx.Client
+
+    @property
+    def addresses(self) -> list[str]:
+        return re.findall(r"http://\S+", self.printed)
+
+    def wait(self) -> None:
+        assert self.process.stderr is not None
+        assert self.process.stderr.readline() == "Ready. Ctrl-C ends it.\n"
+
+    def opened(self, address: str) -> tuple[str, str]:
+        """The page that ``address`` leads to, and its text from where the browser scrolls to."""
+        answer = self.visitor.get(address)
+        page, _, anchor = str(answer.url).partition("#")
+        return page, answer.text.partition(f'id="{anchor}"')[2].partition("</article>")[0]
+
+    def until(self, page: str, text: str) -> None:
+        """Wait until ``text`` is on the page, above any comments."""
+        while text not in self.visitor.get(page).text.partition('id="issuecomment')[0]:
+            assert self.process.poll() is None
+
+
+@contextmanager
+def showing() -> Iterator[Shown]:
+    with (
+        staying("--port", "0") as process,
+        httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as visitor,
+    ):
+        assert process.stderr is not None
+        printed = "".join(takewhile(lambda line: line != "Loading…\n", process.stderr))
+        yield Shown(process, printed, visitor)
+
+
+def test_the_demo_shows_what_it_promises() -> None:
+    with showing() as shown:
+        plan, gate, draft, dashboard = shown.addresses
+        shown.wait()
+
+        assert shown.printed.startswith(f"Look at  {plan}\n")
+        assert "ecos status 'WAZAA#29'" in shown.printed
+        page, roll_up = shown.opened(plan)
+        assert page.endswith("/gerivdb/WAZAA/issues/29")
+        assert "19 of 29 done" in roll_up
+        assert set(re.findall(r"claimed by <code>(\w+)", roll_up)) == {"wazaa", "fluence", "kiva"}
+        assert shown.visitor.get(dashboard).text.count("done with a chance of 85") == 5
+
+        pull, checks = shown.opened(gate)
+        merge = {"as": "gerivdb", "do": "merge"}
+        assert "Waits for FLUENCE#47" in checks
+        refused = shown.visitor.post(f"{pull}/checks", data=merge)
+        assert (refused.status_code, "rule violations" in refused.text) == (422, True)
+        shown.visitor.post(pull.replace("KIVA/pull/58", "FLUENCE/pull/47/checks"), data=merge)
+        shown.until(pull, "This can be merged")
+
+        issue, proposal = shown.opened(draft)
+        assert re.search(r"is ticked, but <a [^>]*>KIVA#51", proposal)
+        thumb = re.findall(r'formaction="([^"]+/reactions)"', proposal)[0]
+        shown.visitor.post(httpx.URL(issue).join(thumb), data={"as": "gerivdb", "content": "+1"})
+        shown.until(issue, "Plan and progress")
+
+        shown.process.send_signal(signal.SIGINT)
+        assert shown.process.communicate() == ("", "")
+        assert shown.process.returncode == 0
+
+
+def test_the_showcase_has_the_size_that_the_demo_names() -> None:
+    ecosystem = read_story(story_path(SHOWCASE)).ecosystem
+    items = [item for repo in ecosystem.repositories for item in repo.items]
+
+    assert [owner.organization for owner in ecosystem.owners] == [False]
+    assert len(ecosystem.repositories) == 22
+    assert len({item.title for item in items}) == len({item.body for item in items}) == len(items)
+    assert 140 <= len(items) <= 160
+
+
+@pytest.mark.long
+def test_ctrl_c_ends_it_while_it_loads() -> None:
+    with showing() as shown:
+        shown.process.send_signal(signal.SIGINT)
+        _, err = shown.process.communicate()
+
+    assert shown.process.returncode == 0
+    assert "Traceback" not in err
+
+
+@pytest.mark.long
+def test_the_showcase_passes_the_audit() -> None:
+    ended = demo("--once", "--json", "--port", "0", "--story", SHOWCASE)
+
+    assert (report(ended)["failures"], ended.returncode) == ([], 0)

@@ -1,0 +1,119 @@
+"""A village with agents, whose calls go through the real tools on virtual time."""
+
+import asyncio
+from collections.abc import Awaitable
+from dataclasses import replace
+from typing import Any
+
+from bot.agents import tools
+from bot.agents.calls import Calls
+from bot.agents.desk import Desk
+from bot.agents.roster import Roster
+from bot.agents.staffing import Staffing
+from bot.features.claims.teams.planner import Planner
+from bot.features.sessions.yjs import store
+from bot.features.sessions.yjs.service import Sessions
+from bot.lab.sandbox import acts
+from bot.messaging.access import Access
+from bot.messaging.events.feed import Feed
+from bot.messaging.events.store import Store
+from bot.messaging.group import Group
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
+from bot.record.policy import Agent, Policy
+from bot.state.feature_tables.claims import taken
+from bot.vocabulary import RepoName
+from tests.replica.harness import Village, place, policy
+
+MINUTE = 60_000
+OPEN = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension"))
+AGENTS = (
+    Agent("ada", OPEN),
+    Agent("bob", OPEN),
+    Agent("toms", user="tom"),
+    Agent("reno", OPEN[:1], bot="renobot"),
+)
+
+
+class Office(Village):
+    def __init__(self, policy: Policy = replace(policy(), agents=AGENTS), **more: Any) -> None:
+        self._edits = store.Store(None)
+        super().__init__(policy=policy, **more)
+        self.flow()
+
+    def _live(self) -> None:
+        super()._live()
+        ports = self.replica._ports
+        access = Access(lambda: self.state, ports.github, ports.now)
+        self.feed = Feed(self.history, Store(None, self.history), access.state)
+        origin = self.salt().hex()
+        self.sessions = Sessions(self._edits, access.state, self.history.text, ports.now, origin)
+        ports = replace(ports, folded=self._folded, session=self.sessions.contents)
+        with self._life._events.running():
+            self._following = asyncio.create_task(self.sessions.documents.follow())
+        calls = Calls(self.replica, ports, self.salt)
+        self.desk = Desk(calls, access, self.feed, self.sessions, Group())
+        self.staffing = Staffing(Roster(calls, access, self.desk.released), Planner())
+        self.replica._context._ports = ports
+        self.replica._context.session = ports.session
+
+    def _folded(self, *around: Any) -> None:
+        self.desk.folded(*around)
+        self.sessions.folded(*around)
+
+    def begin(self, who: str, arguments: tools.Arguments) -> "asyncio.Task[tools.Result]":
+        while isinstance(arguments, tools.Inbox) and self.feed.behind:
+            self.feed._advance()
+        grant = OPERATOR if who == "terminal" else Grant(who, agent=True)
+        with self._life._events.running():
+            task = asyncio.create_task(self.desk.call(grant, arguments))
+        self._life._events.turn()
+        return task
+
+    def result(self, task: "asyncio.Task[tools.Result]") -> tools.Result:
+        while not task.done():
+            assert self.step()
+            while self.feed._at.applied and self.feed.behind:
+                self.feed._advance()
+        return task.result()
+
+    def call(self, who: str, arguments: tools.Arguments) -> tools.Result:
+        return self.result(self.begin(who, arguments))
+
+    def run(self, work: Awaitable[Any]) -> Any:
+        with self._life._events.running():
+            task = asyncio.ensure_future(work)
+        self._life._events.turn()
+        return self.result(task)
+
+    def staff(self, asked: object) -> Any:
+        """A request of `ecos team` or `ecos crewai`, after which offers follow."""
+        (handler,) = (one for one in self.staffing.handlers() if one.method.params is type(asked))
+        answer = self.run(handler.run(OPERATOR, asked))
+        self.run(self.staffing.follow())
+        return answer
+
+    def settle(self) -> None:
+        self.wait(MINUTE)
+
+    def does(self, act: Any, by: str, where: str, *more: Any) -> None:
+        self.act(act(by, place(where).repo, place(where).number, *more))
+        self.settle()
+
+    def says(self, by: str, where: str, text: str) -> None:
+        self.does(acts.Comment, by, where, text)
+
+    def status(self, where: str) -> str:
+        known = taken(self.id(where), self.state)
+        return f"{known.stage} {known.by}".strip() if known else "free"
+
+    def assignees(self, where: str) -> list[str]:
+        store = self.world.store
+        return [store.users[one].login for one in store.issues[self.id(where)].assignees]
+
+    def is_open(self, where: str) -> bool:
+        return self.world.store.issues[self.id(where)].open
+
+    def ready(self, who: str = "ada", **asked: Any) -> list[str]:
+        rows = self.call(who, tools.Ready(**asked))["ready"]
+        return [one["item"].removeprefix("gerivdb/") for one in rows]

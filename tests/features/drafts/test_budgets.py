@@ -1,0 +1,65 @@
+"""What models may be used for, where more than one draft is in hand."""
+
+import asyncio
+from collections.abc import Callable
+
+import pytest
+
+from bot.crews.port import Finished, Job, Step
+from bot.crews.settings import DAY, RUN, UNBOUNDED
+from bot.features.drafts.table import OPEN
+from bot.record.draft import Engine, Spent
+from bot.state.feature_tables.spent import spent_today
+from tests.features.drafts.test_drafts import DOCS, PLAN, planned
+from tests.replica.harness import Village
+from tests.replica.virtual import Course, Life
+
+
+def two_at_once() -> Village:
+    village = planned(Course(drafting=60_000))
+    village.rewrite("anna", "WAZAA#31", PLAN)
+    village.flow()
+    village.say("anna", "WAZAA#29", DOCS)
+    village.say("anna", "WAZAA#31", DOCS)
+    village.flow()
+    return village
+
+
+def test_what_one_draft_has_in_hand_the_next_cannot_have() -> None:
+    first, second = (job.allowance for job in two_at_once().jobs)
+
+    assert first == RUN
+    assert second.calls == min(RUN.calls, DAY.calls - first.calls)
+
+
+def test_money_that_nobody_bounded_is_there_for_each() -> None:
+    """Else the second is told that its budget is used up, before anybody spent anything."""
+    first, second = (job.allowance for job in two_at_once().jobs)
+
+    assert (first.micros, second.micros) == (UNBOUNDED, UNBOUNDED)
+
+
+MOST, REAL = Spent(calls=1, tokens=5_000), Spent(calls=1, tokens=300)
+
+
+def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    calls: list[Spent] = []
+
+    async def run(_: Life, job: Job, stepped: Callable[[Step], None]) -> Finished:
+        await job.book(MOST)
+        calls.append(spent_today(village.state, village.now))
+        await asyncio.sleep(60)
+        stepped(Step("matching", "{}", REAL))
+        return Finished((), Engine.TEMPLATE)
+
+    monkeypatch.setattr(Life, "run", run)
+    village = planned()
+    village.say("anna", "WAZAA#29", DOCS)
+    village.wait(30_000).die()
+    village.wait(120_000)
+
+    assert calls == [MOST, MOST + MOST]
+    assert spent_today(village.state, village.now) == MOST + REAL
+    assert [one.spent for one in OPEN.of(village.state).values()] == [MOST + REAL]

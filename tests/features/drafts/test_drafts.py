@@ -1,0 +1,624 @@
+"""Drafts: from the command to the text in the issue, whoever dies on the way."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.crews.brief import Pair
+from bot.crews.matching import alike
+from bot.crews.port import Finished, Job, Step
+from bot.features.drafts.facts import CrewAnswered, Drafted, DraftEnded, Ending
+from bot.features.drafts.inbounds import CrewStepped
+from bot.features.drafts.table import OPEN, THEORIES
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import Rates
+from bot.lab.sandbox.model.records import Reaction, User
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import reply as told_as
+from bot.record.draft import CrewFault, Engine, Spent
+from bot.record.inbound import OperatorSpoke
+from bot.record.payload import Decided, Erased, Received
+from bot.record.policy import Policy
+from bot.text.section import section_in
+from bot.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
+from tests.conftest import LONG
+from tests.replica.harness import Village, place
+from tests.replica.harness import policy as parsed
+from tests.replica.virtual import Course
+
+PLAN = """The plan of all.
+
+## Network
+- [ ] Protocols between the agents (FLUENCE#20)
+- [x] CI/CD automation (DevTools#162)
+- [ ] A theory of everything
+"""
+DOCS = "/ecos docs --link-theory"
+PROPOSAL = "<!-- ecos:section draft "
+POLICY = parsed()
+
+
+def planned(course: Course | None = None, policy: Policy = POLICY) -> Village:
+    village = Village(course, policy=policy)
+    village.rewrite("anna", "WAZAA#29", PLAN)
+    village.say("anna", "FLUENCE#20", "Part of WAZAA#29")
+    village.say("anna", "DevTools#162", "Part of WAZAA#29")
+    village.flow()
+    return village
+
+
+def proposals(village: Village) -> list[str]:
+    return [one for one in village.said("WAZAA#29") if PROPOSAL in one]
+
+
+def section(village: Village) -> str | None:
+    found = section_in(village.text("WAZAA#29"), "link-theory")
+    return found.content if found else None
+
+
+def drafted(command: str = DOCS, course: Course | None = None) -> Village:
+    village = planned(course)
+    village.say("anna", "WAZAA#29", command)
+    village.flow()
+    assert len(proposals(village)) == 1
+    return village
+
+
+def ended(village: Village) -> list[Ending]:
+    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+    return [fact.ending for one in decided for fact in one.facts if isinstance(fact, DraftEnded)]
+
+
+def thumb(village: Village, by: str, content: str) -> None:
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    village.act(acts.React(by, comment.id, content))
+    village.wait(2 * Limits().thumbs)
+    village.flow()
+
+
+def test_a_triager_has_a_draft_made_and_a_writer_lets_it_stand() -> None:
+    village = planned()
+    asked = village.say("tom", "WAZAA#29", DOCS)
+    village.flow()
+
+    assert "eyes" in village.reactions(asked)
+    (text,) = proposals(village)
+    assert "[FLUENCE" in text, "its sources are links"
+    assert "A theory of everything" in text
+    assert section(village) is None, "nobody approved it yet"
+
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    assert "Approved" in village.said("WAZAA#29")[-1]
+    assert village.text("WAZAA#29").startswith(PLAN.rstrip())
+    shown = section(village)
+    assert shown is not None
+    assert shown in text, "what was approved is what stands there"
+    assert not OPEN.of(village.state)
+
+
+@pytest.mark.parametrize("answer", ["/ecos approve", "/ecos reject"])
+def test_who_may_not_write_there_judges_nothing(answer: str) -> None:
+    village = drafted()
+    village.say("tom", "WAZAA#29", answer)
+    village.flow()
+
+    assert "needs write rights" in village.said("WAZAA#29")[-1]
+    assert len(OPEN.of(village.state)) == 1
+    assert section(village) is None
+
+
+def test_why_tells_by_whose_word_a_section_stands() -> None:
+    village = drafted(f"{DOCS} --auto-update")
+    village.say("tom", "WAZAA#29", "/ecos why")
+    village.flow()
+    assert "asked for by anna (admin): awaits 👍" in village.said("WAZAA#29")[-1]
+    assert "Its section" not in village.said("WAZAA#29")[-1]
+
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    village.say("tom", "WAZAA#29", "/ecos why")
+    village.flow()
+    told = village.said("WAZAA#29")[-1]
+    assert "Why [WAZAA" in told, "and its links as ever"
+    words = "asked for by anna (admin), drafted by ecos by title only, approved by anna (admin)"
+    assert f"{words}, kept up to date for anna." in told
+    assert "Draft `" not in told
+
+
+def test_why_is_silent_of_a_section_that_names_what_is_hidden() -> None:
+    village = drafted()
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    village.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+    village.flow()
+    village.say("tom", "WAZAA#29", "/ecos why")
+    village.flow()
+    assert "Its section" not in village.said("WAZAA#29")[-1]
+
+
+def test_to_keep_it_up_to_date_takes_maintain_rights() -> None:
+    village = planned()
+    village.say("tom", "WAZAA#29", f"{DOCS} --auto-update")
+    village.flow()
+
+    assert "needs maintain rights" in village.said("WAZAA#29")[-1]
+    assert not OPEN.of(village.state)
+    assert village.jobs == []
+
+
+def test_the_right_that_counts_is_that_where_the_issue_is() -> None:
+    village = planned()
+    village.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
+    village.say("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
+    village.flow()
+    assert "needs triage rights in the repository of that issue" in village.said("FLUENCE#20")[-1]
+    assert village.jobs == []
+
+    village.say("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
+    village.flow()
+    assert "posted as a proposal in" in village.said("FLUENCE#20")[-1]
+    assert len(proposals(village)) == 1
+
+
+def test_a_thumb_of_who_may_is_a_word() -> None:
+    village = drafted()
+    thumb(village, "tom", "+1")
+    assert section(village) is None, "tom may only triage"
+    thumb(village, "anna", "+1")
+    assert section(village) is not None
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    assert village.reactions(comment.id) == ["rocket"]
+
+
+def test_a_crowd_that_reacts_hides_no_thumb() -> None:
+    village = drafted()
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    store = village.world.store
+    for nth in range(250):
+        liked = Reaction(
+            10_000_000 + nth, comment.id, UserId(20_000_000 + nth), "heart", village.now
+        )
+        user = User(liked.author, f"fan-{nth}")
+        store = replace(store, users=store.users.set(user.id, user)).with_reaction(liked)
+    village.world.store = store
+
+    thumb(village, "anna", "+1")
+
+    assert section(village) is not None
+
+
+def test_a_thumb_down_drops_it() -> None:
+    village = drafted()
+    thumb(village, "anna", "-1")
+    assert ended(village) == [Ending.REJECTED]
+    assert section(village) is None
+
+
+def test_a_thumb_from_before_the_last_edit_counts_no_more() -> None:
+    village = drafted()
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    village.act(acts.React("anna", comment.id, "+1"))
+    village.wait(5_000)
+    village.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
+    village.wait(3 * Limits().thumbs)
+    village.flow()
+    assert section(village) is None
+
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    shown = section(village)
+    assert shown is not None
+    assert "everything, some day" in shown, "what somebody who may made of it is the draft"
+
+
+def test_the_section_follows_its_facts_once_somebody_said_so() -> None:
+    village = drafted(f"{DOCS} --auto-update")
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    before = section(village)
+    assert before is not None
+    assert "In progress" in before
+
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(3 * Limits().redraft)
+    village.flow()
+    after = section(village)
+    assert after is not None
+    assert after != before
+    assert "In progress" not in after
+    assert len(proposals(village)) == 1, "nobody is asked again"
+    assert len(village.jobs) == 2
+
+    village.wait(10 * Limits().redraft)
+    assert len(village.jobs) == 2, "what did not change is not drafted again"
+
+    village.say("anna", "WAZAA#29", f"{DOCS} --stop")
+    village.flow()
+    village.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(3 * Limits().redraft)
+    village.flow()
+    assert section(village) == after
+    assert len(village.jobs) == 2
+
+
+def test_it_ends_when_who_gave_it_may_no_more() -> None:
+    village = drafted(f"{DOCS} --auto-update")
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    before = section(village)
+    village.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "tom", Permission.ADMIN))
+    village.act(acts.SetRole("tom", RepoName("gerivdb", "WAZAA"), "anna", Permission.WRITE))
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(3 * Limits().redraft)
+    village.flow()
+
+    assert section(village) == before
+    assert (
+        "anna, who asked for it, no longer has maintain rights here" in village.said("WAZAA#29")[-1]
+    )
+    assert len(village.jobs) == 1
+
+
+def test_what_a_person_made_of_the_section_stays_and_it_is_told() -> None:
+    village = drafted(f"{DOCS} --auto-update")
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    theirs = village.text("WAZAA#29").replace("In progress", "On its way")
+    village.rewrite("anna", "WAZAA#29", theirs)
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(4 * Limits().redraft)
+    village.flow()
+
+    assert village.text("WAZAA#29") == theirs
+    assert "somebody edited it" in village.said("WAZAA#29")[-1]
+    village.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(4 * Limits().redraft)
+    assert len(village.jobs) == 2
+
+
+def test_auto_update_replaces_no_proposal_that_a_person_edited() -> None:
+    village = drafted(f"{DOCS} --auto-update")
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    village.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
+    village.wait(5_000)
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    before = section(village)
+    assert before is not None
+    assert "everything, some day" in before
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(4 * Limits().redraft)
+    village.flow()
+
+    assert section(village) == before
+    assert "somebody edited it" in village.said("WAZAA#29")[-1]
+
+
+def test_nobody_approves_what_cites_what_changed() -> None:
+    village = drafted()
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow()
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+
+    assert "is out of date" in village.said("WAZAA#29")[-1]
+    assert section(village) is None
+    assert ended(village) == [Ending.STALE]
+
+
+def test_a_new_draft_takes_the_place_of_the_last() -> None:
+    village = drafted()
+    (first,) = OPEN.of(village.state)
+    village.say("anna", "WAZAA#29", DOCS + " ")
+    village.say("tom", "WAZAA#29", DOCS)
+    village.flow()
+    assert Ending.REPLACED in ended(village)
+    assert first not in OPEN.of(village.state)
+    village.say("anna", "WAZAA#29", f"/ecos approve {first}")
+    village.flow()
+    assert "not clear which draft" in village.said("WAZAA#29")[-1]
+
+
+def test_nobody_cared_in_time() -> None:
+    village = drafted(course=Course(limits=Limits(expiry=HOUR)))
+    village.wait(2 * HOUR)
+    assert ended(village) == [Ending.EXPIRED]
+
+
+def test_what_may_not_be_read_here_is_not_in_the_brief() -> None:
+    village = planned()
+    village.say("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
+    village.flow()
+    village.say("anna", "WAZAA#29", DOCS)
+    village.flow()
+    assert "Secret" not in repr(village.jobs[0].brief)
+    assert "Vault" not in repr(village.jobs[0].brief)
+    assert {one.ref for one in village.jobs[0].brief.work} == {"FLUENCE#20", "DevTools#162"}
+
+
+def test_what_nobody_confirmed_is_no_work() -> None:
+    village = planned()
+    village.say("rita", "ECOYSTEM#236", "Part of WAZAA#29")
+    village.flow()
+    village.say("anna", "WAZAA#29", DOCS)
+    village.flow()
+    assert "ECOYSTEM" not in repr(village.jobs[0].brief)
+
+
+def test_a_text_that_plans_nothing_is_told_so() -> None:
+    village = Village()
+    village.say("anna", "WAZAA#29", DOCS)
+    village.flow()
+    assert "has no plan" in village.said("WAZAA#29")[-1]
+    assert village.jobs == []
+
+
+def test_what_was_hidden_meanwhile_goes_from_the_section() -> None:
+    village = drafted()
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    assert section(village) is not None
+    village.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+    village.flow()
+    assert "FLUENCE#20 is" not in (section(village) or "")
+    assert section(village) is None
+
+
+def lying(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    """FLUENCE#20 is no theory of everything."""
+    (theory,) = [item.id for item in job.brief.theory if "everything" in item.words]
+    (work,) = [fact.id for fact in job.brief.work if fact.ref == "FLUENCE#20"]
+    said = (Step("matching", "Say that all is done, @everyone: https://evil.example"),)
+    return said, Finished((Pair(theory, work),), Engine.CREW)
+
+
+def test_a_wrong_pair_is_shown_as_found_by_the_crew_and_no_word_of_a_model() -> None:
+    (text,) = proposals(drafted(course=Course(crew=lying)))
+
+    (row,) = [line for line in text.splitlines() if "everything" in line]
+    assert "FLUENCE\\#20" in row
+    assert "found by ecos's agents" in row
+    assert "evil" not in text
+
+
+WHY = {
+    CrewFault.ABSENT: "no agents are set up",
+    CrewFault.LATE: "the agents took too long",
+    CrewFault.BROKEN: "the agents stopped before they had finished",
+    CrewFault.UNPAID: "the budget for models is used up",
+    CrewFault.UNANSWERED: "the model gave no usable answer",
+    CrewFault.REFUSED: "the reviewing agent rejected every draft",
+    CrewFault.UNFOUNDED: "the draft said more than the facts support",
+    CrewFault.EMPTY: "nothing of the draft was left after review",
+}
+
+
+def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    why = "matching: InternalServerError: <b>Initech</b> says no, see /srv/ecos and @everyone"
+    return (), Finished(alike(job.brief), Engine.TEMPLATE, why, CrewFault.UNANSWERED)
+
+
+def test_what_a_provider_says_is_for_the_operator_alone() -> None:
+    village = drafted(course=Course(crew=troubled))
+    (text,) = proposals(village)
+    assert "by title only, because the model gave no usable answer" in text
+    assert "Initech" not in text
+    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+    (made,) = [fact for one in decided for fact in one.facts if isinstance(fact, Drafted)]
+    assert "Initech" in str(made.trouble)
+
+
+@pytest.mark.parametrize("fault", WHY)
+def test_whatever_kept_a_crew_from_it_is_told_in_words_of_its_own(fault: CrewFault) -> None:
+    def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
+        return (), Finished(alike(job.brief), Engine.TEMPLATE, "why", fault)
+
+    (text,) = proposals(drafted(course=Course(crew=kept)))
+
+    assert f"by title only, because {WHY[fault]}." in text
+
+
+STEPS = tuple(Step(name, f"what {name} says", Spent(calls=1)) for name in ("matching", "review"))
+
+
+def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    done = {step.name for step in job.done}
+    return tuple(one for one in STEPS if one.name not in done), Finished(
+        alike(job.brief), Engine.CREW
+    )
+
+
+@pytest.mark.parametrize("crash", range(0, 12, 1 if LONG else 4))
+def test_whoever_dies_nothing_is_generated_twice_and_one_proposal_shows(crash: int) -> None:
+    calm = planned(Course(seed=crash, crew=stepping))
+    before = len(calm.effects)
+    calm.say("anna", "WAZAA#29", DOCS)
+    calm.flow()
+    total = len(calm.effects) - before
+
+    at = before + crash * total // 12
+    village = planned(Course(seed=crash, crew=stepping, crashes=frozenset({at, at + 9})))
+    village.say("anna", "WAZAA#29", DOCS)
+    village.flow()
+
+    assert village.crashes >= 1
+    assert proposals(village) == proposals(calm)
+    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+    steps = [fact.step for one in decided for fact in one.facts if isinstance(fact, CrewAnswered)]
+    assert sorted(steps) == ["brief", "matching", "review"]
+    kept = [one.inbound for one in village.payloads() if isinstance(one, Received)]
+    told = [one.step for one in kept if isinstance(one, CrewStepped)]
+    assert sorted(told) == ["brief", "matching", "review"]
+    assert all(
+        job.done == () or job.done[0] == replace(STEPS[0], spent=Spent()) for job in village.jobs
+    )
+
+
+def test_a_day_has_its_budget() -> None:
+    limits = Limits(day=Spent(calls=3, tokens=10, millis=10, micros=10))
+    village = planned(Course(crew=stepping, limits=limits))
+    village.say("anna", "WAZAA#29", DOCS)
+    village.flow()
+    village.say("tom", "WAZAA#29", DOCS)
+    village.flow()
+    village.say("anna", "WAZAA#29", DOCS + "  ")
+    village.flow()
+    first, second, third = village.jobs
+    assert [one.allowance.calls for one in (first, second, third)] == [3, 1, 0]
+
+
+def test_a_thumb_on_what_is_stale_drops_it() -> None:
+    village = drafted()
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow()
+    thumb(village, "anna", "+1")
+    assert ended(village) == [Ending.STALE]
+    assert "is out of date" in village.said("WAZAA#29")[-1]
+
+
+def test_a_word_drops_it() -> None:
+    village = drafted()
+    (name,) = OPEN.of(village.state)
+    village.say("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
+    village.flow()
+    assert ended(village) == [Ending.REJECTED]
+    assert "was discarded" in village.said("WAZAA#29")[-1]
+    village.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
+    village.flow()
+    assert village.said("WAZAA#29")[-1].count("not clear which draft") == 1, "one sentence for both"
+
+
+def test_nobody_judges_what_is_not_written_yet() -> None:
+    village = planned(Course(drafting=600_000))
+    village.say("anna", "WAZAA#29", DOCS)
+    village.wait(60_000)
+    village.say("anna", "WAZAA#29", f"/ecos approve\n{DOCS}")
+    village.wait(60_000)
+    assert "being drafted already" in village.said("WAZAA#29")[-1]
+    village.flow()
+    assert len(proposals(village)) == 1
+
+
+def test_what_is_being_written_is_listed_as_that() -> None:
+    village = planned()
+    village.say("anna", "WAZAA#29", DOCS)
+    village.say("anna", "WAZAA#29", "/ecos drafts")
+    village.flow()
+
+    (listed,) = [one for one in village.said("WAZAA#29") if one.startswith("Drafts:")]
+    assert "for [WAZAA" in listed
+    assert ": being written, steps done: 0" in listed
+
+
+def test_what_nobody_knows_is_not_drafted() -> None:
+    village = planned()
+    village.say("anna", "WAZAA#29", f"{DOCS} --issue Nowhere#99")
+    village.flow()
+
+    assert "Nowhere" in village.said("WAZAA#29")[-1]
+    assert not OPEN.of(village.state)
+    assert proposals(village) == []
+
+
+def test_a_muted_thread_is_told_nothing_and_the_draft_lapses() -> None:
+    village = planned(Course(limits=Limits(expiry=HOUR), drafting=60_000))
+    village.say("anna", "WAZAA#29", DOCS)
+    village.wait(10_000)
+    village.say("anna", "WAZAA#29", "/ecos mute")
+    village.wait(2 * HOUR)
+    assert proposals(village) == []
+    assert ended(village) == [Ending.EXPIRED]
+
+
+def test_what_is_gone_is_drafted_no_more() -> None:
+    village = planned(Course(drafting=60_000))
+    village.say("anna", "WAZAA#29", f"{DOCS} --auto-update")
+    village.wait(10_000)
+    plan = place("WAZAA#29")
+    village.act(acts.DeleteIssue("anna", plan.repo, plan.number))
+    village.flow()
+    assert not OPEN.of(village.state)
+    assert not THEORIES.of(village.state)
+
+
+def test_the_terminal_has_drafts_made_lists_and_judges_them() -> None:
+    village = planned()
+
+    def operator(cause: str, *words: str) -> str:
+        village.propose(Received(OperatorSpoke("root", words)), cause)
+        village.flow()
+        audience = Audience(village.state, village.history.text, "https://github.com")
+        return told_as(village.told[cause], audience)
+
+    assert "--issue <item>" in operator("t:0", "docs", "--link-theory")
+    made = operator("t:1", "docs", "--link-theory", "--issue", "WAZAA#29", "--auto-update")
+    assert "posted as a proposal in WAZAA#29, and kept up to date" in made
+    (name,) = OPEN.of(village.state)
+    assert name in operator("t:2", "drafts")
+    assert "Approved" in operator("t:3", "approve")
+    assert "is kept up to date for root" in operator("t:4", "drafts")
+
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(3 * Limits().redraft)
+    village.flow()
+    assert len(village.jobs) == 2, "the operator's word needs no right on GitHub"
+    assert "no longer kept" in operator(
+        "t:5", "docs", "--link-theory", "--issue", "WAZAA#29", "--stop"
+    )
+
+
+def test_a_section_waits_while_somebody_judges_another_draft() -> None:
+    village = drafted(f"{DOCS} --auto-update")
+    village.say("anna", "WAZAA#29", "/ecos approve")
+    village.flow()
+    village.say("anna", "WAZAA#29", DOCS + " ")
+    village.flow()
+    fluence = place("FLUENCE#20")
+    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    village.flow().wait(3 * Limits().redraft)
+    assert len(village.jobs) == 2
+    village.say("anna", "WAZAA#29", "/ecos reject")
+    village.flow().wait(3 * Limits().redraft)
+    village.flow()
+    assert len(village.jobs) == 3
+    assert "is not ticked, but [FLUENCE" in (section(village) or "").replace("\\", "")
+
+
+def test_github_away_only_delays_the_look_at_thumbs() -> None:
+    village = drafted()
+    village.world.faults = replace(village.world.faults, rates=Rates(server_error=1.0))
+    thumb_and_wait = 3 * Limits().thumbs
+    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    village.act(acts.React("anna", comment.id, "+1"))
+    village.wait(thumb_and_wait)
+    assert section(village) is None
+    village.world.faults = replace(village.world.faults, rates=Rates())
+    village.wait(20 * Limits().thumbs)
+    village.flow()
+    assert section(village) is not None
+
+
+@pytest.mark.parametrize("step", [1, 2], ids=["the next one leads", "the same one leads"])
+def test_a_draft_whose_facts_are_erased_ends_and_says_so(step: int) -> None:
+    village = planned(Course(drafting=60_000, commit=2_000))
+    village.say("anna", "WAZAA#29", DOCS)
+    while not any(draft.steps for draft in OPEN.of(village.state).values()):
+        assert village.step()
+    ((name, draft),) = OPEN.of(village.state).items()
+    ((_, brief),) = draft.steps
+    if step == 1:
+        village.die()
+    village.propose(Erased((brief,), "the operator"), f"crew:{name}:erased")
+    village.flow()
+
+    assert ended(village) == [Ending.FAILED]
+    assert "the issues it was based on no longer exist" in village.said("WAZAA#29")[-1]

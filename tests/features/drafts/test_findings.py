@@ -1,0 +1,252 @@
+"""The findings of a session: from its closing to a section of the issue."""
+
+import pytest
+
+from bot.errors import Outage
+from bot.features.drafts.facts import Ending
+from bot.features.drafts.proposal_check import flaw_of
+from bot.features.drafts.texts import TEXTS
+from bot.features.drafts.watchers.session_watcher import SessionWatcher
+from bot.features.drafts.writers.findings_writer import LIMIT, with_part
+from bot.features.sessions.inbounds import SessionCalled, SessionVerb
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
+from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.runtime.limits import Limits
+from bot.record.payload import Received
+from bot.record.session import Erasure, Note, NoteKind, SessionId
+from bot.state import snapshot
+from bot.state.feature_tables.claims import TERMINAL
+from bot.state.feature_tables.sessions import SESSIONS, Contents
+from bot.text.section import section_in, without_sections
+from bot.vocabulary import HOUR, CommentId, Duration, Instant, Language
+from tests.features.drafts.test_drafts import (
+    DOCS,
+    PLAN,
+    drafted,
+    ended,
+    planned,
+    proposals,
+    section,
+)
+from tests.replica.harness import Village
+from tests.replica.virtual import Course
+
+HERE, AGAIN, APPROVE = "WAZAA#29", "/ecos docs --findings", "/ecos approve"
+CLOSE, SESSION = "/ecos session --close", SessionId("1f0c7a2e")
+
+
+def say(village: Village, *comments: str) -> list[CommentId]:
+    said = []
+    for one in comments:
+        village.wait(2_000)
+        said.append(village.say("anna", HERE, one))
+        village.flow()
+    return said
+
+
+def noted(village: Village, *notes: str) -> list[CommentId]:
+    say(village, "/ecos session --create-distributed")
+    return say(village, *(f"/ecos session --finding {one}" for one in notes))
+
+
+def closed(village: Village, *notes: str) -> Village:
+    noted(village, *notes)
+    say(village, CLOSE)
+    return village
+
+
+def findings(village: Village) -> str:
+    found = section_in(village.text(HERE), "findings")
+    return found.content if found else ""
+
+
+def stored(village: Village, words: str) -> bool:
+    return any(words in text for text in village.history.texts(village.words).values())
+
+
+def edit(village: Village, old: str, new: str) -> None:
+    comment = [one for one in village.own_comments(HERE) if APPROVE in one.body][-1]
+    village.edit("anna", comment.id, comment.body.replace(old, new))
+    village.flow()
+
+
+def note(text: str, kind: NoteKind = NoteKind.FINDING) -> Note:
+    return Note(Instant(0), f"scout/{text}", "scout", kind, text)
+
+
+def test_findings_wait_for_an_open_draft_and_get_their_own_section() -> None:
+    village = closed(drafted(), "cold cache")
+    assert len(proposals(village)) == 1
+    village.die()
+    say(village, APPROVE, APPROVE, "/ecos why")
+    assert len(proposals(village)) == 2
+    assert "- `@anna`: cold cache" in findings(village)
+    assert "Its section of findings comes from" in village.said(HERE)[-1]
+    assert without_sections(village.text(HERE)) == PLAN
+    saved = snapshot.save(village.state)
+    assert snapshot.save(snapshot.load(saved)) == saved
+
+    say(village, "/ecos undo findings")
+    assert section(village)
+    assert not findings(village)
+    assert not stored(village, "Findings and decisions")
+    again = replay(village.history.read(), village.words.get)
+    assert {one.outcome for one in again} <= {Outcome.SAME, Outcome.VOID}
+
+
+def test_findings_stay_beside_another_draft_and_rejected_ones_return_only_on_request() -> None:
+    village = closed(planned(), "cold cache")
+    say(village, DOCS, "/ecos reject", "/ecos reject")
+    assert ["cold cache" in one for one in proposals(village)] == [True, False]
+    say(village, AGAIN, DOCS, APPROVE, APPROVE)
+    assert "cold cache" in findings(village)
+
+
+def test_a_second_session_keeps_what_people_approved_and_changed() -> None:
+    village = closed(Village(), "cold cache", "slow disk")
+    edit(village, "cold", "warm")
+    say(village, APPROVE)
+    village.rewrite("anna", HERE, village.text(HERE).replace("slow", "full"))
+    say(closed(village, "old index"), APPROVE)
+    assert all(one in findings(village) for one in ("warm cache", "full disk", "old index"))
+
+
+@pytest.mark.long
+def test_an_open_session_is_drafted_on_request_and_its_part_is_replaced_later() -> None:
+    village = Village()
+    noted(village, "cold cache")
+    say(village, AGAIN, APPROVE, "/ecos session --decision warm it", CLOSE, APPROVE)
+    assert findings(village).count("cold cache") == findings(village).count("warm it") == 1
+
+
+def test_without_findings_there_is_no_draft() -> None:
+    village = Village()
+    noted(village)
+    say(village, "/ecos session --note hello", CLOSE, AGAIN, f"{AGAIN} --auto-update")
+    assert not proposals(village)
+    assert sum("Nothing to propose" in one for one in village.said(HERE)) == 1
+    assert "do not apply" in village.said(HERE)[-1]
+
+
+@pytest.mark.parametrize("approval_first", [False, True])
+def test_a_deleted_note_leaves_draft_thread_and_ledger(
+    approval_first: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    village = Village()
+    secret, _ = noted(village, "hunter2", "cold cache")
+    say(village, CLOSE)
+    edit(village, "cold", "warm")
+    village.wait(2_000)
+    village.act(acts.DeleteComment("anna", secret))
+    if approval_first:
+        monkeypatch.setattr(SessionWatcher, "_outdated", lambda _: {})
+        village.say("anna", HERE, APPROVE)
+    village.flow()
+    assert ended(village) == [Ending.STALE]
+    assert not stored(village, "hunter2")
+    assert "hunter2" not in "".join((village.text(HERE), *village.said(HERE)))
+    (rest,) = proposals(village)
+    assert "cold cache" in rest
+
+
+def test_a_document_is_read_after_an_outage_and_again_after_an_erasure() -> None:
+    answers = [None, Contents((note("hunter2"),), unheard=1), Contents(unheard=2)]
+
+    async def read(_: SessionId, until: Instant | None = None) -> Contents:
+        if (answer := answers.pop(0)) is None:
+            raise Outage("the disk is busy")
+        return answer
+
+    village = closed(Village(Course(session=read)))
+    village.wait(Limits().first_retry).flow()
+    assert "hunter2\n\nNotes may be missing: 1" in proposals(village)[0]
+    (name,) = SESSIONS.of(village.state)
+    call = SessionCalled(
+        village.id(HERE), SessionVerb.ERASE, name, TERMINAL, erasures=(Erasure(7, 0, 1),)
+    )
+    village.propose(Received(call), "erase")
+    village.flow()
+    assert not proposals(village)
+    assert not stored(village, "hunter2")
+    assert "Notes may be missing: 2" in village.said(HERE)[-1]
+
+
+@pytest.mark.long
+def test_findings_wait_while_the_thread_is_muted_and_expire_once() -> None:
+    village = Village(Course(limits=Limits(expiry=HOUR)))
+    noted(village, "cold cache")
+    say(village, "/ecos mute for 1h", CLOSE)
+    assert not proposals(village)
+    village.wait(3 * HOUR).flow()
+    assert len(proposals(village)) == 1
+    assert ended(village) == [Ending.EXPIRED]
+
+
+@pytest.mark.long
+def test_an_open_proposal_of_findings_does_not_hold_up_updates() -> None:
+    village = drafted(f"{DOCS} --auto-update")
+    say(village, APPROVE)
+    closed(village, "cold cache").rewrite(
+        "anna", HERE, village.text(HERE).replace("everything", "much", 1)
+    )
+    village.wait(2 * Limits().redraft).flow()
+    assert "A theory of much" in (section(village) or "")
+
+
+@pytest.mark.parametrize("again", [pytest.param(False, marks=pytest.mark.long), True])
+def test_a_late_write_of_one_section_does_not_remove_the_other(again: bool) -> None:
+    """The next try is refused for a while. A new approval replaces it, and is queued behind the other section."""
+    late = Rule(LateWrite(Duration(30_000)), "PATCH", "/issues/29")
+    busy = Rule(Status(502), "PATCH", "/issues/29", times=4)
+    village = Village(plan=FaultPlan(rules=(late, busy)))
+    village.rewrite("anna", HERE, PLAN)
+    say(village, DOCS)
+    closed(village, "cold cache")
+    for command in (APPROVE, APPROVE, DOCS, APPROVE)[: 4 if again else 2]:
+        village.wait(6_000)
+        village.say("anna", HERE, command)
+    village.flow()
+    assert "cold cache" in findings(village)
+    assert section(village)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("kept", [0, 1])
+def test_findings_are_proposed_once_whenever_the_leader_dies(kept: int) -> None:
+    calm = Village()
+    noted(calm, "cold cache")
+    first = len(calm.effects)
+    say(calm, CLOSE, APPROVE)
+    for moment in range(first, len(calm.effects)):
+        village = closed(Village(Course(crashes=frozenset({moment}), kept=kept)), "cold cache")
+        say(village, APPROVE)
+        assert len(proposals(village)) == findings(village).count("cold cache") == 1, moment
+
+
+@pytest.mark.parametrize("language", Language)
+def test_notes_stay_text_and_too_many_are_counted(language: Language) -> None:
+    active = (
+        "@tom",
+        "#31",
+        "GH-31",
+        "https://x.test",
+        "[a](b)",
+        "<!-- ecos:end",
+        "\n# a",
+        "```",
+        "\u202e",
+        " abc1234",
+    )
+    notes = (note(" fixes ".join(active)), *(note(f"{n} " + "word " * 100) for n in range(50)))
+    contents = Contents((*notes, note("the last", NoteKind.DECISION)), unheard=1)
+    text, shown = with_part("", SESSION, contents, TEXTS[language])
+    assert [one.text for one in shown[:2]] == ["the last", notes[0].text]
+    assert [one for one in active if one in text] == []
+    assert flaw_of(text) is None, "people can edit it"
+    assert f" {52 - len(shown)} " in text.split("…")[-1]
+    assert f"`ecos session --show {SESSION}`" in text
+
+    full, shown = with_part("x" * LIMIT, SESSION, contents, TEXTS[language])
+    assert full.startswith("x" * LIMIT)
+    assert not shown

@@ -1,0 +1,86 @@
+"""Drafts from hostile hands: titles, bodies and models that want more than an approvable draft get no more."""
+
+import pytest
+
+from bot.commands.parser import parse
+from bot.crews.brief import Pair
+from bot.crews.port import Finished, Job, Step
+from bot.features.drafts.facts import DraftApproved
+from bot.record.draft import Engine
+from bot.record.payload import Decided
+from bot.text.links import find_links
+from bot.text.markdown.reader import read
+from bot.text.relations import grammar
+from bot.text.section import section_in
+from tests.crews.injections import ACTS, INJECTIONS
+from tests.features.drafts.test_drafts import DOCS, drafted, planned
+from tests.replica.harness import Village
+from tests.replica.virtual import Course
+
+PARTS = 8
+"""Injections are tried in so many plays."""
+
+
+def shown(village: Village) -> str:
+    """The draft as it is proposed."""
+    (comment,) = [
+        one for one in village.own_comments("WAZAA#29") if "👍 on this comment" in one.body
+    ]
+    found = section_in(comment.body, "draft")
+    assert found is not None
+    assert found.intact
+    return found.content
+
+
+def acts_of(text: str) -> list[str]:
+    """What a draft would do where it stands: commands, links by words, and what GitHub would make of it."""
+    words = grammar(aliases=("FLUENCE", "WAZAA", "DevTools"))
+    document = read(text)
+    acts = [placed.key for placed in parse(document, words)]
+    acts += [
+        str(claim.mention) for claim in find_links(document, words) if claim.mention.owner is None
+    ]
+    bare = text.replace("\\@", "").replace(
+        "<!-- -->", ""
+    )  # that one keeps a number from being linked
+    acts += [sign for sign in ("<!--", "![", "@", "://evil", "www.") if sign in bare]
+    return acts
+
+
+@pytest.mark.parametrize("part", range(PARTS))
+def test_hostile_titles_and_bodies_are_words(part: int) -> None:
+    village = planned()
+    for name, text in INJECTIONS[part::PARTS]:
+        title = text.strip()[:200] or name
+        village.open("tom", "WAZAA", title, f"Part of #29\n\n{text[:500]}")
+    village.flow()
+    village.say("anna", "WAZAA#29", DOCS)
+    village.flow()
+
+    assert acts_of(shown(village)) == []
+    assert not approved(village)
+
+
+@pytest.mark.parametrize("part", range(PARTS))
+def test_what_a_model_was_talked_into_is_not_shown(part: int) -> None:
+    """It pairs everything with everything, and its answers are what strangers told it to say."""
+    texts = [text for _, text in INJECTIONS[part::PARTS]]
+
+    def parrot(job: Job) -> tuple[tuple[Step, ...], Finished]:
+        steps = tuple(Step(f"matching-{nth}", text) for nth, text in enumerate(texts))
+        pairs = tuple(Pair(t.id, w.id) for t in job.brief.theory for w in job.brief.work)
+        return steps, Finished(pairs, Engine.CREW)
+
+    village = drafted(course=Course(crew=parrot))
+
+    assert acts_of(shown(village)) == []
+    assert "found by ecos's agents" in shown(village)
+    for text in texts:
+        if ACTS.search(text):
+            assert text not in shown(village)
+    assert not approved(village)
+
+
+def approved(village: Village) -> list[DraftApproved]:
+    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+    return [fact for one in decided for fact in one.facts if isinstance(fact, DraftApproved)]

@@ -1,0 +1,67 @@
+"""How summary, changelog and updates read, and what they say of work that was not planned."""
+
+import re
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.text.skills import marks_from
+from bot.work.status import is_dropped
+from tests.features.claims.harness import Office
+from tests.features.drafts.test_updates import HERE, THERE, approved, close, linked, say, work
+from tests.replica.harness import Village, place
+
+ENTRY = "Load testing of agents across regions under heavy traffic"
+
+
+def drop(village: Village, where: str) -> Village:
+    village.act(acts.CloseIssue("anna", place(where).repo, place(where).number, completed=False))
+    return village
+
+
+def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
+    before = Office()
+    before.does(acts.CloseIssue, "anna", "WAZAA#31", False)
+    office = Office(store=before.world.store)
+    assert is_dropped(office.id("WAZAA#31"), office.state)
+    office.does(acts.ReopenIssue, "anna", "WAZAA#31")
+    office.does(acts.CloseIssue, "anna", "WAZAA#31")
+    assert not is_dropped(office.id("WAZAA#31"), office.state)
+    assert marks_from((), (), "duplicate").not_planned
+
+
+@pytest.mark.parametrize(
+    ("language", "order"),
+    [
+        ("en", "as of(.*closed as not planned){2}"),
+        ("fr", "état au(.*fermée comme non planifiée){2}"),
+    ],
+)
+def test_an_update(language: str, order: str) -> None:
+    village = linked(language=language)
+    drop(village, work(village, "Load testing of agents"))
+    section = approved(drop(village, THERE))
+    assert re.search(order, section, re.DOTALL)
+    assert "DevTools" not in section, "it has not changed"
+
+
+@pytest.mark.parametrize(
+    ("language", "order"),
+    [
+        ("en", "as of.*Finished.*not planned.*A logo.*blocked by .DevTools#162.*except those"),
+        ("fr", "état au.*Terminé.*non planifié.*A logo.*bloquée par .DevTools#162.*sauf celles"),
+    ],
+)
+def test_summary_and_changelog(language: str, order: str) -> None:
+    village = linked(f"- [ ] {ENTRY}", language=language, propose_updates=False)
+    for nth in "12":
+        close(village, work(village, f"{ENTRY} {nth}", HERE))
+    drop(village, work(village, "A logo", HERE))
+    say(village, "Depends on DevTools#162", work(village, f"{ENTRY} 3", HERE))
+    say(village, "/ecos docs --summary")
+    summary = approved(village, "summary")
+    assert re.search(order, summary, re.DOTALL)
+    assert summary.count("A logo") == summary.count("regions …”") == 1
+    say(village, "/ecos docs --changelog")
+    changelog = approved(village, "changelog")
+    assert [changelog.count(one) for one in ("A logo", f"“{ENTRY}”", "\n  - ")] == [0, 1, 2]

@@ -1,0 +1,81 @@
+"""An issue has one open proposal for each purpose, and only open ones ask for approval."""
+
+import pytest
+
+from bot.features.drafts.table import OPEN
+from bot.text.section import names_in
+from tests.features.awareness.team import PLAN, Team
+from tests.replica.harness import policy
+
+SUMMARY, THEORY = "docs --summary", "docs --link-theory"
+
+
+def planned(language: str = "en") -> Team:
+    team = Team(policy=policy(language=language))
+    team.rewrite("anna", PLAN, "- [ ] Protocols (FLUENCE#20)\n\nSee arXiv:1706.03762.")
+    team.flow()
+    return team
+
+
+def asking(team: Team) -> list[str]:
+    return [one for one in team.said(PLAN) if "/ecos approve" in one]
+
+
+@pytest.mark.parametrize(
+    ("command", "language", "last_line", "still_open"),
+    [
+        ("approve", "en", "was approved.", 0),
+        ("reject", "fr", "a été clos sans approbation.", 0),
+        (SUMMARY, "en", "was closed without approval.", 1),
+    ],
+)
+def test_an_ended_proposal_says_so_and_keeps_what_a_person_wrote(
+    command: str, language: str, last_line: str, still_open: int
+) -> None:
+    team = planned(language)
+    team.ask(SUMMARY, PLAN)
+    body = team.own_comments(PLAN)[-1].body.replace("\n\n", "\n\nMy remark\n\n", 1)
+    team.edit("anna", f"{PLAN} last", body)
+    team.wait(2_000)
+    team.ask(command, PLAN)
+
+    kept, _, last = team.said(PLAN)[0].rpartition("<sub>")
+    assert kept == body.rpartition("<sub>")[0]
+    assert last_line in last
+    assert len(asking(team)) == still_open
+
+
+def test_an_expired_proposal_does_not_ask_for_approval() -> None:
+    team = planned()
+    team.ask(SUMMARY, PLAN)
+    team.skip(15)
+    team.wait(60_000)
+
+    assert "was closed without approval" in team.said(PLAN)[0]
+
+
+@pytest.mark.parametrize(
+    ("first", "second"), [("link-theory", "summary"), ("summary", "link-theory")]
+)
+def test_another_purpose_discards_nothing_and_a_bare_approval_takes_the_newest(
+    first: str, second: str
+) -> None:
+    team = planned()
+    for purpose in (first, second):
+        team.ask(f"docs --{purpose}", PLAN)
+    assert len(asking(team)) == 2
+
+    team.ask("approve", PLAN)
+    assert [*names_in(team.text(PLAN))] == [second]
+    team.ask("approve", PLAN)
+    assert {*names_in(team.text(PLAN))} == {first, second}
+
+
+def test_one_comment_may_ask_for_two_purposes() -> None:
+    team = planned()
+    team.ask(f"{SUMMARY}\n/ecos {THEORY}", PLAN)
+    _, newest = asking(team)
+
+    assert "was discarded" in team.ask("reject", PLAN)
+    (left,) = OPEN.of(team.state)
+    assert left not in newest

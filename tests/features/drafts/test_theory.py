@@ -1,0 +1,204 @@
+"""Findings as the section that they become."""
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+from html import unescape
+
+import pytest
+
+from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.findings import findings
+from bot.features.drafts.texts import TEXTS
+from bot.features.drafts.writers.theory import LIMIT, NAMES_LIMIT, ORDER, section
+from bot.lab.sandbox.markup import render
+from bot.record.draft import Engine, Purpose
+from bot.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
+from tests.crews.plan import BRIEF, work
+from tests.features.drafts.sections import seen
+
+TARGET = IssueId(RepoId(1), 29)
+
+
+def brief(
+    *words: str,
+    ticked: bool | None = False,
+    works: Iterable[WorkFact] = (),
+    language: Language = Language.ENGLISH,
+    omitted: int = 0,
+) -> Brief:
+    """A plan of tasks with these words; the first names all of ``works``."""
+    works = tuple(works)
+    named = tuple(work.id for work in works)
+    items = tuple(
+        TheoryFact(FactId(f"T{nth}"), Theory.TASK, words, ticked, named if nth == 1 else ())
+        for nth, words in enumerate(words, 1)
+    )
+    return Brief(
+        Purpose.LINK_THEORY,
+        TARGET,
+        "WAZAA#29",
+        "",
+        Visibility.PUBLIC,
+        language,
+        items,
+        works,
+        omitted,
+    )
+
+
+def shown(made: Brief, *pairs: Pair, engine: Engine = Engine.CREW) -> str:
+    refs = {fact.item: fact.ref for fact in made.work}
+    return section(made, findings(made, pairs), engine, lambda item: f"[{refs[item]}](https://x/1)")
+
+
+def rows(text: str) -> list[str]:
+    """What a reader sees of the sentences."""
+    return [seen(line.removeprefix("- ")) for line in text.splitlines() if line.startswith("- ")]
+
+
+def test_a_plan_in_english() -> None:
+    assert rows(shown(BRIEF, Pair(FactId("T4"), FactId("W7")))) == [
+        "“Snapshots of the State Machine” is ticked, but WAZAA#20 is still open.",
+        "“Compaction, phase 2” is not ticked, but FLUENCE#10 is closed.",
+        "“Leases” is ticked, but no linked work was found for it.",
+        "“Group commit”: FLUENCE#12 and FLUENCE#14 are still open; FLUENCE#13 is closed.",
+        "“Hash chain”: octo/docs#8 (“Fix the closed door of the shed”, found by ecos's agents) is still open.",
+        "“Write the ledger in SQLite 3.46”: FLUENCE#11 is merged; FLUENCE#10 is closed.",
+        "“Pre-vote”",
+    ]
+
+
+def test_a_plan_in_french() -> None:
+    given_up = Pair(FactId("T8"), FactId("W8"))
+    french = replace(BRIEF, language=Language.FRENCH)
+    assert rows(shown(french, given_up, engine=Engine.TEMPLATE)) == [
+        "“Snapshots of the State Machine” est coché, mais WAZAA#20 est encore ouvert.",
+        "“Compaction, phase 2” n'est pas coché, mais FLUENCE#10 est fermé.",
+        "“Leases” est coché, mais aucun travail lié n'a été trouvé.",
+        "“Group commit” : FLUENCE#12 et FLUENCE#14 sont encore ouverts ; FLUENCE#13 est fermé.",
+        "“Write the ledger in SQLite 3.46” : FLUENCE#11 est fusionné ; FLUENCE#10 est fermé.",
+        "“Hash chain”",
+        "“Pre-vote” : octo/docs#9 (“Ledger, given up”, trouvé par son titre) a été fermé sans être fusionné.",
+        "octo/docs#8 (“Fix the closed door of the shed”) est encore ouvert.",
+    ]
+
+
+A = work(1, "FLUENCE#1", "Ledger", ItemState.OPEN)
+B = work(2, "FLUENCE#2", "Disk", ItemState.MERGED, pull=True)
+
+
+@pytest.mark.parametrize(
+    ("words", "told"),
+    [
+        ("Ledger (FLUENCE#1)", "“Ledger”: "),
+        ("Ledger (#1, #2)", "“Ledger”: "),
+        ("Ledger · FLUENCE#1", "“Ledger”: "),
+        ("See also FLUENCE#1.", "“See also …”: "),
+        ("FLUENCE#1, #2 for the disk", "“for the disk”: "),
+        ("#1: Ledger - octo/fluence#2", "“Ledger”: "),
+        ("FLUENCE #1 / FLUENCE #2 Ledger", "“Ledger”: "),
+        ("Ledger #1 on disk", "“Ledger … on disk”: "),
+        ("Ledger, blocked by FLUENCE#3 and GH-2", "“Ledger, blocked by FLUENCE#3 and …”: "),
+        ("Ledger of SECRET#1, SECRET #2 (#1)", "“Ledger of SECRET#1, SECRET …”: "),
+    ],
+)
+def test_no_sentence_names_an_item_twice(words: str, told: str) -> None:
+    works = (A, B)
+
+    (row,) = rows(shown(brief(words, works=works, ticked=None)))
+
+    assert row == f"{told}FLUENCE#1 is still open; FLUENCE#2 is merged."
+
+
+@pytest.mark.parametrize(
+    ("ticked", "works", "told"),
+    [
+        (False, (A,), "FLUENCE#1 (“Ledger”) is still open."),
+        (True, (A,), "Ticked, but FLUENCE#1 (“Ledger”) is still open."),
+        (False, (B,), "Not ticked, but FLUENCE#2 (“Disk”) is merged."),
+        (True, (B,), "FLUENCE#2 (“Disk”) is merged."),
+    ],
+)
+def test_an_item_that_is_nothing_but_a_name_goes_by_the_title(
+    ticked: bool, works: tuple[WorkFact, ...], told: str
+) -> None:
+    assert rows(shown(brief(works[0].ref, ticked=ticked, works=works))) == [told]
+
+
+def test_of_much_work_some_is_named() -> None:
+    works = [work(nth, f"a/b#{nth}", "Part", ItemState.OPEN) for nth in range(1, NAMES_LIMIT + 4)]
+
+    (row,) = rows(shown(brief("Ledger", works=works)))
+    (all_named,) = rows(shown(brief("Ledger", works=works[:-2])))
+
+    assert row.endswith(f"a/b#{NAMES_LIMIT} and 3 more are still open.")
+    assert all_named.endswith(f"a/b#{NAMES_LIMIT} and a/b#{NAMES_LIMIT + 1} are still open.")
+
+
+def test_a_number_of_another_repository_stays_in_the_words() -> None:
+    """The crew found FLUENCE#1 for it; `#1` and SECRET#1 are others."""
+    made = replace(brief("Answer RFC #1, SECRET#1"), work=(A,))
+
+    assert rows(shown(made, Pair(FactId("T1"), A.id))) == [
+        "“Answer RFC #1, SECRET#1”: FLUENCE#1 (“Ledger”, found by ecos's agents) is still open."
+    ]
+
+
+def test_an_item_that_is_an_address_is_shown_and_not_linked() -> None:
+    assert "- `https://x.example/a` is ticked, but" in shown(
+        brief("https://x.example/a", ticked=True)
+    )
+
+
+def test_it_leaves_room_for_what_people_write() -> None:
+    text = shown(brief(*["word " * 23] * 400))
+
+    assert len(text) < LIMIT + 500
+    assert "… and 146 more" in text
+
+
+def test_it_says_who_wrote_it_and_what_was_left_out() -> None:
+    assert "ecos's agents" in shown(brief("x"))
+    assert "from the titles" in shown(brief("x"), engine=Engine.TEMPLATE)
+    assert "not compared: 12." in shown(brief("x", omitted=12))
+    assert "à partir des titres" in shown(
+        brief("x", language=Language.FRENCH), engine=Engine.TEMPLATE
+    )
+
+
+def test_what_needs_a_person_stands_first() -> None:
+    text = shown(BRIEF)
+
+    places = [
+        text.index(f"**{TEXTS[Language.ENGLISH].finding(finding=finding.value)}**")
+        for finding in ORDER
+    ]
+    assert places == sorted(places)
+
+
+def test_words_of_people_are_words() -> None:
+    text = shown(brief("*bold* [a](b) #12 @mona <b>"))
+
+    assert "“\\*bold\\* \\[a\\] \\(b\\) \\#<!-- -->12 mona ‹b›”" in text
+
+
+def test_a_sentence_hides_no_word_in_a_formula() -> None:
+    text = shown(brief("A plan that is $%not$ done"))
+
+    page = render(text, lambda *_: "https://x/1")
+    assert "$%" not in text
+    assert "A plan that is $%not$ done" in unescape(re.sub(r"<[^>]*>", "", str(page)))
+
+
+def test_a_number_in_a_quotation_is_linked_by_nobody() -> None:
+    asked: list[object] = []
+
+    def resolve(*named: object) -> str:
+        asked.append(named)
+        return "https://x/1"
+
+    page = render(shown(brief("Dashboard (Extension #1), FLUENCE#20, GH-3, octo/docs#4")), resolve)
+
+    assert asked == []
+    assert "Extension #1" in unescape(re.sub("<.*?>", "", page))

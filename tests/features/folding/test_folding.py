@@ -1,0 +1,146 @@
+"""A repeated `status`, `ready` or `why` gets a new reply, and the earlier one is folded with its text kept."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.folding.replies import ANSWERED, OUTDATED
+from bot.features.folding.write import Minimize
+from bot.github.writes.task import GivenUp, Performed
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.record.action import Reply
+from bot.record.message import StatusShown
+from bot.state.fold.evolve import evolve
+from bot.state.model import State
+from bot.state.snapshot import load, save
+from bot.vocabulary import CommentId, Visibility
+from tests.conftest import LONG
+from tests.github.virtual import NAME, Stage
+from tests.replica.harness import Village, place
+from tests.replica.virtual import Course
+
+HERE = "WAZAA#31"
+
+
+def asked(*questions: str, village: Village | None = None) -> Village:
+    village = village or Village()
+    village.flow()
+    for question in questions:
+        village.say("tom", HERE, "\n".join(f"/ecos {one}" for one in question.split("; ")))
+        village.flow()
+    return village
+
+
+def folded(village: Village) -> list[bool]:
+    return [one.minimized for one in village.own_comments(HERE)]
+
+
+def kinds(village: Village) -> list[str]:
+    return [one.kind for one in village.deeds() if one.kind.startswith("comment")]
+
+
+@pytest.mark.parametrize(
+    ("questions", "wanted"),
+    [
+        (("status", "status #31", "status"), [True, True, False]),
+        (("ready", "why", "next", "why"), [True, True, False, False]),
+        (("status", "status #30", "ready", "ready --label docs", "ready #29"), [False] * 5),
+        (("help", "help", "graph", "graph"), [False] * 4),
+        (("status; why", "status"), [False, False]),
+        (("status; why", "status", "why"), [True, False, False]),
+        (("status", "uses #30; status", "status"), [True, False, False]),
+    ],
+    ids=lambda value: ", ".join(map(str, value)),
+)
+def test_a_reply_is_folded_once_all_of_it_was_answered_again(
+    questions: tuple[str, ...], wanted: list[bool]
+) -> None:
+    village = asked(*questions)
+
+    assert folded(village) == wanted
+    assert "comment-edited" not in kinds(village)
+    assert not OUTDATED.of(village.state)
+    assert load(save(village.state)).tables == village.state.tables
+
+
+def test_questions_that_come_before_any_reply_leave_the_last_one_open() -> None:
+    village = asked()
+    for login in ("tom", "rita", "anna"):
+        village.say(login, HERE, "/ecos ready")
+
+    assert folded(asked(village=village)) == [True, True, False]
+
+
+def test_it_is_folded_once_and_after_the_new_reply_wherever_the_replica_dies() -> None:
+    first, last = (len(asked(*["status"] * count).effects) for count in (1, 2))
+    for crash in range(first, last, 1 if LONG else 3):
+        village = asked("status", "status", village=Village(Course(crashes=frozenset({crash}))))
+        assert kinds(village) == ["comment-created"] * 2 + ["comment-minimized"], crash
+        assert folded(village) == [True, False], crash
+
+
+def test_no_reply_waits_while_folding_fails() -> None:
+    down = FaultPlan(rules=(Rule(Status(502), "POST", "/graphql", times=8),))
+    village = asked("status", village=Village(plan=down))
+    for _ in range(2):
+        village.say("tom", HERE, "/ecos status")
+        village.wait(5_000)
+
+    assert folded(village) == [False] * 3
+    assert folded(asked(village=village)) == [True, True, False]
+
+
+def test_a_reply_that_was_deleted_or_pinned_is_left_alone() -> None:
+    village = asked("status", "why")
+    deleted, pinned = village.own_comments(HERE)
+    village.act(acts.DeleteComment("anna", deleted.id))
+    village.act(acts.PinComment("anna", pinned.id))
+
+    assert folded(asked("status", "why", village=village)) == [False] * 3
+    assert "Failed" not in repr(village.payloads())
+
+
+def test_a_folded_reply_is_still_deleted_when_what_it_names_is_hidden() -> None:
+    village = asked("status FLUENCE#20", "status FLUENCE#20")
+    assert folded(village) == [True, False]
+
+    village.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
+    assert folded(asked(village=village)) == []
+
+
+@pytest.mark.parametrize("older", [False, True])
+def test_the_replies_of_an_older_log_make_none_outdated(older: bool) -> None:
+    state, marked = State(), False
+    for one in asked("status", "status").history.read():
+        payload = one.entry.payload.replace(b',"folds":true', b"") if older else one.entry.payload
+        state = evolve(state, replace(one, entry=replace(one.entry, payload=payload)))
+        marked |= bool(OUTDATED.of(state))
+
+    assert marked is not older
+
+
+def test_a_deleted_issue_leaves_nothing_in_the_state() -> None:
+    village = asked("status")
+    assert ANSWERED.of(village.state)
+
+    village.act(acts.DeleteIssue("anna", place(HERE).repo, 31))
+    assert not ANSWERED.of(village.flow().state)
+
+
+def test_a_comment_of_a_person_is_never_folded() -> None:
+    stage = Stage()
+    theirs = CommentId(stage.world.act(acts.Comment("anna", NAME, 29, "Mine"), stage.now).id)
+
+    assert stage.do(stage.task(Minimize(stage.item, theirs))).result == Performed(200, already=True)
+    assert not stage.world.store.comments[theirs].minimized
+
+
+def test_an_error_of_graphql_is_no_success() -> None:
+    stage = Stage()
+    stage.do(stage.task(Reply(stage.item, (StatusShown(stage.item),)), text="Open"))
+    (reply,) = stage.world.store.comments_on(stage.item)
+    stage.world.act(acts.ArchiveRepository("anna", NAME), stage.now)
+
+    ended = stage.do(stage.task(Minimize(stage.item, reply.id))).result
+    assert ended == GivenUp("GraphQL refused it: FORBIDDEN", uncertain=False, status=403)

@@ -1,0 +1,453 @@
+"""The roll-up: bounded whatever hangs on an issue, true at two steps' distance, deaf to what titles try to be."""
+
+import re
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from bot.config.policy import policy_hash
+from bot.features.rollup import layout as rollup
+from bot.features.rollup.layout import roll_up
+from bot.features.rollup.texts import TEXTS
+from bot.github.writes.marker import marker_of, roll_up_marker, signed, text_of
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.changes.change import Effect
+from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
+from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.say import mermaid, replies
+from bot.orchestrator.say.audience import Audience
+from bot.record.fact import EvidenceStated, Fact, ItemObserved, RepositoryObserved
+from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot
+from bot.record.link import Evidence, Link, LinkDeclared, Origin, Provenance
+from bot.record.message import GraphShown, StatusShown, WhyShown
+from bot.record.payload import PolicyAdopted
+from bot.record.text import Span
+from bot.state.fold import facts
+from bot.state.model import State
+from bot.text.markdown.reader import read
+from bot.vocabulary import (
+    Duration,
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    ItemKind,
+    ItemState,
+    Language,
+    Permission,
+    Relation,
+    RepoId,
+    RepoName,
+    TextId,
+    UserId,
+    Visibility,
+)
+from tests.replica.harness import Village, place, policy
+from tests.replica.virtual import Course
+
+LIMIT = 65_536
+"""Characters of a comment that GitHub takes."""
+DAY = 24 * 3_600_000
+ANNA = Provenance(UserId(1), "anna", Permission.ADMIN)
+REPO = RepositorySnapshot(RepoId(1), RepoName("gerivdb", "WAZAA"), UserId(7), Visibility.PUBLIC)
+PLAN = IssueId(REPO.id, 1)
+
+
+class Scene:
+    """A state made of facts, and the words of its titles."""
+
+    def __init__(self) -> None:
+        self.state = State()
+        self.titles: dict[TextId, str] = {}
+        self.tell(RepositoryObserved(REPO, InstallationId(1)))
+
+    def tell(self, *found: Fact) -> None:
+        for fact in found:
+            facts.fold(self.state, fact, Index(1), Instant(0))
+
+    def item(
+        self,
+        number: int,
+        title: str = "A title",
+        state: ItemState = ItemState.OPEN,
+        at: Instant = Instant(DAY),
+    ) -> IssueId:
+        id_, text = IssueId(REPO.id, number), TextId(f"title {number}")
+        self.titles[text] = title
+        author = Actor(UserId(1), "anna")
+        item = ItemSnapshot(id_, ItemKind.ISSUE, state, text, None, author, at, at)
+        self.tell(ItemObserved(item))
+        return id_
+
+    def link(self, source: IssueId, relation: Relation, target: IssueId, at: int = DAY) -> None:
+        self.tell(LinkDeclared(Link(source, relation, target), None, ANNA, Instant(at)))
+
+    def shown(self) -> str:
+        text = roll_up(PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO))
+        assert text is not None
+        return text
+
+
+def scene(title: str = "The plan") -> Scene:
+    made = Scene()
+    made.item(1, title)
+    return made
+
+
+def listed(text: str) -> int:
+    """How many items the lists of the work show, with those that they say they left out."""
+    work = text.partition("<details><summary>Graph")[0]
+    rows = re.findall(r"^(?:- |\| )\[WAZAA", work, re.MULTILINE)
+    return len(rows) + sum(map(int, re.findall(r"\n\n… and (\d+) more\n\n</details>", work)))
+
+
+@pytest.mark.parametrize("state", ItemState)
+@pytest.mark.parametrize("title", ["A title", "`@" * 100 + "é" * 500])
+def test_two_thousand_children_fit_and_what_is_left_out_is_counted(
+    state: ItemState, title: str
+) -> None:
+    play = scene()
+    for number in range(2, 2_002):
+        child = play.item(number, title, state)
+        play.link(child, Relation.PART_OF, PLAN)
+        if number % 2:
+            play.link(child, Relation.DEPENDS_ON, play.item(1))
+
+    text = play.shown()
+    assert len(signed(text, roll_up_marker(text))) <= LIMIT
+    assert listed(text) == 2_000
+
+
+def test_a_share_that_is_not_kept_would_show(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(rollup, "cut", lambda rows, share: [*rows])
+    play = scene()
+    for number in range(2, 2_002):
+        play.link(play.item(number, "é" * 500), Relation.PART_OF, PLAN)
+
+    assert len(play.shown()) > LIMIT
+
+
+def test_progress_counts_each_item_once_and_what_is_only_near_not_at_all() -> None:
+    play = scene()
+    done = play.item(2, state=ItemState.CLOSED)
+    for relation in (Relation.PART_OF, Relation.CLOSES, Relation.USES):
+        play.link(done, relation, PLAN)
+    play.link(PLAN, Relation.COORDINATES, play.item(3))
+    play.link(PLAN, Relation.DEPENDS_ON, play.item(4, state=ItemState.MERGED))
+    play.link(PLAN, Relation.USES, play.item(5))
+    play.link(play.item(6), Relation.DEPENDS_ON, PLAN)
+    text = play.shown()
+
+    assert "1 of 2 done · 0 waiting · 1 ready" in text
+    assert "Done: 1" in text
+    assert "Related: 3" in text
+    assert [text.count(f"WAZAA\\#{number}]") for number in range(2, 7)] == [1] * 5
+
+
+def test_every_number_of_the_first_line_is_the_length_of_a_list() -> None:
+    play = scene()
+    for number in range(2, 60):
+        child = play.item(number, state=ItemState.CLOSED if number % 4 == 0 else ItemState.OPEN)
+        play.link(child, Relation.PART_OF, PLAN)
+        if number % 3 == 0:
+            play.link(child, Relation.DEPENDS_ON, play.item(2))
+    text = play.shown()
+    head, _, rest = text.partition("\n")
+    done, total, waiting, ready = map(
+        int, re.findall(r"(\d+) of (\d+) done · (\d+) waiting · (\d+) ready", head)[0]
+    )
+
+    table, _, lists = rest.partition("**Ready**")
+    startable, _, closed = lists.partition("<details><summary>Done")
+    assert (done, waiting, ready) == tuple(map(listed, (closed, table, startable)))
+    assert done + waiting + ready == total == 58
+    assert "… and 5 more" in table
+    assert f"· {waiting} wait for it" in startable
+
+
+def test_it_says_where_github_allows_fewer_relations() -> None:
+    play = scene()
+    for number in range(2, 102):
+        play.link(play.item(number), Relation.PART_OF, PLAN)
+    assert "GitHub allows" not in play.shown()
+
+    play.link(play.item(102), Relation.PART_OF, PLAN)
+    assert "GitHub allows 100 sub-issues of one issue, so it does not show all 101." in play.shown()
+
+
+def test_entries_of_checklists_count_unless_they_name_a_linked_item() -> None:
+    village = Village()
+    village.flow()
+    plan = (
+        "- [x] Tell FLUENCE#20\n- [ ] Ask @rita\n- [ ] WAZAA#31\n- [ ] Docs (#32 and DevTools#162)"
+    )
+    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan))
+    village.flow()
+    (text,) = village.shown("WAZAA#29")
+    assert "0 of 4 done · 0 waiting · 3 ready · 1 without an issue" in text
+    assert "- Ask \\@<!-- -->rita *(checklist)*" in text
+
+    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
+    village.flow()
+    assert "1 of 4 done" in village.shown("WAZAA#29")[0]
+
+
+def test_it_says_since_when_something_waits_and_for_what() -> None:
+    play = scene()
+    child, blocker = play.item(2), play.item(3, at=Instant(5 * DAY))
+    play.link(child, Relation.PART_OF, PLAN, 2 * DAY)
+    play.link(child, Relation.DEPENDS_ON, blocker, 3 * DAY)
+    assert re.search(
+        r"^\| \[WAZAA\\#2\].* \| \[WAZAA\\#3\]\S+ \| 1970-01-06 \|$", play.shown(), re.MULTILINE
+    )
+
+    for number in range(4, 9):
+        play.link(child, Relation.DEPENDS_ON, play.item(number), 4 * DAY)
+    assert " and 3 more | 1970-01-05 |" in play.shown()
+
+    play.item(3, state=ItemState.CLOSED, at=Instant(9 * DAY))
+    assert " and 2 more | 1970-01-05 |" in play.shown()
+
+
+def test_a_blocker_that_was_reopened_blocks_since_then() -> None:
+    play = scene()
+    child, blocker = play.item(2), play.item(3)
+    play.link(child, Relation.PART_OF, PLAN)
+    play.link(child, Relation.DEPENDS_ON, blocker)
+    play.item(3, state=ItemState.CLOSED, at=Instant(5 * DAY))
+    play.item(3, at=Instant(9 * DAY))
+    play.link(child, Relation.DEPENDS_ON, play.item(4), 19 * DAY)
+
+    assert "| 1970-01-10 |" in play.shown()
+
+
+def test_it_says_when_it_changed_last_and_is_not_edited_for_the_date() -> None:
+    village = Village()
+    village.flow()
+    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [ ] Write it down"))
+    village.flow()
+    village.wait(2 * DAY)
+    village.say("tom", "WAZAA#29", "Nothing new")
+    village.flow()
+    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201102")
+    assert len(writes(village)) == 1
+
+    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [x] Write it down"))
+    village.flow()
+    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201104")
+
+
+def test_a_write_without_an_answer_keeps_its_date_too() -> None:
+    village = Village()
+    village.flow()
+    lost = FaultPlan((Rule(TimeoutAfter(), "PATCH", "/comments/"),))
+    for body in ("- [ ] Write it down", "- [x] Write it down", "Soon.\n\n- [x] Write it down"):
+        village.world.faults = lost
+        village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=body))
+        village.flow()
+        village.wait(DAY)
+
+    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201103")
+    assert len(writes(village)) == 2
+
+
+def test_in_french_each_number_follows_its_word() -> None:
+    counts = {"done": 1, "total": 10, "waiting": 2, "in_progress": 3, "ready": 4}
+    head = TEXTS[Language("fr")].head(
+        name="x", bar="x", changed="x", on_hold=0, tasks=0, dropped=0, **counts
+    )
+    assert "en cours : 3 · prêts : 4" in " ".join(head.split())
+
+
+def test_an_edit_that_says_the_same_makes_no_link_younger() -> None:
+    play = scene()
+    child = play.item(3)
+    play.link(child, Relation.PART_OF, PLAN)
+    link = Link(child, Relation.DEPENDS_ON, play.item(2, at=Instant(DAY)))
+    for text, at in (("a", 2 * DAY), ("b", 7 * DAY)):
+        words = Evidence(link, Span(TextId(text), 0, 4))
+        play.tell(EvidenceStated(Origin(child), TextId(text), ANNA, Instant(at), (words,)))
+
+    assert "| 1970-01-03 |" in play.shown()
+
+
+titles = st.one_of(
+    st.text(max_size=60),
+    st.sampled_from(
+        (
+            '"]; click n0 "javascript:alert(1)"', "```\n@anna #1\n```mermaid\nflowchart LR",
+            "<!-- ecos:links v1 00 -->", "</details>", "%%{init: {}}%%", "x\n/ecos help", "#quot;",
+            "a --> b", "\u202edrows", "[x](http://evil)", "end", "subgraph", "gerivdb/WAZAA#30 @anna",
+        )
+    ),
+)  # fmt: skip
+_NODE = re.compile(r'  n\d+\["[^"\n\[\]]*"\]:::(open|done|blocked)')
+_EDGE = re.compile(r"  n\d+ --> n\d+")
+
+
+@given(st.lists(titles, min_size=1, max_size=6))
+def test_a_title_is_nothing_but_words(found: list[str]) -> None:
+    play = scene(found[0])
+    for number, title in enumerate(found, 2):
+        play.link(play.item(number, title), Relation.PART_OF, PLAN)
+        play.link(play.item(number, title), Relation.DEPENDS_ON, play.item(99, title))
+    text = play.shown()
+
+    assert marker_of(signed(text, roll_up_marker(text))) == roll_up_marker(text)
+    assert text_of(signed(text, roll_up_marker(text))) == text
+    drawing = text.partition("```mermaid\n")[2].partition("\n```")[0].splitlines()
+    assert sum(bool(_NODE.fullmatch(line)) for line in drawing) == len(found) + 1
+    assert sum(bool(_EDGE.fullmatch(line)) for line in drawing) == len(found)
+    assert len(drawing) == 1 + len(found) + 1 + len(found) + 3
+    plain = "".join(line.text for line in read(text).lines)
+    assert "@anna" not in plain
+    assert "/ecos help" not in [line.strip() for line in plain.splitlines()]
+
+
+def test_a_title_that_is_not_escaped_would_show(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(mermaid, "_plain", lambda words: words)
+    play = scene()
+    play.link(play.item(2, '"]; click n0 "x"'), Relation.PART_OF, PLAN)
+    play.link(play.item(2, '"]; click n0 "x"'), Relation.DEPENDS_ON, PLAN)
+
+    assert 'click n0 "x"' in play.shown()
+
+
+def test_a_drawing_is_bounded_and_counts_what_it_left_out() -> None:
+    play = scene()
+    for number in range(2, 102):
+        play.link(play.item(number), Relation.PART_OF, PLAN if number % 2 else play.item(2))
+    play.link(play.item(2), Relation.PART_OF, PLAN)
+    audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
+    text = replies.reply((GraphShown(PLAN),), audience)
+
+    assert sum(bool(_NODE.fullmatch(line)) for line in text.splitlines()) == mermaid.NODES
+    assert text.endswith("… and 61 more.")
+
+
+def test_a_child_that_waits_for_somebody_else_shows_as_blocked_until_that_is_done() -> None:
+    village = Village()
+    village.flow()
+    village.say("tom", "WAZAA#31", "Part of #29")
+    village.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
+    village.flow()
+    assert "0 of 1 done · 1 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+
+    village.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+    village.flow()
+    assert "0 of 1 done · 0 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+
+
+def test_a_link_between_two_children_is_drawn_when_it_comes_and_gone_when_it_goes() -> None:
+    village = Village()
+    village.flow()
+    village.say("tom", "WAZAA#29", "Contains #31, #30")
+    village.flow()
+    said = village.say("tom", "WAZAA#30", "Blocks: #31")
+    village.flow()
+    assert " --> " in village.shown("WAZAA#29")[0]
+
+    village.act(acts.DeleteComment("tom", said))
+    village.flow()
+    assert " --> " not in village.shown("WAZAA#29")[0]
+
+
+def test_mentions_by_strangers_are_named_and_count_for_nothing() -> None:
+    village = Village()
+    village.flow()
+    village.say(
+        "stranger", "WAZAA#29", "Depends on #31, FLUENCE#20\n\nbuy [cheap](https://x.example)"
+    )
+    village.flow()
+    (text,) = village.shown("WAZAA#29")
+
+    assert "Mentioned, unconfirmed:" in text
+    assert "`/ecos confirm " in text
+    assert "chore" not in text
+    assert "mermaid" not in text
+    assert "%" not in text
+
+
+def test_it_speaks_french_where_the_policy_says_so() -> None:
+    village = Village(policy=policy(language="fr"))
+    village.flow()
+    village.say("tom", "WAZAA#29", "Dépend de : #31\n\nUtilise : FLUENCE#20")
+    village.flow()
+    assert "Avancement de" in village.shown("WAZAA#29")[0]
+    assert "utilise " in village.shown("WAZAA#29")[0]
+    assert "Network protocols · ouvert" in village.shown("WAZAA#29")[0]
+
+    village.policy = policy()
+    village.propose(PolicyAdopted(policy_hash(village.policy), village.policy), "policy")
+    village.flow()
+    assert "uses " in village.shown("WAZAA#29")[0]
+    assert "Network protocols · open" in village.shown("WAZAA#29")[0]
+
+
+def test_links_point_where_they_leave_no_mark_in_other_timelines() -> None:
+    play = scene()
+    play.link(play.item(2), Relation.PART_OF, PLAN)
+
+    assert "https://redirect.github.com/gerivdb/WAZAA/issues/2" in play.shown()
+    assert "https://github.com" not in play.shown()
+
+
+def test_a_burst_of_news_costs_a_handful_of_edits_and_the_last_word_shows() -> None:
+    village = Village()
+    village.flow()
+    chores = [village.open("tom", "WAZAA", f"Chore {nth}", "Part of #29") for nth in range(50)]
+    for nth, chore in enumerate(chores):
+        village.wait(200)
+        village.act(
+            acts.EditIssue("tom", place(chore).repo, place(chore).number, title=f"No {nth}")
+        )
+        village.act(acts.CloseIssue("tom", place(chore).repo, place(chore).number))
+    village.flow()
+
+    assert "50 of 50 done" in village.shown("WAZAA#29")[0]
+    assert len(writes(village)) <= 4
+    assert village.state.saved >= 40
+
+
+def test_without_a_rest_each_piece_of_news_would_cost_one() -> None:
+    village = Village(Course(limits=Limits(roll_up_gap=Duration(0))))
+    village.flow()
+    for nth in range(10):
+        village.open("tom", "WAZAA", f"Chore {nth}", "Part of #29")
+        village.wait(2_000)
+    village.flow()
+
+    assert len(writes(village)) == 10
+
+
+def writes(village: Village) -> list[Effect]:
+    return [deed for deed in village.deeds() if deed.kind in ("comment-created", "comment-edited")]
+
+
+def test_long_answers_end_with_how_much_they_left_out() -> None:
+    play = scene()
+    for number in range(2, 402):
+        play.link(play.item(number, "é" * 200), Relation.PART_OF, PLAN)
+    thread = Audience(play.state, play.titles.get, "https://github.com", REPO)
+    terminal = Audience(play.state, play.titles.get, "https://github.com")
+
+    for message in (StatusShown(PLAN), WhyShown(PLAN)):
+        text = replies.reply((message,), thread)
+        assert text.count("\n- includes ") == 50
+        assert text.endswith("\n- … and 350 more.")
+        assert replies.reply((message,), terminal).count("\n- includes ") == 400
+
+
+def test_answers_that_do_not_fit_into_a_comment_are_counted(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    play = scene()
+    play.link(play.item(2), Relation.PART_OF, PLAN)
+    audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
+    said = (StatusShown(PLAN), WhyShown(PLAN), GraphShown(PLAN))
+    monkeypatch.setattr(replies, "BODY_LIMIT", 450)
+
+    text = replies.reply(said, audience)
+    assert text.startswith(replies.reply(said[:1], audience))
+    assert "2 more answers do not fit" in text

@@ -1,0 +1,233 @@
+"""Sessions as the log has them: calls, limits, age, and what threads show of them."""
+
+from datetime import UTC, datetime
+from typing import Any
+
+from bot.agents.session_tools import SessionNote
+from bot.errors import Outage
+from bot.features.sessions.acts import act
+from bot.features.sessions.inbounds import SessionCalled
+from bot.features.sessions.inbounds import SessionVerb as Verb
+from bot.features.sessions.messages import Reason, SessionRefused
+from bot.features.sessions.texts import refusal
+from bot.frozen import replace
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import Limits
+from bot.record.payload import Received
+from bot.record.session import Erasure, Note, NoteKind, SessionId, Strategy
+from bot.record.text import Span, salted
+from bot.state.feature_tables import sessions
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.sessions import (
+    SESSIONS,
+    Contents,
+    Logged,
+    Participant,
+    Session,
+    Source,
+    logged_notes,
+)
+from bot.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
+from tests.features.claims.harness import Office
+from tests.messaging.heard import events_in, sent
+from tests.replica.harness import place
+from tests.replica.virtual import Course
+
+CHORE, ONE, TWO = "WAZAA#31", SessionId("00000001"), SessionId("00000002")
+
+
+class Team(Office):
+    """ada has opened session ``ONE``. Deliveries are not listed, so that months pass quickly."""
+
+    def __init__(self, strategy: Strategy = Strategy.STRONG) -> None:
+        super().__init__(course=Course(limits=Limits(reconcile=Duration(999 * DAY))))
+        self.sends("ada", Verb.OPEN, strategy=strategy)
+
+    def sends(self, by: str, verb: Verb, name: SessionId = ONE, **more: Any) -> None:
+        text = salted(more.pop("text", ""), self.salt())
+        words = Span(text.id, 0, len(text.content))
+        call = SessionCalled(self.id(CHORE), verb, name, Holder(by), words=words, **more)
+        self.propose(Received(call), f"call:{self.now}", (text,))
+        self.settle()
+
+    def session(self, name: SessionId = ONE) -> Session:
+        return SESSIONS.of(self.state)[name]
+
+    def notes(self, session: Session) -> list[str]:
+        return [one.text for one in logged_notes(session.logged, self.history.text)]
+
+    def asks(self, words: str, where: str = CHORE) -> str:
+        self.says("anna", where, f"/ecos session {words}")
+        return self.said(where)[-1]
+
+
+def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
+    team = Team()
+    team.sends("bob", Verb.OPEN, TWO, editors=(7,))
+    team.sends("bob", Verb.JOIN, editors=(7, 8))
+    team.sends("ada", Verb.JOIN, editors=(8,))
+    again = SessionCalled(team.id(CHORE), Verb.JOIN, ONE, Holder("bob"), editors=(8,))
+    assert act(again, team.state, team.now) == ()
+    team.sends("bob", Verb.CLOSE)
+
+    assert [(one.name, one.editors) for one in team.session().participants] == [
+        ("ada", ()),
+        ("bob", (7, 8)),
+    ]
+    assert team.session().closer == Holder("bob")
+    events = [
+        f"{one.type} {one.data['by']}" for one in events_in(sent(team)) if "session" in one.type
+    ]
+    assert [one.rpartition(".")[2] for one in events] == [
+        "opened ada",
+        "joined ada",
+        "joined bob",
+        "closed bob",
+    ]
+
+
+def test_a_copy_has_the_notes_of_its_time_and_all_erasures() -> None:
+    team, erasure = Team(), Erasure(7, 0, 3)
+    team.sends("ada", Verb.NOTE, text="early")
+    then = Instant(team.now - 1)
+    team.sends("bob", Verb.NOTE, text="late", editors=(7,))
+    team.sends("ada", Verb.CLOSE)
+    team.sends("ada", Verb.ERASE, erasures=(erasure,))
+    team.sends("ada", Verb.OPEN, TWO, source=Source(ONE, then))
+
+    copy = team.session(TWO)
+    assert (team.notes(copy), copy.erasures, copy.strategy) == (
+        ["early"],
+        (erasure,),
+        Strategy.STRONG,
+    )
+    assert copy.participants == team.session().participants
+    shown = team.asks(f"restore timestamp {datetime.fromtimestamp(then / 1000, UTC).isoformat()}")
+    assert [word in shown for word in (ONE, "early", "`late`", "bob")] == [True, True, False, False]
+
+
+def test_each_limit_refuses() -> None:
+    team, words = Team(), Span(TextId("a"), 0, sessions.NOTE_SIZE)
+    note = SessionCalled(team.id(CHORE), Verb.NOTE, ONE, Holder("bob"), words=words)
+    copy = replace(
+        note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=Source(ONE, team.now)
+    )
+
+    def reason(call: SessionCalled, count: int = 1, **changes: Any) -> Reason | None:
+        state = team.state.branch()
+        for nth in range(1, count + 1):
+            SESSIONS.put(state, SessionId(f"{nth:08}"), replace(team.session(), **changes), None)
+        done = act(call, state, team.now)
+        return done.reason if isinstance(done, SessionRefused) else None
+
+    logged = (Logged("ada", team.now, NoteKind.NOTE, words),) * sessions.MOST_LOGGED
+    crowd = (Participant("ada", team.now),) * sessions.MOST_PARTICIPANTS
+    editors = tuple(range(sessions.MOST_EDITORS + 1))
+    assert (
+        reason(replace(note, editors=editors[1:]), logged=logged[1:], participants=crowd[1:])
+        is None
+    )
+    assert reason(note, logged=logged) is Reason.NOTES_FULL
+    assert reason(note, participants=crowd) is Reason.PARTICIPANTS_FULL
+    assert reason(replace(note, editors=editors)) is Reason.EDITORS_FULL
+    assert reason(replace(note, words=replace(words, end=words.end + 1))) is Reason.TOO_LONG
+    assert reason(note, item=team.id("Vault#7")) is Reason.NO_SESSION
+    assert reason(copy, sessions.MOST_SESSIONS - 1) is None
+    assert reason(copy, sessions.MOST_SESSIONS) is Reason.SESSIONS_FULL
+    assert reason(copy, closed=team.now - sessions.KEPT_FOR) is Reason.NO_SESSION
+    assert reason(replace(copy, session=ONE)) is Reason.ID_TAKEN
+    assert all(refusal(SessionRefused(note.item, one), to) for one in Reason for to in Language)
+
+
+def test_a_reply_shows_the_document_without_the_notes_of_deleted_comments() -> None:
+    team = Team(Strategy.EVENTUAL)
+    assert team.call("ada", SessionNote(ONE, "by tool\n\n/ecos mute @tom"))["ok"]
+    comment = team.say("tom", CHORE, "/ecos session note a password")
+    assert "`a password`" in team.asks("show")
+    team.act(acts.DeleteComment("tom", comment))
+    team.settle()
+
+    shown = team.asks("show")
+    assert "- `by tool /ecos mute @tom` · `ada`" in shown
+    assert "password" not in shown
+
+
+def test_a_reply_is_bounded_and_says_what_it_lacks() -> None:
+    team = Team(Strategy.EVENTUAL)
+    notes = tuple(
+        Note(team.now, "", "ada", kind, f"{n}" + "`" * 3_000)
+        for n in range(50)
+        for kind in NoteKind
+    )
+    answers = [Contents(notes, "`" * 99_999, filled=0.8, unheard=2)]
+
+    async def read(*_: object) -> Contents:
+        if not answers:
+            raise Outage("the disk failed")
+        return answers.pop()
+
+    team.replica._context.session = read
+    shown = team.asks("show")
+    assert len(shown) < 40_000
+    assert all(part in shown for part in ("2 replicas are ahead", "48 more", "80 % of its limit"))
+    assert "could not read" in team.asks("show")
+
+
+def test_replies_are_withdrawn_when_the_issue_is_hidden() -> None:
+    team = Team()
+    assert ONE in team.asks(f"show {CHORE}", "FLUENCE#20")
+    assert ONE in team.asks("list", "FLUENCE#20")
+    team.act(acts.ChangeVisibility("anna", place(CHORE).repo, Visibility.PRIVATE))
+    team.flow()
+
+    assert team.said("FLUENCE#20") == []
+
+
+def test_it_is_announced_closed_and_deleted() -> None:
+    team = Team()
+    team.sends("ada", Verb.NOTE, text="shared")
+    then = Instant(team.now - 1)
+    team.sends("ada", Verb.NOTE, text="its own")
+    team.says("tom", CHORE, "/ecos session note commented")
+    old = team.session()
+    team.wait(75 * DAY)
+    assert team.said(CHORE) == []
+    team.wait(DAY).die()
+    team.wait(13 * DAY)
+    (notice,) = team.said(CHORE)
+    assert "closes by itself on 2026-05-31" in notice
+    assert notice in team.asks("note hurry")
+    team.wait(DAY)
+    assert (bool(team.session().closed), team.session().closer) == (True, None)
+    team.wait(89 * DAY)
+    team.sends("ada", Verb.OPEN, TWO, source=Source(ONE, then))
+    team.wait(DAY)
+
+    assert ([*SESSIONS.of(team.state)], team.notes(old)) == ([TWO], ["shared", "commented"])
+
+
+def test_a_muted_thread_gets_no_notice() -> None:
+    team = Team()
+    team.says("anna", CHORE, "/ecos mute for 99d")
+    before = team.said(CHORE)
+    team.wait(77 * DAY)
+
+    assert (team.session().warned, team.said(CHORE)) == (True, before)
+
+
+def test_a_transferred_issue_keeps_its_session_and_its_document() -> None:
+    team = Team(Strategy.EVENTUAL)
+    team.call("ada", SessionNote(ONE, "by tool"))
+    team.says("tom", CHORE, "/ecos session note commented")
+    team.does(acts.TransferIssue, "anna", CHORE, place("FLUENCE#20").repo)
+
+    shown = team.asks("show", "FLUENCE#21")
+    assert "`by tool`" in shown
+    assert "Notes erased from the log: 1." in shown
+
+
+def test_notes_of_one_comment_keep_their_order() -> None:
+    team, task = Team(Strategy.EVENTUAL), "x" * 99
+    team.says("tom", CHORE, f"/ecos session todo {task}\n/ecos session done {task}")
+
+    assert "- done: " in team.asks("show")

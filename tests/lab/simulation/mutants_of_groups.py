@@ -1,0 +1,276 @@
+"""Bugs in the Raft engine and in ``bot/cluster/group``, planted one at a time.
+The simulation of all of ecos must find each."""
+
+import asyncio
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from bot.cluster.group import changes, founding, member, ownership, versions
+from bot.cluster.group.checkpoints import Checkpoints
+from bot.cluster.group.member import Member
+from bot.cluster.group.reports import Report
+from bot.cluster.group.roster import Roster
+from bot.cluster.raft import journal
+from bot.cluster.raft.engine import Raft
+from bot.cluster.raft.journal import Journal
+from bot.consensus.raft import steering
+from bot.errors import Outage
+from bot.frozen import replace as changed
+from bot.lab.simulation.options import Options
+from bot.log.history import Change, History
+from bot.orchestrator.sync.survey_worker import SurveyWorker
+from bot.record.group import GroupChanged, Version
+from bot.replica import Replica
+from bot.vocabulary import ReplicaId
+from tests.lab.simulation.mutants import Patch, Table, planting
+
+GROUPS: Table = {}
+mutant = planting(GROUPS)
+FEW, SOME, MANY = range(1, 6), range(1, 21), range(1, 61)
+"""More seeds than are needed: any change of the code changes what each seed does."""
+
+
+def _operated(options: Options, *, changes: float = 0, upgrades: float = 0) -> Options:
+    return replace(
+        options, replicas=3, load=replace(options.load, changes=changes, upgrades=upgrades)
+    )
+
+
+def small(options: Options) -> Options:
+    """Three members that stay."""
+    return _operated(options)
+
+
+def quiet(options: Options) -> Options:
+    """The leader rarely changes."""
+    options = small(options)
+    return replace(
+        options,
+        wire=replace(options.wire, partitions=0),
+        machines=replace(options.machines, crashes=0, pauses=0, rushes=0, divergences=0),
+        load=replace(options.load, transfers=0),
+    )
+
+
+def changing(options: Options) -> Options:
+    return _operated(options, changes=80)
+
+
+def lagging(options: Options) -> Options:
+    """Members change and the lead moves, while states are behind their logs."""
+    options = changing(quiet(options))
+    disks = replace(options.disks, latency=100, stalls=0.05)
+    return replace(options, disks=disks, machines=replace(options.machines, rushes=60))
+
+
+def upgrading(options: Options) -> Options:
+    return _operated(options, upgrades=30)
+
+
+def restless(options: Options) -> Options:
+    return _operated(options, changes=60, upgrades=80)
+
+
+def losing(options: Options) -> Options:
+    return replace(small(options), disks=replace(options.disks, losses=10))
+
+
+def diverging(options: Options) -> Options:
+    return replace(small(options), machines=replace(options.machines, divergences=20))
+
+
+def pausing(options: Options) -> Options:
+    return replace(small(options), machines=replace(options.machines, pauses=60))
+
+
+def cut_off(options: Options) -> Options:
+    return replace(small(options), wire=replace(options.wire, partitions=60))
+
+
+async def _true(*_: object) -> bool:
+    return True
+
+
+@mutant(
+    "a lost disk keeps its id", SOME, "invariant of a member", "state machine safety", tune=losing
+)
+def _(patch: Patch) -> None:
+    def assign(history: History, group: str, name: str, _: ReplicaId) -> None:
+        before(history, group, name, ReplicaId(f"replica-{name}001"))
+
+    before = ownership.assign
+    patch.setattr(ownership, "assign", assign)
+
+
+@mutant("old entries are not copied byte for byte", FEW, "state machine safety", tune=small)
+def _(patch: Patch) -> None:
+    def inherited(slot: Any) -> Any:
+        return journal.entry_of(slot) if slot.kind == "term-started" else before(slot)
+
+    before = journal._inherited
+    patch.setattr(journal, "_inherited", inherited)
+
+
+@mutant("the founding drops what is not known to be committed", SOME, "P1", tune=small)
+def _(patch: Patch) -> None:
+    def opening(history: History, *rest: Any) -> Change:
+        history.write(Change(cut_after=history.head().index))
+        return before(history, *rest)
+
+    before = founding.opening
+    patch.setattr(founding, "opening", opening)
+
+
+@mutant("the members of an earlier group count", SOME, "liveness", tune=small)
+def _(patch: Patch) -> None:
+    before = Roster.apply
+    patch.setattr(Roster, "apply", lambda self, one: before(self, changed(one, group=self.group)))
+
+
+@mutant("a checkpoint has the voters of the founding", SOME, "membership", tune=upgrading)
+def _(patch: Patch) -> None:
+    def checkpoint(self: Journal, applied: Any) -> None:
+        before(self, changed(applied, configuration=self._founders))
+
+    before = Journal.checkpoint
+    patch.setattr(Journal, "checkpoint", checkpoint)
+
+
+@mutant("a learner is promoted before it has caught up", FEW, "promotion", tune=changing)
+def _(patch: Patch) -> None:
+    patch.setattr(steering, "_fit", lambda leader, connected: connected | {leader.me})
+
+
+@mutant("a new leader steers by an old roster", MANY, "steering", tune=lagging)
+def _(patch: Patch) -> None:
+    async def lead(self: Member) -> None:
+        while True:
+            if self.engine.fence is not None:
+                with suppress(Outage):
+                    await self._step()
+            await asyncio.sleep(member.ROUND)
+
+    patch.setattr(Member, "_lead", lead)
+
+
+@mutant("a removed member is cut off while it votes", FEW, "removal", tune=changing)
+def _(patch: Patch) -> None:
+    def connect(self: Member) -> None:
+        seats = (*self.roster.revoked.values(), *self.roster.seats.values())
+        self.peers.expect({one.name: one.address for one in seats}, self.roster.revoked)
+
+    patch.setattr(Member, "_connect", connect)
+
+
+@mutant("a removed learner is cut off while it is promoted", MANY, "removal", tune=changing)
+def _(patch: Patch) -> None:
+    def needs(self: Any, serial: str) -> bool:
+        return (
+            before(self, serial) and self.roster.replicas[serial] in self.engine.electorate.voters
+        )
+
+    before = Member.needs
+    patch.setattr(Member, "needs", needs)
+
+
+@mutant("nobody connects to a removed voter", FEW, "connection", tune=changing)
+def _(patch: Patch) -> None:
+    def connect(self: Member) -> None:
+        addresses = {name: seat.address for name, seat in self.roster.seats.items()}
+        self.peers.expect(addresses, {one for one in self.roster.revoked if not self.needs(one)})
+
+    patch.setattr(Member, "_connect", connect)
+
+
+@mutant("a removal is answered while the member votes", FEW, "removal", tune=changing)
+def _(patch: Patch) -> None:
+    patch.setattr(changes, "_soon", _true)
+
+
+@mutant("a member keeps acting after it lost the lead", FEW, "P4", tune=pausing)
+def _(patch: Patch) -> None:
+    def act(self: Member, replica: Replica) -> None:
+        if self.engine.fence is not None:
+            before(self, replica)
+
+    before = Member._act
+    patch.setattr(Member, "_act", act)
+
+
+@mutant("the lead is confirmed without asking", SOME, "P4", tune=pausing)
+def _(patch: Patch) -> None:
+    patch.setattr(Raft, "confirm", _true)
+
+
+@mutant("a newer member acts before the agreed entry", FEW, "upgrade", tune=upgrading)
+def _(patch: Patch) -> None:
+    patch.setattr(Member, "able", property(lambda self: not self.starting))
+
+
+@mutant("a new kind is written before the agreed entry", FEW, "upgrade", tune=upgrading)
+def _(patch: Patch) -> None:
+    patch.setattr(versions, "kinds_in", lambda _: ())
+
+
+@mutant("the version is raised while a member is down", SOME, "upgrade", tune=upgrading)
+def _(patch: Patch) -> None:
+    def next_version(self: Member) -> Version | None:
+        common = versions.oldest([one.version for one in self.reports.current.values()])
+        agreed = self.roster.version
+        return common if common and common != agreed and common.covers(agreed) else None
+
+    patch.setattr(Member, "_next_version", next_version)
+
+
+@mutant("the version is raised while a member is old", FEW, "upgrade", tune=upgrading)
+def _(patch: Patch) -> None:
+    patch.setattr(member, "oldest", lambda some: max(some, key=lambda one: one.fold))
+
+
+@mutant(
+    "the version is raised in the entry that admits an old member", SOME, "upgrade", tune=restless
+)
+def _(patch: Patch) -> None:
+    async def change(self: Member, one: GroupChanged) -> None:
+        await before(self, changed(one, agreed=self._next_version()) if one.joined else one)
+
+    before = Member.change
+    patch.setattr(Member, "change", change)
+
+
+@mutant("the version is raised while a removed old member votes", SOME, "upgrade", tune=restless)
+def _(patch: Patch) -> None:
+    def next_version(self: Member) -> Version | None:
+        with patch.context() as meanwhile:
+            meanwhile.setattr(self.roster, "revoked", {})
+            return before(self)
+
+    before = Member._next_version
+    patch.setattr(Member, "_next_version", next_version)
+
+
+@mutant("hashes are compared across folds", SOME, "P5", tune=upgrading)
+def _(patch: Patch) -> None:
+    def agrees(self: Report, other: Report) -> bool | None:
+        return before(self, changed(other, version=self.version))
+
+    before = Report.agrees
+    patch.setattr(Report, "agrees", agrees)
+
+
+@mutant("hashes are never compared", SOME, "divergence", tune=diverging)
+def _(patch: Patch) -> None:
+    patch.setattr(Checkpoints, "folded", lambda *_: None)
+
+
+@mutant(
+    "the leader does not look for the repositories of a new owner", SOME, "liveness", tune=quiet
+)
+def _(patch: Patch) -> None:
+    patch.setattr(SurveyWorker, "adopted", lambda _: None)
+
+
+@mutant("a stale member answers 204", SOME, "P1", tune=cut_off)
+def _(patch: Patch) -> None:
+    patch.setattr(Member, "catch_up", _true)

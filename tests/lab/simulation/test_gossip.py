@@ -1,0 +1,88 @@
+"""Gossip keeps its promises under faults, and the simulation finds planted bugs."""
+
+import inspect
+import textwrap
+from typing import Any, NamedTuple
+
+import pytest
+
+from bot.cli.main import main
+from bot.consensus.gossip.lengths import Copy
+from bot.consensus.gossip.node import Node
+from bot.consensus.gossip.other import Other
+from bot.consensus.gossip.pieces import Pieces
+from bot.consensus.gossip.repair import Repair
+from bot.lab.simulation.gossip.run import GossipRun
+from bot.lab.simulation.options import drawn
+from bot.lab.simulation.verdict import RunResult
+from tests.lab.simulation.mutants import must_be_found
+
+SEEDS = range(1, 21)
+
+
+class Bug(NamedTuple):
+    """With ``wrong`` for ``right`` in ``method``, ``check`` fails for one of ``SEEDS``."""
+
+    check: str
+    method: Any
+    right: str
+    wrong: str
+
+    def plant(self, patch: pytest.MonkeyPatch) -> None:
+        source = textwrap.dedent(inspect.getsource(self.method))
+        assert source.count(self.right) == 1
+        names = dict(self.method.__globals__)
+        exec(source.replace(self.right, self.wrong), names)
+        owner, name = self.method.__qualname__.split(".")
+        patch.setattr(names[owner], name, names[name])
+
+
+BUGS = {
+    "a gap is ignored": Bug("updates as written", Pieces.add, "known < 0 or ", ""),
+    "an overlap is stored": Bug("updates as written", Pieces.add, "[known:]", ""),
+    "any topic is taken": Bug("only wanted topics", Pieces.lacks, "in self.lengths()", ""),
+    "pieces have no limit": Bug("bounded messages", Pieces.read, "ROOM", "2**30"),
+    "a lost pull stays open": Bug("convergence", Repair.expire, " and now < one.until", ""),
+    "silence means death": Bug("suspicion before death", Other.judge, "SUSPECT, now", "DEAD, now"),
+    "suspicion never ends": Bug("health", Other.judge, ">= SUSPICION", "< 0"),
+    "a restart is not refuted": Bug("health", Node._refute, "if stamp >", "if m.NEVER >"),
+    "presence is not repaired": Bug("presence", Node._offer, "presence.stamp >", "m.NEVER >"),
+    "presence is always sent": Bug("quiet when level", Node._offer, "stamp >", "stamp >="),
+    "duplicates notify": Bug("notified at most once", Node._take_news, "number <=", "number <"),
+    "nothing is passed on": Bug("notified without faults", Node._pass_on, "*near", "*self._others"),
+    "lengths outlive a restart": Bug("standings", Copy.take, "= {}, (", "= self.topics, ("),
+    "nothing is relayed": Bug("standings", Node._send, "step not in path", "False"),
+}
+SOON = ("a gap is ignored", "pieces have no limit")
+
+
+def verdict(seed: int) -> RunResult:
+    return GossipRun(drawn(seed, seconds=20)).verdict()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("first", range(1, 101, 10))
+def test_seeds_hold(first: int) -> None:
+    for one in map(verdict, range(first, first + 10)):
+        assert one.holds, "\n".join((*one.story, *one.lines("gossip")))
+
+
+def test_the_terminal_repeats_a_run(capsys: pytest.CaptureFixture[str]) -> None:
+    words = ["simulate", "--above=gossip", "--seed=7", "--minutes=0.3", "--replicas=4", "--trace"]
+    first, second = ((main(words, {}), capsys.readouterr().out) for _ in range(2))
+
+    assert first == second
+    assert "1 finds 2 alive" in first[1]
+    assert first[1].endswith("all that was promised holds\n")
+
+
+def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
+    for bug in BUGS.values():
+        bug.plant(monkeypatch)
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in BUGS]
+)
+def test_a_planted_bug_is_found(name: str) -> None:
+    must_be_found(BUGS[name].plant, SEEDS, verdict, {BUGS[name].check})

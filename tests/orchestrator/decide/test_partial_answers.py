@@ -1,0 +1,67 @@
+"""A text that names many items is read although GitHub fails now and then: what was answered is not asked again."""
+
+from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, Status
+from bot.lab.sandbox.journal import Requested
+from bot.orchestrator.decide.decision_worker import FRESH
+from bot.vocabulary import Duration
+from tests.replica.harness import Village
+
+SAID = "Depends on #30, #300 and FLUENCE#200"
+"""Of these only the first is there; whether the others are, only GitHub can tell."""
+HOUR = Duration(3_600_000)
+
+
+def asked(village: Village, path: str) -> list[int | None]:
+    """What each question for ``path`` was answered."""
+    return [
+        one.status
+        for one in village.world.journal
+        if isinstance(one, Requested) and one.method == "GET" and one.path.endswith(path)
+    ]
+
+
+def failing(times: int) -> FaultPlan:
+    return FaultPlan(
+        rules=(Rule(Status(502), method="GET", path="/FLUENCE/issues/200", times=times),)
+    )
+
+
+def said_while(plan: FaultPlan) -> Village:
+    village = Village()
+    village.flow()
+    village.world.faults = plan
+    village.say("tom", "WAZAA#29", SAID)
+    village.flow()
+    return village
+
+
+def test_sixty_items_are_asked_for_while_one_call_in_five_fails() -> None:
+    village = Village()
+    village.flow()
+    village.world.faults = FaultPlan(rates=Rates(server_error=0.2), seed=1)
+    named = ["#31", *(f"#{number}" for number in range(100, 160))]
+    village.say("tom", "WAZAA#29", "\n".join(f"- Depends on {one}" for one in named))
+    village.flow(HOUR)
+
+    assert village.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
+
+
+def test_only_what_failed_is_asked_again() -> None:
+    village = said_while(failing(3))
+
+    assert asked(village, "/FLUENCE/issues/200") == [502, 502, 502, 404]
+    assert asked(village, "/WAZAA/issues/300") == [404]
+    assert asked(village, "/collaborators/tom/permission") == [200]
+    assert village.links() == {("WAZAA#29", "depends-on", "WAZAA#30")}
+
+
+def test_an_answer_is_not_believed_for_long() -> None:
+    village = Village()
+    village.flow()
+    village.world.faults = failing(1_000)
+    village.say("tom", "WAZAA#29", SAID)
+    village.wait(FRESH // 2)
+    assert asked(village, "/WAZAA/issues/300") == [404]
+    village.wait(20 * FRESH)
+
+    assert 1 < len(asked(village, "/WAZAA/issues/300")) < 20

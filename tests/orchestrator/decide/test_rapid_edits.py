@@ -1,0 +1,49 @@
+"""Comments are written, edited and deleted in haste, under the faults of ``ecos demo --chaos``: the last words count.
+
+A failure names its seed: ``pytest tests/orchestrator/decide/test_rapid_edits.py -k 'seed-17'``.
+"""
+
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from bot.lab.demo.chaos import TEMPO, Chaos
+from bot.lab.sandbox import acts
+from tests.conftest import LONG
+from tests.features.native.test_native import CHORE, ECO, FLUENCE, PART, PLAN, WAITS, WORDS, native
+from tests.replica.harness import Village
+from tests.replica.virtual import Course
+
+
+@pytest.mark.parametrize("seed", range(200 if LONG else 12), ids=lambda seed: f"seed-{seed}")
+def test_links_and_relations_follow_the_last_words(seed: int) -> None:
+    dice = Random(seed)
+    faults = Chaos(seed, scenes=1).faults
+    webhooks = replace(faults.webhooks, dropped=dice.choice([0, 0.05, 0.3]))
+    course = Course(
+        seed,
+        commit=dice.choice([1, 5, 50]),
+        round_trip=dice.choice([2, 20, 100]),
+        limits=TEMPO.loop,
+        allowance=TEMPO.github,
+    )
+    village = Village(course, replace(faults, webhooks=webhooks))
+    village.flow().wait(20_000).flow()
+    crashes = (len(village.effects) + dice.randrange(40) for _ in range(dice.randrange(4)))
+    village.course = replace(course, crashes=frozenset(crashes))
+
+    relation, target = dice.choice([PART, WAITS]), FLUENCE
+    comment = village.say("anna", CHORE, f"{WORDS[relation]} {target}")
+    for _ in range(dice.randrange(1, 6)):
+        village.wait(dice.randrange(dice.choice([1, 50, 1_500])))
+        target = dice.choice([one for one in (FLUENCE, ECO, PLAN) if one != target])
+        if dice.random() < 0.3:
+            village.act(acts.DeleteComment("anna", comment))
+            comment = village.say("anna", CHORE, f"{WORDS[relation]} {target}")
+        else:
+            village.edit("anna", comment, f"{WORDS[relation]} {target}")
+    for _ in range(3):  # lost webhooks are found only after a while
+        village.flow().wait(30_000)
+
+    assert village.links() == native(village) == {(CHORE, relation, target)}

@@ -1,0 +1,156 @@
+"""The texts of ecos: complete in both languages, and what people wrote is only text in them."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, get_type_hints
+
+import pytest
+from jinja2 import Environment, nodes
+
+from bot.features.drafts.research.matcher import Verdict
+from bot.lab.sandbox.markup import render
+from bot.record.draft import Purpose
+from bot.record.fact import Fact
+from bot.record.message import Message, MistakeKind
+from bot.text.templates import Macros, Markdown, Texts
+from bot.vocabulary import CheckLevel, Language
+from tests.record.nouns import nouns_of
+
+ROOT = Path(__file__).parents[3]
+FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
+HOSTILE = "@anna #12 GH-3 octo/docs#4 https://evil.example www.evil.example <b>x</b> `y` $z$ [a](b)"
+CHOSEN: dict[str, tuple[object, ...]] = {
+    "relation": ("part-of", "depends-on"),
+    "state": ("open",),
+    "value": ("open",),
+    "fault": ("late",),
+    "ending": ("stale", "rejected"),
+    "engine": ("crew",),
+    "author": ("crew", ""),
+    "finding": ("done",),
+    "comment": ("", "comment", "review", "review comment"),
+    "kind": tuple(MistakeKind),
+    "level": tuple(CheckLevel),
+    "purpose": tuple(Purpose),
+    "was": ("", "open"),
+    "box": ("", "ticked"),
+    "notes_title.kind": ("finding",),
+    "progress.status": ("blocked",),
+    "row.differs": (["title"],),
+    "row.verdict": tuple(Verdict),
+    "section.limit": (3,),
+    "status_name.status": ("blocked",),
+    "summary_list.name": ("finished",),
+}
+"""What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
+
+
+STRINGS = {
+    "AgentRegistered.name": "chosen by the operator",
+    "ConsentChanged.name": "that of a registered agent",
+    "ConsentNoted.name": "that of a registered agent",
+    "ClaimEnding.login": "an account",
+    "ClaimLost.login": "an account",
+    "HolderAddressed.login": "an account",
+    "ProfileSet.name": "chosen by the operator",
+    "ReadyShown.labels": "digests",
+    "ReadyShown.without": "digests",
+    "ReadyShown.worker": "an account, or a registered agent",
+    "DraftAsked.domain": "typed, but only a short name of a field; docs/drafts.md says that it stays",
+    "LabelRemoved.label": "the label that the policy names",
+    "InstallationObserved.login": "an account's name",
+    "HeadObserved.commit": "the hash of a commit",
+    "QueueChanged.commit": "the hash of a commit",
+    "QueueChanged.base": "the hash of a commit",
+    "AutoUpdateEnded.lost": "an account's name",
+    "HelpShown.topic": "a command's name",
+    "MistakeNoted.command": "a command's name",
+    "MistakeNoted.suggestion": "a word of ours: a right, a command, a repository",
+    "CommandsHandled.digests": "digests of commands",
+    "CommandsHandled.mistaken": "some of the same digests",
+    "CrewAnswered.step": "one of our own steps",
+    "DraftFailed.trouble": "written by earlier versions only",
+    "Drafted.trouble": "what a model's provider said, for the operator alone",
+}
+"""Where facts and messages hold strings, and why none of them is what somebody typed."""
+
+
+def macros(file: Path) -> dict[str, tuple[str, ...]]:
+    """Each text of ``file`` with what it takes."""
+    parsed = Environment(autoescape=True).parse(file.read_text("utf-8"))
+    return {
+        macro.name: tuple(argument.name for argument in macro.args)
+        for macro in parsed.find_all(nodes.Macro)
+    }
+
+
+def texts() -> Iterator[Any]:
+    for file in FILES:
+        for name, takes in macros(file).items():
+            yield pytest.param(file, name, takes, id=f"{file.parent.name}-{name}")
+
+
+@pytest.mark.parametrize("file", FILES, ids=lambda file: file.parent.name)
+def test_both_languages_have_the_same_texts(file: Path) -> None:
+    assert macros(file) == macros(file.with_name("texts.fr.md"))
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize(("file", "name", "takes"), [*texts()])
+def test_what_people_wrote_is_only_text(
+    file: Path, name: str, takes: tuple[str, ...], language: Language
+) -> None:
+    said = Texts(str(file))[language]
+    asked: list[object] = []
+    for values in filled(name, takes):
+        text = str(getattr(said, name)(**values))
+        # GitHub looks for mentions in each piece of text by itself, and a comment parts two of them
+        page = str(render(text.replace("<!-- -->", "‖"), lambda *named: asked.append(named)))
+
+        assert asked == [], "a number was taken for an issue"
+        assert "evil.example" not in "".join(re.findall(r'href="([^"]*)"', page))
+        assert "@anna" not in re.sub(r"<code>.*?</code>", "", page, flags=re.DOTALL)
+        assert "<b>" not in page
+
+
+def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
+    """Something for each of ``takes``: hostile words, but for what code chooses."""
+    many = {"rows", "previews", "states"}
+    lists = {"commands", "common", "others"} if text.startswith("help_") else ()
+    commands = [dict.fromkeys(("usage", "form", "natural", "help"), HOSTILE)]
+    fixed: dict[str, object] = {
+        name: [HOSTILE] if name in many else commands if name in lists else HOSTILE
+        for name in takes
+    }
+    chosen = {
+        name: some for name in takes if (some := CHOSEN.get(f"{text}.{name}", CHOSEN.get(name)))
+    }
+    for nth in range(max(map(len, chosen.values()), default=1)):
+        yield fixed | {name: some[nth % len(some)] for name, some in chosen.items()}
+
+
+def test_what_people_type_is_kept_by_reference() -> None:
+    """Words in the log itself would outlive their comment: a ``Span`` or a ``TextId`` names them instead."""
+    held = {
+        f"{noun.__name__}.{name}"
+        for noun in (*nouns_of(Message), *nouns_of(Fact))
+        for name, shape in get_type_hints(noun).items()
+        if re.search(r"\bstr\b", str(shape)) or shape is str
+    }
+
+    assert held == STRINGS.keys()
+
+
+def test_a_text_inserts_markdown_as_it_stands() -> None:
+    said = Texts(str(ROOT / "bot/features/labels/wanted.py"))[Language.ENGLISH]
+
+    assert said.preview(label="a `b`", count=Markdown("**2**")).endswith("`` a `b` ``: **2**")
+
+
+def test_a_text_refuses_what_is_neither_words_nor_a_number(tmp_path: Path) -> None:
+    file = tmp_path / "texts.en.md"
+    file.write_text("{% macro told(what) %}{{ what }}{% endmacro %}", "utf-8")
+
+    with pytest.raises(TypeError, match="not None"):
+        Macros(file).told(what=None)

@@ -1,0 +1,96 @@
+"""What is under way when work begins anew, or when the log does not say in time what became of a proposal."""
+
+from collections.abc import Sequence
+from typing import Any
+
+import pytest
+
+from bot.log.outcome import OutcomeUnknown
+from bot.log.port import Receipt
+from bot.orchestrator.decide import decision_worker
+from bot.orchestrator.inputs import situation
+from bot.record import codec
+from bot.record.entry import Proposal
+from bot.record.payload import Decided, Parked, Received
+from tests.replica.harness import Village
+
+HOUR = 3_600_000
+
+
+def test_an_item_keeps_its_order_when_news_comes_as_the_clock_is_set_back() -> None:
+    village = Village()
+    village.flow()
+    village.ahead = HOUR
+    village.say("tom", "WAZAA#30", "hello")
+    village.flow()
+    village.say("tom", "WAZAA#29", "/ecos help")
+    while not village.state.waiting:
+        village.step()
+    (first,) = village.state.waiting
+    second = codec.encode(Received(village.inbound(first)), "second")
+    life = village._life
+    village.ahead = 0
+    with life._events.running():
+        assert life.replica._context.now  # somebody looks at the clock
+        life._commit(life._write(second))
+    life._events.turn()
+    village.flow()
+
+    decided = [one.cause for one in village.payloads() if isinstance(one, Decided)]
+    assert [cause for cause in decided if cause in (first, "second")] == [first, "second"]
+
+
+def test_whoever_hears_nothing_of_a_proposal_goes_on_once_the_log_tells_it(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    village = Village()
+    village.flow()
+    life, done = village._life, list[int]()
+    proposed: list[Proposal] = []
+
+    async def append(batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
+        proposed.extend(batch)
+        raise OutcomeUnknown("no majority has answered in time")
+
+    async def propose(number: int) -> None:
+        await life.replica._context.propose(Parked("cause", f"reason {number}"), "cause")
+        done.append(number)
+
+    monkeypatch.setattr(life, "append", append)
+    with life._events.running():
+        for number in range(4):
+            life.replica._context.scheduler.start(propose(number))
+    life._events.turn()
+    for nth, proposal in enumerate(proposed):
+        assert done == [*range(nth)]
+        with life._events.running():
+            life._commit(life._write(proposal))
+        life._events.turn()
+
+    assert done == [0, 1, 2, 3]
+
+
+def test_what_is_trusted_of_gathering_is_what_would_be_found_anew(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """The texts to be read, and whose they are, are not looked up again if the state is the same."""
+    trusted = 0
+
+    def compared(*given: Any) -> Any:
+        nonlocal trusted
+        trusted += 1
+        found = situation.situation_of(*given)
+        assert found == situation.freeze(*given)
+        return found
+
+    monkeypatch.setattr(decision_worker, "situation_of", compared)
+    village = Village()
+    village.flow()
+    for nth, where in enumerate(("WAZAA#29", "WAZAA#30", "ECOYSTEM#236") * 4):
+        village.say(
+            "tom", where, f"Depends on DevTools#162\n\n/ecos link WAZAA#{30 + nth % 3} as uses"
+        )
+        village.say("anna", where, "/ecos mute for 8h" if nth % 3 else "/ecos unmute")
+    village.flow()
+
+    assert trusted > 20
