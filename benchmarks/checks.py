@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import RepoName
 from tests.features.checks.test_many_checks import busy, conclusions
-from tests.replica.harness import Village, policy
+from tests.replica.harness import ReplicaHarness, policy
 
 MINUTE = 60_000
 FIRST, THEN = "first checks of all", "the issue is closed: checks of its dependants"
@@ -25,10 +25,10 @@ def run(size: Size) -> dict[str, Any]:
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     rows, many = Rows(), size.dependants
     for _ in range(size.repetitions):
-        village = Village(policy=policy(checks="gate"), store=busy(many, many))
-        rows.add(FIRST, _until(village, {"failure": many, "success": many + 1}))
-        village.act(acts.CloseIssue("tom", RepoName("gerivdb", "WAZAA"), 31))
-        rows.add(THEN, _until(village, {"success": 2 * many + 1}))
+        harness = ReplicaHarness(policy=policy(checks="gate"), store=busy(many, many))
+        rows.add(FIRST, _until(harness, {"failure": many, "success": many + 1}))
+        harness.act(acts.CloseIssue("tom", RepoName("gerivdb", "WAZAA"), 31))
+        rows.add(THEN, _until(harness, {"success": 2 * many + 1}))
     return {
         "name": "checks",
         "ecos": rows.table([FIRST, THEN]),
@@ -39,15 +39,15 @@ def run(size: Size) -> dict[str, Any]:
     }
 
 
-def _until(village: Village, wanted: dict[str | None, int]) -> Measures:
+def _until(harness: ReplicaHarness, wanted: dict[str | None, int]) -> Measures:
     """What it costs until each check is right."""
-    began, seen, spent = village.now, len(village.world.journal), time.process_time()
-    while conclusions(village) != wanted:
-        village.wait(MINUTE)
-    made = [one for one in village.world.journal[seen:] if isinstance(one, Requested)]
+    began, seen, spent = harness.now, len(harness.world.journal), time.process_time()
+    while conclusions(harness) != wanted:
+        harness.wait(MINUTE)
+    made = [one for one in harness.world.journal[seen:] if isinstance(one, Requested)]
     checks = [one for one in made if "/check-runs" in one.path and one.method != "GET"]
     return {
-        "minutes": (village.now - began) / MINUTE,
+        "minutes": (harness.now - began) / MINUTE,
         "checks": len(checks),
         "requests_a_check": len(made) / len(checks),
         "cpu_ms_a_check": (time.process_time() - spent) * 1_000 / len(checks),

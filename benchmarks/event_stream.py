@@ -10,7 +10,7 @@ from time import monotonic
 from benchmarks.harness.process import Process, free_port, python
 from benchmarks.inputs import sandbox
 from benchmarks.reply import beside
-from benchmarks.servers.fanout import PATIENCE, WARM_UP, idle
+from benchmarks.servers.fanout import TIMEOUT, WARM_UP, idle
 from bot.agents.tools import TOOLS, Ready
 from bot.api.admin import ADD_TOKEN, TokenRow
 from bot.api.event_stream import MOST_BY_TOKEN
@@ -45,7 +45,7 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
                         acts.Comment(sandbox.SPEAKER, sandbox.REPO, number, text), wall_clock()
                     )
                     box.touched()
-                    rounds.append((said, await asyncio.wait_for(arrivals, PATIENCE)))
+                    rounds.append((said, await asyncio.wait_for(arrivals, TIMEOUT)))
                     await asyncio.sleep(0.05)  # ecos writes the link on GitHub
     stored = json.loads((data / "times").read_bytes())
     pairs = [(said, at) for said, times in rounds[WARM_UP:] for at in times]
@@ -61,7 +61,7 @@ async def _tokens(data: Path, port: int, readers: int) -> list[str]:
         TokenRow(str(n), repository=str(sandbox.REPO)) for n in range(0, readers, MOST_BY_TOKEN)
     )
     async with aclosing(Client(address, LONGEST)) as client:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT):
             while not (await client.call(TOOLS["ready"], Ready()))["ready"]:  # noqa: ASYNC110 until it knows the repository
                 await asyncio.sleep(0.05)
         return [await client.call(ADD_TOKEN, row) for row in rows]

@@ -13,7 +13,7 @@ from typing import Any
 import httpx
 
 from benchmarks.harness import machine, peers
-from benchmarks.harness.process import PATIENCE, Process, free_port
+from benchmarks.harness.process import TIMEOUT, Process, free_port
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox as town
@@ -110,7 +110,7 @@ async def _settled(world: World) -> None:
 
 
 async def _ready(url: str) -> None:
-    async with asyncio.timeout(PATIENCE), httpx.AsyncClient(trust_env=False) as client:
+    async with asyncio.timeout(TIMEOUT), httpx.AsyncClient(trust_env=False) as client:
         while True:
             try:
                 if (await client.get(url)).status_code == 200:

@@ -11,7 +11,7 @@ from benchmarks.harness.process import Process, python
 from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox
-from benchmarks.reply import PATIENCE, WARM_UP, Play, Watch, beside, latencies, now
+from benchmarks.reply import TIMEOUT, WARM_UP, Play, Watch, beside, latencies, now
 from bot.cli.admin.group import ask
 from bot.cli.admin.group_init import init
 from bot.cluster.group.founding import GroupFolder
@@ -70,7 +70,7 @@ async def imported(play: Play) -> None:
 
 def _leader(environment: dict[str, str]) -> str:
     """Waits until all three vote."""
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT
     while not ((status := ask(environment, "status")).healthy and status.leader):
         if time.monotonic() > end:
             raise RuntimeError(f"the group is not healthy: {status}")

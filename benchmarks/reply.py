@@ -22,7 +22,7 @@ from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.wire import Request, Response, Webhook
 from bot.vocabulary import Instant
 
-PATIENCE = 30.0
+TIMEOUT = 30.0
 WARM_UP = 5
 FLOOR = "POST and 3 fdatasyncs"
 _COMMENTS = re.compile(r"/repos/[^/]+/[^/]+/issues/(\d+)/comments")
@@ -147,7 +147,7 @@ async def _until(at: float) -> None:
 
 
 async def _wait(done: Callable[[], bool]) -> None:
-    async with asyncio.timeout(PATIENCE):
+    async with asyncio.timeout(TIMEOUT):
         while not done():  # noqa: ASYNC110 what is waited for has no event
             await asyncio.sleep(0.01)
 

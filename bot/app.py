@@ -27,7 +27,7 @@ from bot.api.health import Check, Health
 from bot.api.messaging_routes import messaging_routes
 from bot.api.operator import Operator
 from bot.api.operator_acts import OperatorActs
-from bot.api.routes import Front, routes
+from bot.api.routes import Router, routes
 from bot.cluster.group import policy
 from bot.cluster.group.ownership import refuse_alone
 from bot.cluster.group.service import GroupService
@@ -60,7 +60,7 @@ from bot.log.schema import damage
 from bot.log.solo import Solo
 from bot.messaging.access import Access
 from bot.messaging.bus.port import Bus
-from bot.messaging.bus.queue import Terms
+from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.jobs.crews import QueuedCrews, performer
 from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import Perform
@@ -79,22 +79,22 @@ from bot.system.clock import steady_clock, wall_clock
 from bot.system.garbage_collector import resting_collector
 from bot.system.supervisor import Supervisor
 from bot.vocabulary import Instant
-from bot.webhooks.endpoint import Hook
+from bot.webhooks.endpoint import WebhookSettings
 from bot.webhooks.metrics import Meters
 
 
 @dataclass(frozen=True, slots=True)
-class Tempo:
+class Timeouts:
     """Time limits and rates of a replica. The defaults suit GitHub; a demo and its sandbox share a faster clock.
 
     ``hook`` makes the settings of the webhook endpoint, its time limits among them.
     """
 
     client_timeout: float = 10.0
-    hook: Callable[[int, tuple[bytes, ...]], Hook] = Hook
+    hook: Callable[[int, tuple[bytes, ...]], WebhookSettings] = WebhookSettings
     github: GitHubLimits = field(default_factory=GitHubLimits)
     loop: LoopLimits = field(default_factory=LoopLimits)
-    jobs: Terms = Terms()
+    jobs: QueueLimits = QueueLimits()
     pbft: Times = field(default_factory=Times)
 
 
@@ -104,7 +104,7 @@ def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
 
 
 @dataclass(frozen=True, slots=True)
-class Ground:
+class Adapters:
     """The clock and the ledger of a replica, and wrappers around the log and GitHub, for tests."""
 
     now: Callable[[], Instant] = wall_clock
@@ -140,52 +140,56 @@ def _bounded(limits: LoopLimits, settings: Settings) -> LoopLimits:
 
 
 def _agreement(
-    settings: Settings, ledger: Ledger, tempo: Tempo, ground: Ground
+    settings: Settings, ledger: Ledger, timeouts: Timeouts, adapters: Adapters
 ) -> tuple[GroupService | PbftService | None, Agreement]:
     if settings.pbft is not None:
-        pbft = PbftService(settings.pbft, ledger, settings, ground.now, tempo.pbft)
-        return pbft, ground.agreement(pbft.engine)
+        pbft = PbftService(settings.pbft, ledger, settings, adapters.now, timeouts.pbft)
+        return pbft, adapters.agreement(pbft.engine)
     if settings.group is not None:
-        group = GroupService(settings.group, ledger, settings, ground.now)
+        group = GroupService(settings.group, ledger, settings, adapters.now)
         return group, group.engine
     refuse_alone(ledger, ledger.path)
-    return None, ground.agreement(Solo(ledger, replica_id(settings.data_dir), ground.now))
+    return None, adapters.agreement(Solo(ledger, replica_id(settings.data_dir), adapters.now))
 
 
 class Bot:
     """The parts of one replica, connected. In a group it has a ``member`` (Raft, etcd) or ``pbft``."""
 
-    def __init__(self, settings: Settings, opened: Opened, tempo: Tempo, ground: Ground) -> None:
-        ledger, machine, self.clock = opened.ledger, ground.now, opened.clock
-        ground = replace(ground, now=self.clock or machine)
-        self.settings, self.ledger, self._hook = settings, ledger, tempo.hook
+    def __init__(
+        self, settings: Settings, opened: Opened, timeouts: Timeouts, adapters: Adapters
+    ) -> None:
+        ledger, machine, self.clock = opened.ledger, adapters.now, opened.clock
+        adapters = replace(adapters, now=self.clock or machine)
+        self.settings, self.ledger, self._hook = settings, ledger, timeouts.hook
         self.supervisor = Supervisor()
-        self.group, self.agreement = _agreement(settings, ledger, tempo, ground)
+        self.group, self.agreement = _agreement(settings, ledger, timeouts, adapters)
         self.member = self.group.member if isinstance(self.group, GroupService) else None
         self.pbft = pbft = self.group if isinstance(self.group, PbftService) else None
         self.duty = pbft.duty if pbft else Duty.ALL
         key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
         auth = AppAuth(str(settings.app_id), key, machine)  # it learns GitHub's time by itself
-        self.github = GithubkitClient(settings.github_api_url, auth, timeout=tempo.client_timeout)
+        self.github = GithubkitClient(
+            settings.github_api_url, auth, timeout=timeouts.client_timeout
+        )
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
         basis = Basis(ledger, log, self.clock or wall_clock, self.supervisor)
         access = Access(lambda: self.state, self.github, basis.now)
-        self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, tempo.jobs)
+        self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
-        pages = QueuedPages(self.github, settings.github_api_url, queues[IMPORTS], ground.now)
+        pages = QueuedPages(self.github, settings.github_api_url, queues[IMPORTS], adapters.now)
         self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
         self.crews: Crews = TitleMatcher()
         queued: Crews = self.crews
         if settings.crews is not None:
             self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)
             self.performers[CREWS] = performer(self.crews, settings.crews.model)
-        github, folded = ground.github(pages), self._folded
-        self.sessions = self._sessions(ground)
+        github, folded = adapters.github(pages), self._folded
+        self.sessions = self._sessions(adapters)
         self._ports = Ports(
-            ground.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
+            adapters.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
         )
         self._ports = replace(self._ports, machine=machine)
         if (research := settings.research) is not None:
@@ -195,8 +199,8 @@ class Bot:
             App(settings.app_id, settings.pages, settings.github_host, self.duty),
             self._ports,
             salt,
-            Pacer(tempo.github),
-            _bounded(tempo.loop, settings),
+            Pacer(timeouts.github),
+            _bounded(timeouts.loop, settings),
         )
         self.shell = self.replica.shell
         self.calls = calls = Calls(self.replica, self._ports, salt)
@@ -227,9 +231,9 @@ class Bot:
     def state(self) -> State:
         return self.replica.state
 
-    def _sessions(self, ground: Ground) -> Sessions:
+    def _sessions(self, adapters: Adapters) -> Sessions:
         store, origin = Store(sessions_in(self.settings.data_dir)), os.urandom(8).hex()
-        sessions = Sessions(store, lambda: self.state, self.ledger.text, ground.now, origin)
+        sessions = Sessions(store, lambda: self.state, self.ledger.text, adapters.now, origin)
         if (member := self.member) is not None:
             sessions.join(member.peers, lambda: member.roster.seats)
         return sessions
@@ -276,13 +280,13 @@ class Bot:
         ahead = self.member is not None and self.member.roster.version != self.member.version
         return None if ahead else snapshot_of(state)
 
-    def web(self, token: str) -> tuple[Front, Callable[[], None]]:
+    def web(self, token: str) -> tuple[Router, Callable[[], None]]:
         """All routes, and a function that ends the requests that wait for news."""
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
         hook, group = self._hook(self.settings.app_id, secrets), self.group
-        door = self.replica.door(hook, self.meters.webhook, self.pbft or self.member)
+        endpoint = self.replica.endpoint(hook, self.meters.webhook, self.pbft or self.member)
         if self.pbft is not None:
-            door = self.pbft.connect(self.replica, self.agreement, self._ports.github, door)
+            endpoint = self.pbft.connect(self.replica, self.agreement, self._ports.github, endpoint)
         leader = group.check if group else self._leader_check
         checks = {"log": self._log_check, "leader": leader, "tasks": self._tasks_check}
         health = Health(checks, self.registry)
@@ -298,7 +302,7 @@ class Bot:
             mcp = McpEndpoint(self.desk.call, self.messaging.tokens, operator, self.settings.mcp)
             editors = WebSocketRoute("/sessions/{session}", self._editors.answer)
             further += (Route("/mcp", mcp), editors)
-        return Front(door, Starlette(routes=routes(health, operator) + further)), close
+        return Router(endpoint, Starlette(routes=routes(health, operator) + further)), close
 
     def _report(self) -> Mapping[str, Any]:
         more = {"signatures": asdict(self.meters.signatures), "messaging": self.messaging.report()}

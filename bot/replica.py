@@ -30,11 +30,11 @@ from bot.record.inbound import Inbound
 from bot.record.payload import PolicyAdopted, Received, Reconciled, cause_of
 from bot.record.policy import Policy
 from bot.record.text import Place
-from bot.state.backlog import What, backlog
+from bot.state.backlog import WaitKind, backlog
 from bot.state.feature_tables.agents import bot_works_in
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, IssueId, TextId
-from bot.webhooks.endpoint import Door, Hook, Lag
+from bot.webhooks.endpoint import Lag, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import Waiting, WorkMeters
 from bot.webhooks.translate import Texts
 from bot.webhooks.translate.table import handles
@@ -83,7 +83,7 @@ class Replica:
         self._context = context = Context(ports, pacer, app.pages, limits)
         self._around = around = GatherDependencies(lambda: context.state, salt, app.host)
         self.fetched: Callable[[Attempt, bytes], None] = lambda *_: None
-        self._own_door = self._door(Hook(app.id, ()), lambda *_: None)
+        self._own_endpoint = self._endpoint(WebhookSettings(app.id, ()), lambda *_: None)
         inbox = Inbox(app.id, handles, self.accounted_for, self._take)
         self.leader = (
             Primary(context, around)
@@ -127,9 +127,9 @@ class Replica:
         groups = [
             one
             for one in backlog(state, partial(recorded_at, self._ports.history), planned)
-            if one.what is What.PARKED or not state.suspended(one.home)
+            if one.what is WaitKind.PARKED or not state.suspended(one.home)
         ]
-        for what in What:
+        for what in WaitKind:
             mine = [one for one in groups if one.what is what]
             age = max(0, now - min((one.since for one in mine), default=now))
             yield Waiting(what, sum(len(one.works) for one in mine), age / 1000)
@@ -175,15 +175,15 @@ class Replica:
             again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode(again, key)])
 
-    def door(
+    def endpoint(
         self,
-        hook: Hook,
+        hook: WebhookSettings,
         count: Callable[[str, str], None] = lambda *_: None,
         lag: Lag | None = None,
-    ) -> Door:
+    ) -> WebhookEndpoint:
         """``count`` is called with the event and the outcome of each delivery."""
-        door = self._door(hook, self._standing if lag is None else lambda *_: None)
-        return replace(door, count=count, lag=lag)
+        endpoint = self._endpoint(hook, self._standing if lag is None else lambda *_: None)
+        return replace(endpoint, count=count, lag=lag)
 
     async def _take(self, attempt: Attempt, payload: bytes) -> int:
         """Handle a delivery that was read from GitHub as the endpoint does; returns the status. Raises Outage.
@@ -191,15 +191,17 @@ class Replica:
         It has no signature, and needs none: GitHub showed it to the App's key.
         """
         self.fetched(attempt, payload)
-        return (await self._own_door.receive(attempt.event, attempt.delivery, payload)).status
+        return (await self._own_endpoint.receive(attempt.event, attempt.delivery, payload)).status
 
-    def _door(self, hook: Hook, standing: Callable[[Place, str], TextId | None]) -> Door:
+    def _endpoint(
+        self, hook: WebhookSettings, standing: Callable[[Place, str], TextId | None]
+    ) -> WebhookEndpoint:
         def admits(inbound: Inbound) -> bool:
             if isinstance(inbound, GOING):
                 self._context.leaving.add(cause_of(hook.app_id, inbound.source.delivery))
             return admitted(inbound, self.state)
 
-        return Door(
+        return WebhookEndpoint(
             hook,
             self._propose,
             admits,

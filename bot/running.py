@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from bot.api.server import Server, listen, url_of
-from bot.app import Bot, Ground, Opened, Tempo
+from bot.app import Adapters, Bot, Opened, Timeouts
 from bot.cluster.group import policy
 from bot.cluster.group.local import Shared
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
@@ -46,8 +46,8 @@ class Running:
 @asynccontextmanager
 async def running(
     settings: Settings,
-    tempo: Tempo | None = None,
-    ground: Ground | None = None,
+    timeouts: Timeouts | None = None,
+    adapters: Adapters | None = None,
     shared: Shared | None = None,
 ) -> AsyncIterator[Running]:
     """Run one replica. On exit, writes that are under way finish first, then the log closes.
@@ -56,15 +56,15 @@ async def running(
     """
     make_folder(settings.data_dir)
     refuse_emptied(settings.data_dir)
-    ground = ground or Ground()
+    adapters = adapters or Adapters()
     async with AsyncExitStack() as stack:
-        ledger = ground.ledger(settings.ledger)
+        ledger = adapters.ledger(settings.ledger)
         stack.callback(ledger.close)
         listening = stack.enter_context(listen(settings.host, settings.port))
-        clock = ground.checked(ledger)
+        clock = adapters.checked(ledger)
         bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
-        bot = Bot(settings, Opened(ledger, bus, clock), tempo or Tempo(), ground)
+        bot = Bot(settings, Opened(ledger, bus, clock), timeouts or Timeouts(), adapters)
         group, supervisor, tasks = bot.group, bot.supervisor, list[Task]()
         if group is not None:
             mesh = group.mesh.run(stack.enter_context(group.listening))
@@ -98,14 +98,14 @@ async def running(
             )
             stack.push_async_callback(_stopped, second, sharing)
         stack.callback(end_requests)
-        dashboard = await _dashboard(stack, bot, ground) if settings.dashboard else None
+        dashboard = await _dashboard(stack, bot, adapters) if settings.dashboard else None
         url, address = url_of(listening), address_in(settings.data_dir)
         write_private(address, f"{url}\n")
         stack.callback(address.unlink, missing_ok=True)
         yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard)
 
 
-async def _dashboard(stack: AsyncExitStack, bot: Bot, ground: Ground) -> str:
+async def _dashboard(stack: AsyncExitStack, bot: Bot, adapters: Adapters) -> str:
     from bot.dashboard import page, service  # noqa: PLC0415 only a bot that has one loads it
 
     settings, messaging = bot.settings, bot.messaging
@@ -113,7 +113,7 @@ async def _dashboard(stack: AsyncExitStack, bot: Bot, ground: Ground) -> str:
         bot.calls, messaging.feed, bot.sessions, settings.pages, messaging, bot.group
     )
     serving = service.serving(
-        settings, parts, bot.meters.connection, bot.supervisor, ground.dashboard
+        settings, parts, bot.meters.connection, bot.supervisor, adapters.dashboard
     )
     return await stack.enter_async_context(serving)
 

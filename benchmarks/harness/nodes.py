@@ -15,7 +15,7 @@ from bot.cluster.mesh.certificates import Authority
 from tests.cluster.etcd_servers import EtcdNode
 from tests.programs import free_ports
 
-PATIENCE = 30.0
+TIMEOUT = 30.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +73,7 @@ class Nodes:
 
     def leader(self) -> int:
         """Waits until each has committed something, so that none is behind."""
-        end = time.monotonic() + PATIENCE
+        end = time.monotonic() + TIMEOUT
         while time.monotonic() < end:
             for nth in self.all:
                 self.ask(nth, "first")

@@ -11,7 +11,7 @@ from typing import Self
 
 from benchmarks.harness.machine import LOAD_CORE, SERVER_CORE, cpu_seconds, pin, resident_mb
 
-PATIENCE = 20.0
+TIMEOUT = 20.0
 
 
 class Process:
@@ -58,7 +58,7 @@ class Process:
     ) -> None:
         self.running.send_signal(signal.SIGTERM)
         try:
-            self.running.wait(PATIENCE)
+            self.running.wait(TIMEOUT)
         except subprocess.TimeoutExpired:
             self.running.kill()
             self.running.wait()

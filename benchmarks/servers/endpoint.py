@@ -12,13 +12,13 @@ from starlette.applications import Starlette
 from starlette.types import ASGIApp
 
 from benchmarks.servers.run import serve
-from bot.api.routes import Front
+from bot.api.routes import Router
 from bot.config.salts import salt
 from bot.log.ledger import Ledger
 from bot.log.solo import Solo
 from bot.replica import ONCE_KINDS
 from bot.vocabulary import Instant, ReplicaId
-from bot.webhooks.endpoint import Door, Hook
+from bot.webhooks.endpoint import WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import Meters
 from bot.webhooks.translate import Texts
 
@@ -28,10 +28,12 @@ async def door() -> AsyncIterator[ASGIApp]:
     ledger = Ledger(Path(os.environ["ECOS_DATA_DIR"]) / "ledger.sqlite", ONCE_KINDS)
     solo = Solo(ledger, ReplicaId("a"), lambda: Instant(time.time_ns() // 1_000_000))
     await solo.claim()
-    hook = Hook(int(os.environ["ECOS_APP_ID"]), (os.environ["ECOS_WEBHOOK_SECRET"].encode(),))
+    hook = WebhookSettings(
+        int(os.environ["ECOS_APP_ID"]), (os.environ["ECOS_WEBHOOK_SECRET"].encode(),)
+    )
     meters = Meters(CollectorRegistry())
-    yield Front(
-        Door(
+    yield Router(
+        WebhookEndpoint(
             hook,
             lambda proposal: solo.append([proposal]),
             lambda inbound: True,

@@ -21,7 +21,7 @@ import uvloop
 SIZE = 600
 """Bytes of a message, about those of an event."""
 WARM_UP = 2
-PATIENCE = 60.0
+TIMEOUT = 60.0
 
 
 class Ecos:
@@ -40,7 +40,7 @@ class Ecos:
 
     async def read(self, group: str) -> AsyncIterator[bytes]:
         while True:
-            deliveries = await self._bus.receive("topic", group, PATIENCE)
+            deliveries = await self._bus.receive("topic", group, TIMEOUT)
             for one in deliveries:
                 yield one.body
             await self._bus.confirm("topic", group, deliveries)
@@ -60,7 +60,7 @@ class Taskiq:
 
     async def read(self, group: str) -> AsyncIterator[bytes]:
         broker = self._broker(
-            self._address, consumer_group_name=group, consumer_id="0", socket_timeout=PATIENCE
+            self._address, consumer_group_name=group, consumer_id="0", socket_timeout=TIMEOUT
         )
         await broker.startup()
         async for one in broker.listen():
@@ -93,7 +93,7 @@ async def delays(
                 gc.freeze()
                 gc.set_threshold(20_000, 20, 20)
             ask()
-            await asyncio.wait_for(complete.acquire(), PATIENCE)
+            await asyncio.wait_for(complete.acquire(), TIMEOUT)
             await idle()
         for task in tasks:
             task.cancel()

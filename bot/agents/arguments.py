@@ -22,16 +22,16 @@ def checked(what: str, words: str) -> str:
     return words.encode(errors="replace").decode()
 
 
-def lasting_of(words: str | None) -> Duration | None:
+def duration_of(words: str | None) -> Duration | None:
     if not words:
         return None
     found = re.fullmatch(r"([0-9]+) ?([mhd])", words.strip().lower())
-    lasting = int(found[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[found[2]] if found else 0
-    if not MINUTE <= lasting <= LONGEST:
+    duration = int(found[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[found[2]] if found else 0
+    if not MINUTE <= duration <= LONGEST:
         raise UserMistake(
             f"{quoted(words)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
         )
-    return Duration(lasting)
+    return Duration(duration)
 
 
 def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:

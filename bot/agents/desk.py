@@ -7,7 +7,7 @@ from functools import partial
 from typing import Any
 
 from bot.agents import tools
-from bot.agents.arguments import MINUTE, checked, lasting_of, pull_for
+from bot.agents.arguments import MINUTE, checked, duration_of, pull_for
 from bot.agents.backlog import Backlog
 from bot.agents.caller import Caller, caller_of, claims_of
 from bot.agents.calls import Calls
@@ -16,7 +16,7 @@ from bot.agents.ready import ready, scope
 from bot.agents.session_desk import SessionDesk
 from bot.agents.session_tools import LOCAL
 from bot.agents.tools import Result
-from bot.api.rpc.server import Handler, Who
+from bot.api.rpc.server import Handler, Right
 from bot.errors import Outage, UserMistake
 from bot.features.claims.acts import act, forbidden, hindrances
 from bot.features.claims.facts import NOTES
@@ -44,7 +44,7 @@ FILING_LOOKS, FILING_PAUSE = 25, 0.1
 SAME_NAME = (
     " That is your name: unless another process works under it, go on with the token in `inbox`."
 )
-AGENTS = Who(lambda grant: grant.agent or grant == OPERATOR, "a token from `ecos agent add`")
+AGENTS = Right(lambda grant: grant.agent or grant == OPERATOR, "a token from `ecos agent add`")
 
 
 class Desk:
@@ -94,7 +94,7 @@ class Desk:
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
 
     async def _next(self, caller: Caller, asked: tools.Next) -> Result:
-        (plan, wanted), lasting = await scope(caller, asked), lasting_of(asked.lasting)
+        (plan, wanted), lasting = await scope(caller, asked), duration_of(asked.lasting)
         tried = set[IssueId]()
         while (best := self._backlog.best(caller, plan, wanted, tried)) is not None:
             tried.add(best.item)
@@ -117,7 +117,7 @@ class Desk:
         }
 
     async def _claim(self, caller: Caller, asked: tools.Claim) -> Result:
-        item, lasting = caller.workable(asked.item), lasting_of(asked.lasting)
+        item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
         if asked.token is not None:
             renewal = WorkCalled(item, Verb.RENEW, caller.holder, Index(asked.token), lasting)
             return await self._answer(caller, renewal, "You still hold {}.")

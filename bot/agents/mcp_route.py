@@ -23,7 +23,7 @@ from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
-from bot.webhooks.request_body import Hung, Refused, read_body
+from bot.webhooks.request_body import Disconnected, Refused, read_body
 
 TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
 _HEADERS = ADVICE | {405: {"allow": "POST"}}
@@ -55,7 +55,7 @@ class McpEndpoint:
             error = {"code": jsonrpc.code_of(status), "message": message}
             answer = {"jsonrpc": "2.0", "id": None, "error": error}
             await JSONResponse(answer, status, _HEADERS.get(status))(scope, receive, send)
-        except Hung:
+        except Disconnected:
             return
         else:
             server = await asyncio.shield(self._server)
@@ -99,7 +99,7 @@ class McpEndpoint:
             return result
         except Refused as refused:
             raise UserMistake(str(refused)) from None
-        except (TimeoutError, Hung):
+        except (TimeoutError, Disconnected):
             raise Outage(
                 f"ecos had no answer within {seconds:g} s. It may still do it: "
                 "look at inbox or context before you try again"

@@ -30,7 +30,7 @@ PROTOCOL = "ecos"
 """Browsers cannot set headers, so they offer this subprotocol, and the token as a second one."""
 MOST, MOST_OF_ONE = 200, 20
 """Connections to one replica: in all, and of one agent."""
-PATIENCE = 5.0
+TIMEOUT = 5.0
 """Seconds for the log, and for a client to take its last message."""
 REFUSED, TRY_AGAIN = 4403, 1013
 """Close codes. After the first, y-websocket does not connect again."""
@@ -86,7 +86,7 @@ class SessionEndpoint:
         except (UserMistake, Outage) as error:
             reason = str(error).encode()[:123].decode(errors="ignore")
             with suppress(TimeoutError):
-                async with asyncio.timeout(PATIENCE):
+                async with asyncio.timeout(TIMEOUT):
                     if refused := isinstance(error, UserMistake):
                         await socket.send_bytes(notice(str(error)))
                     await socket.close(REFUSED if refused else TRY_AGAIN, reason)
@@ -132,7 +132,7 @@ class _Rights:
             raise Outage(fault)
         holder = (await caller_of(self.grant, endpoint.access, endpoint.calls.ports)).holder
         try:
-            async with asyncio.timeout(PATIENCE):
+            async with asyncio.timeout(TIMEOUT):
                 await endpoint.tokens.group.catch_up()
                 session, _ = await self.check()
                 call = SessionCalled(session.item, SessionVerb.JOIN, self.session, holder)

@@ -37,7 +37,7 @@ from bot.state.model import State
 from bot.text.skills import digest, skill_in
 from bot.vocabulary import DAY, Instant, IssueId, IssueRef
 
-LASTING = DAY
+DURATION = DAY
 FRESH = 60_000
 """Milliseconds in which the same request, sent again, writes nothing."""
 CHUNK = 100
@@ -147,7 +147,7 @@ class Staffing:
         async with self._offering:
             if asked.apply:
                 await self._end()
-            roster, until = _roster_digest(caller.state), Instant(self._ports.now() + LASTING)
+            roster, until = _roster_digest(caller.state), Instant(self._ports.now() + DURATION)
             given = await self._input(plan)
             found = await self._planner.assign(given.workers, given.tasks, asked.algorithm)
             this = Round(asked.algorithm, until, roster)

@@ -17,7 +17,7 @@ Plan = Annotated[str, Meta(max_length=300, description="only work for this issue
 Repository = Annotated[str, Meta(max_length=200, description="only work in this repository")]
 Labels = Annotated[tuple[str, ...], Meta(max_length=20)]
 Token = Annotated[int, Meta(ge=1, le=2**53, description="from next or claim")]
-Lasting = Annotated[str, Meta(max_length=20, description="longest silence: 30m, 2h, 3d")]
+DurationText = Annotated[str, Meta(max_length=20, description="longest silence: 30m, 2h, 3d")]
 
 
 class Ready(Arguments, frozen=True):
@@ -35,7 +35,7 @@ class Next(Arguments, frozen=True):
 
     plan: Plan | None = None
     repository: Repository | None = None
-    lasting: Lasting | None = None
+    lasting: DurationText | None = None
     label: Labels = ()
     without_label: Labels = ()
 
@@ -44,7 +44,7 @@ class Claim(Arguments, frozen=True):
     """Claim an issue before you work on it. With your token: check that you still hold it."""
 
     item: Item
-    lasting: Lasting | None = None
+    lasting: DurationText | None = None
     token: Token | None = None
 
 

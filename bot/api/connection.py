@@ -17,7 +17,7 @@ from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIO
 from uvicorn.server import ServerState
 
 from bot.api.shortcut import Shortcut
-from bot.webhooks.client_limits import RETRY_AFTER, Share, address_of
+from bot.webhooks.client_limits import RETRY_AFTER, Quota, address_of
 
 STREAMS = "ecos.streams"
 """In the scope of a request for events. These have their own limit, so that they take no room from webhooks."""
@@ -25,17 +25,17 @@ STREAMS = "ecos.streams"
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """``patience``: seconds to wait for a client, which GitHub itself does for 10. ``header``: bytes."""
+    """``timeout``: seconds to wait for a client, which GitHub itself does for 10. ``header``: bytes."""
 
-    connections: Share
-    patience: float = 20.0
+    connections: Quota
+    timeout: float = 20.0
     header: int = 32 * 1024
 
 
 def usual_limits() -> Limits:
     """At most half of the files that the process may open: the ledger, crews and calls to GitHub need some, too."""
     files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    return Limits(Share(in_all=min(512, files // 2), by_address=64))
+    return Limits(Quota(in_all=min(512, files // 2), by_address=64))
 
 
 class Connection(Shortcut):
@@ -121,7 +121,7 @@ class Connections(ServerState):
                 one.transport.close()
             if not one.waits or one.request is not one.cycle:
                 one.since, one.request = now, one.cycle
-            elif now - one.since <= self.limits.patience:
+            elif now - one.since <= self.limits.timeout:
                 continue
             elif one.transport.is_closing():
                 one.transport.abort()  # the client does not read what is left to send

@@ -25,7 +25,7 @@ from bot.messaging.events.inbox import holder_of
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
 from bot.messaging.group import Group
 from bot.record.clients import Grant
-from bot.webhooks.request_body import Hung, Refused
+from bot.webhooks.request_body import Disconnected, Refused
 
 HEARTBEAT = 15.0
 """Seconds of silence after which a comment is sent, so that both ends notice a dead connection."""
@@ -76,7 +76,7 @@ class Stream:
             scope[STREAMS] = True
             self.readers[grant.name] += 1
             try:
-                with suppress(Hung):
+                with suppress(Disconnected):
                     await while_connected(receive, self._serve(request, grant, send))
             finally:
                 self.readers[grant.name] -= 1

@@ -11,7 +11,7 @@ from starlette.types import Message, Receive
 from bot.errors import Outage
 from bot.messaging.group import Group
 from bot.record.clients import Grant
-from bot.webhooks.request_body import Hung, Refused
+from bot.webhooks.request_body import Disconnected, Refused
 
 Result = TypeVar("Result")
 
@@ -75,7 +75,7 @@ async def while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -
     try:
         await asyncio.wait({working, watching}, return_when=asyncio.FIRST_COMPLETED)
         if not working.done():
-            raise Hung
+            raise Disconnected
         return working.result()
     finally:
         working.cancel()

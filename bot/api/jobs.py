@@ -5,7 +5,7 @@ from typing import Any
 
 from bot import __version__
 from bot.api.rpc.client import Client
-from bot.api.rpc.server import Handler, Who
+from bot.api.rpc.server import Handler, Right
 from bot.errors import UserMistake
 from bot.messaging.jobs.board import Board, Claimed, Reported, Take
 from bot.messaging.jobs.spread import Taker
@@ -14,7 +14,7 @@ from bot.messaging.jsonrpc import Method, Nothing
 from bot.messaging.tokens import check_name
 from bot.record.clients import Grant
 
-WORKERS = Who(lambda grant: bool(grant.queues), "a token from `ecos token add NAME --work crews`")
+WORKERS = Right(lambda grant: bool(grant.queues), "a token from `ecos token add NAME --work crews`")
 
 
 @dataclass(frozen=True, slots=True)

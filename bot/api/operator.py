@@ -16,11 +16,11 @@ from starlette.responses import JSONResponse, Response
 
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.vocabulary import Duration
-from bot.webhooks.request_body import Hung, Refused, read_body
+from bot.webhooks.request_body import Disconnected, Refused, read_body
 
 ACT_LIMIT = 64 * 1024
 """Bytes of one request, at most."""
-_PATIENCE = Duration(10_000)
+_TIMEOUT = Duration(10_000)
 _LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "[::1]"})
 _FORWARDED = ("forwarded", "x-forwarded-for", "x-forwarded-host", "via")
 
@@ -44,11 +44,11 @@ class Operator:
         if not self._holds_token(request.headers.get("authorization", "")):
             return _error(401, "the token is missing or wrong")
         try:
-            body = await read_body(request.scope, request.receive, ACT_LIMIT, _PATIENCE)
+            body = await read_body(request.scope, request.receive, ACT_LIMIT, _TIMEOUT)
             act = json.loads(body)
         except Refused as refusal:
             return _error(refusal.status, str(refusal))
-        except Hung:
+        except Disconnected:
             return Response(status_code=400)
         except (ValueError, RecursionError):
             return _error(400, "the body is not JSON")

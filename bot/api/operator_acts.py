@@ -19,7 +19,7 @@ from bot.record.payload import Erased, ParkedChoice, Received, Unparked
 from bot.replica import Replica
 from bot.system.tasks import wait_for
 
-ANSWER_PATIENCE = 30.0
+ANSWER_TIMEOUT = 30.0
 """Seconds that the terminal waits for its answer."""
 
 
@@ -71,7 +71,7 @@ class OperatorActs:
         proposal = codec.encode(Received(OperatorSpoke(operator, words)), cause)
         try:
             await self.ports.log.append([proposal])
-            messages = await wait_for(answer, ANSWER_PATIENCE)
+            messages = await wait_for(answer, ANSWER_TIMEOUT)
         except TimeoutError:
             raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
         finally:

@@ -7,13 +7,13 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from bot.api.health import Health
 from bot.api.operator import Operator
-from bot.webhooks.endpoint import Door
+from bot.webhooks.endpoint import WebhookEndpoint
 
 WEBHOOKS = "/webhooks"
 
 
 def routes(health: Health, operator: Operator) -> list[BaseRoute]:
-    """The routes of the Starlette application: all but webhooks, see ``Front``."""
+    """The routes of the Starlette application: all but webhooks, see ``Router``."""
     return [
         Route("/livez", health.live),
         Route("/readyz", health.ready),
@@ -23,12 +23,12 @@ def routes(health: Health, operator: Operator) -> list[BaseRoute]:
 
 
 @dataclass(frozen=True, slots=True)
-class Front:
-    """``/webhooks`` directly to ``door``, all else to ``rest``: a router in between costs a third of the speed."""
+class Router:
+    """``/webhooks`` directly to ``endpoint``, all else to ``rest``: a router in between costs a third of the speed."""
 
-    door: Door
+    endpoint: WebhookEndpoint
     rest: ASGIApp
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         deliveries = scope["type"] == "http" and scope["path"] == WEBHOOKS
-        await (self.door if deliveries else self.rest)(scope, receive, send)
+        await (self.endpoint if deliveries else self.rest)(scope, receive, send)

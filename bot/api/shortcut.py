@@ -8,8 +8,8 @@ from functools import lru_cache
 
 from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
 
-from bot.api.routes import WEBHOOKS, Front
-from bot.webhooks.endpoint import Answer, Door, headers_of
+from bot.api.routes import WEBHOOKS, Router
+from bot.webhooks.endpoint import Answer, WebhookEndpoint, headers_of
 
 _URL = WEBHOOKS.encode()
 _BROKEN = Answer(500, "broken", "Internal Server Error")
@@ -55,8 +55,8 @@ class Shortcut(HttpToolsProtocol):
     def on_message_complete(self) -> None:
         if self._held is not None:
             app, headers, body = self.app, dict(self.headers), b"".join(self._held)
-            if isinstance(app, Front) and app.door.reads(headers, len(body)):
-                self._start(app.door, headers, body)
+            if isinstance(app, Router) and app.endpoint.reads(headers, len(body)):
+                self._start(app.endpoint, headers, body)
                 return
             self._release(self._held)
         super().on_message_complete()
@@ -67,17 +67,17 @@ class Shortcut(HttpToolsProtocol):
         for body in held:
             super().on_body(body)
 
-    def _start(self, door: Door, headers: dict[bytes, bytes], body: bytes) -> None:
+    def _start(self, endpoint: WebhookEndpoint, headers: dict[bytes, bytes], body: bytes) -> None:
         keep_alive = self.parser.should_keep_alive() and self.parser.get_http_version() != "1.0"
         cycle = _Cycle(self.scope, keep_alive)
         self._held, self.cycle = None, cycle  # type: ignore[assignment]
-        self.tasks.add(self.loop.create_task(self._answer(door, headers, body, cycle)))
+        self.tasks.add(self.loop.create_task(self._answer(endpoint, headers, body, cycle)))
 
     async def _answer(
-        self, door: Door, headers: dict[bytes, bytes], body: bytes, cycle: _Cycle
+        self, endpoint: WebhookEndpoint, headers: dict[bytes, bytes], body: bytes, cycle: _Cycle
     ) -> None:
         try:
-            answer = door.counted(headers, await door.answer(headers, body))
+            answer = endpoint.counted(headers, await endpoint.answer(headers, body))
         except BaseException:  # as uvicorn does, also when it cancels the request at its end
             self.logger.exception("Exception while receiving a webhook")
             answer, cycle.keep_alive = _BROKEN, False

@@ -25,7 +25,7 @@ from bot.record.entry import Committed
 _Run = tuple[Committed, ...]
 
 
-class Scribe:
+class HistoryWriter:
     def __init__(self, history: History) -> None:
         self._history = history
         self._loop = asyncio.get_running_loop()
@@ -81,8 +81,8 @@ class Turns(ABC):
         self.fence: Fence | None = None
         self.watchers: list[Callable[[], None]] = []
         self._loop = asyncio.get_running_loop()
-        self._scribe = Scribe(history)
-        self._writer = write or self._scribe.write
+        self._history_writer = HistoryWriter(history)
+        self._writer = write or self._history_writer.write
         self._writing: float | None = None  # seconds so far, without stalls of the loop
         self._stirred = asyncio.Event()
         self._moved = asyncio.Event()
@@ -114,7 +114,7 @@ class Turns(ABC):
         """When this returns, nothing writes the history any more."""
         self._end(None)
         await asyncio.gather(*self._tasks, return_exceptions=True)
-        self._scribe.close()
+        self._history_writer.close()
 
     @abstractmethod
     def _set_clock(self) -> None: ...

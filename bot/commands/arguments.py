@@ -26,7 +26,7 @@ class Slot(Enum):
     TARGET = "<item>"
     RELATION = "as <relation>"
     SOURCE = "from <item>"
-    LASTING = "for <hours>h|<days>d"
+    DURATION = "for <hours>h|<days>d"
     TOPIC = "<command>"
     TRACE = "<delivery or action>"
     PURPOSE = "--link-theory"
@@ -44,7 +44,7 @@ class Slot(Enum):
 KEYWORDS = {
     "as": Slot.RELATION,
     "from": Slot.SOURCE,
-    "for": Slot.LASTING,
+    "for": Slot.DURATION,
     "issue": Slot.ISSUE,
     "auto-update": Slot.AUTO,
     "since": Slot.SINCE,
@@ -65,7 +65,7 @@ _COPULA = re.compile(r"^(?:is|est) ")
 
 _NEAR = 40
 """Code points of a word for which a similar one is searched, at most."""
-_LASTING = re.compile(
+_DURATION = re.compile(
     r"(?P<count>[1-9][0-9]{0,2}) ?(?:(?P<hours>h|hours?|heures?)|(?P<days>d|days?|j|jours?)|(?:w|weeks?|semaines?))",
     re.ASCII | re.IGNORECASE,
 )
@@ -81,7 +81,7 @@ class Arguments:
     target: Mention | None = None
     relation: RelationWord | None = None
     source: Mention | None = None
-    lasting: Duration | None = None
+    duration: Duration | None = None
     topic: str | None = None
     trace: str | None = None
     purpose: Purpose | None = None
@@ -181,9 +181,9 @@ class Filling:
             self.at += 1
             field_name = slot.name.lower()
             setattr(self.filled, field_name, (*(getattr(self.filled, field_name) or ()), word.text))
-        elif slot is Slot.LASTING:
-            self.filled.lasting = self._duration()
-            if self.filled.lasting is None:
+        elif slot is Slot.DURATION:
+            self.filled.duration = self._duration()
+            if self.filled.duration is None:
                 raise self.refusal(MistakeKind.BAD_DURATION, word)
         elif slot is Slot.RELATION:
             self.filled.relation = self._relation()
@@ -225,9 +225,11 @@ class Filling:
         ):
             self.filled.relation = said
         elif (
-            Slot.LASTING in self.slots and not self.filled.lasting and (lasting := self._duration())
+            Slot.DURATION in self.slots
+            and not self.filled.duration
+            and (duration := self._duration())
         ):
-            self.filled.lasting = lasting
+            self.filled.duration = duration
         elif Slot.WHAT in self.slots and _WHAT.fullmatch(word.text.lower()):
             if self.filled.what is not None:
                 raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
@@ -266,7 +268,7 @@ class Filling:
         """``2d``, or ``2 days`` in two words."""
         for count in (2, 1):
             words = self.words[self.at : self.at + count]
-            said = _LASTING.fullmatch(" ".join(one.text for one in words))
+            said = _DURATION.fullmatch(" ".join(one.text for one in words))
             if said is not None:
                 self.at += count
                 unit = HOUR if said["hours"] else DAY if said["days"] else 7 * DAY
@@ -276,8 +278,8 @@ class Filling:
     def _since(self, keyword: Word, word: Word) -> date | Duration:
         if all(one.text.lower() != Purpose.CHANGELOG for one in self.words):
             raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
-        if lasting := self._duration():
-            return lasting
+        if duration := self._duration():
+            return duration
         self.at += 1
         try:
             return date.fromisoformat(word.text)

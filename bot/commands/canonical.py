@@ -23,11 +23,11 @@ def relation_as(relation: Relation | None, inverse: bool) -> Words:
     return () if relation is None else ("as", canonical_word(relation, inverse))
 
 
-def lasting_for(lasting: Duration | None) -> Words:
-    if lasting is None:
+def duration_words(duration: Duration | None) -> Words:
+    if duration is None:
         return ()
-    days, rest = divmod(lasting, DAY)
-    return ("for", f"{lasting // HOUR}h" if rest else f"{days}d")
+    days, rest = divmod(duration, DAY)
+    return ("for", f"{duration // HOUR}h" if rest else f"{days}d")
 
 
 def labels(option: str, names: tuple[str, ...]) -> Words:

@@ -10,7 +10,7 @@ from typing import Any
 from bot.commands import command as said
 from bot.commands.arguments import Slot
 from bot.commands.canonical import Words, item, reference
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.record.features import with_features
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission
@@ -21,8 +21,8 @@ def _why_words(command: said.Why) -> Words:
     return (reference(subject) if isinstance(subject, Mention) else subject,)
 
 
-ROWS: tuple[Row[Any], ...] = (
-    Row(
+ROWS: tuple[CommandSpec[Any], ...] = (
+    CommandSpec(
         value=said.Help,
         group=Group.HELP,
         permission=Permission.READ,
@@ -33,7 +33,7 @@ ROWS: tuple[Row[Any], ...] = (
         usage="/ecos help [<command>]",
         examples=("/ecos help", "/ecos help link"),
     ),
-    Row(
+    CommandSpec(
         value=said.Status,
         common=True,
         group=Group.VIEWS,
@@ -45,7 +45,7 @@ ROWS: tuple[Row[Any], ...] = (
         usage="/ecos status [<item>]",
         examples=("/ecos status", "/ecos status WAZAA#29"),
     ),
-    Row(
+    CommandSpec(
         value=said.Graph,
         group=Group.VIEWS,
         permission=Permission.READ,
@@ -56,7 +56,7 @@ ROWS: tuple[Row[Any], ...] = (
         usage="/ecos graph [<item>]",
         examples=("/ecos graph", "/ecos graph WAZAA#29"),
     ),
-    Row(
+    CommandSpec(
         value=said.Why,
         common=True,
         group=Group.VIEWS,
@@ -68,7 +68,7 @@ ROWS: tuple[Row[Any], ...] = (
         usage="/ecos why [<item>]",
         examples=("/ecos why", "/ecos why FLUENCE#20"),
     ),
-    Row(
+    CommandSpec(
         value=said.Doctor,
         group=Group.SETUP,
         permission=Permission.MAINTAIN,
@@ -81,7 +81,7 @@ ROWS: tuple[Row[Any], ...] = (
 
 
 @cache
-def catalogue() -> tuple[Row[Any], ...]:
+def catalogue() -> tuple[CommandSpec[Any], ...]:
     """The rows of all commands, including those of features, by group."""
     order = [*Group]
     return tuple(sorted(with_features(ROWS, "rows"), key=lambda row: order.index(row.group)))
@@ -99,21 +99,21 @@ def spellings() -> Mapping[str, str]:
 
 
 @cache
-def _by_name() -> dict[str, Row[Any]]:
+def _by_name() -> dict[str, CommandSpec[Any]]:
     return {row.name: row for row in catalogue()}
 
 
 @cache
-def _by_value() -> dict[type[said.Command], Row[Any]]:
+def _by_value() -> dict[type[said.Command], CommandSpec[Any]]:
     return {row.value: row for row in catalogue()}
 
 
-def row_named(name: str) -> Row[Any] | None:
+def row_named(name: str) -> CommandSpec[Any] | None:
     """The row of the command with this name, in any case."""
     return _by_name().get(name.lower()) if name.isascii() else None
 
 
-def row_of(command: said.Command) -> Row[Any]:
+def row_of(command: said.Command) -> CommandSpec[Any]:
     """The row of a command's value."""
     return _by_value()[type(command)]
 

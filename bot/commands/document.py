@@ -4,7 +4,7 @@ import sys
 from typing import Any
 
 from bot.commands.catalogue import catalogue
-from bot.commands.row import Place, Row
+from bot.commands.row import CommandSpec, Place
 from bot.text.relations import TABLE, canonical_word
 
 _HEAD = """\
@@ -66,9 +66,9 @@ def catalogue_markdown() -> str:
     return _HEAD + "".join(map(_section, catalogue())) + _RELATIONS + _relations()
 
 
-def _section(row: Row[Any]) -> str:
+def _section(row: CommandSpec[Any]) -> str:
     examples = "".join(f"    {example}\n" for example in (*row.examples, *row.natural))
-    places = " and ".join(place.value for place in Place if place in row.said_in)
+    places = " and ".join(place.value for place in Place if place in row.places)
     more = f"{row.more()}; " if row.has_more else ""
     return (
         f"\n## {row.name}\n\n`{row.usage}`\n\n{row.help()}\n\n"

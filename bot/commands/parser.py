@@ -12,7 +12,7 @@ from typing import Any
 from bot.commands.arguments import Filling, Refusal, likeness, name_at, relation_at
 from bot.commands.catalogue import canonical, catalogue, row_named, spellings
 from bot.commands.command import Command, Help, Mistake, Remark
-from bot.commands.row import Row
+from bot.commands.row import CommandSpec
 from bot.commands.words import Unclosed, Word, arguments, split, unpunctuated
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
@@ -154,7 +154,9 @@ def _command(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command |
     return command
 
 
-def _opening(words: Sequence[Word], grammar: Grammar) -> tuple[Row[Any] | None, Sequence[Word]]:
+def _opening(
+    words: Sequence[Word], grammar: Grammar
+) -> tuple[CommandSpec[Any] | None, Sequence[Word]]:
     """The command that ``words`` begin with, and its arguments."""
     if named := name_at(words, spellings()):
         return row_named(named[0]), words[named[1] :]

@@ -40,8 +40,8 @@ Said = TypeVar("Said", bound=Command)
 
 
 @dataclass(frozen=True, slots=True)
-class Row(Generic[Said]):
-    """Everything about one command except what it does: see ``Meaning``.
+class CommandSpec(Generic[Said]):
+    """Everything about one command except what it does: see ``CommandHandler``.
 
     Its help line is the text ``help_<name>`` in the templates beside the command's class.
     """
@@ -63,7 +63,7 @@ class Row(Generic[Said]):
     """The slots that must be filled."""
     has_more: bool = False
     """Whether some of its arguments need other rights than ``permission``: the text ``more_<name>`` says which."""
-    said_in: frozenset[Place] = EVERYWHERE
+    places: frozenset[Place] = EVERYWHERE
     read: Callable[[Filling], Said] | None = None
     """Parses a command that has options of its own, in place of ``build``. It may end in free text."""
     only_asks: Callable[[Said], bool] = lambda _: False

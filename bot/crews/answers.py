@@ -10,7 +10,7 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 
 from bot.crews.brief import Brief, Pair
-from bot.crews.spelling import Misspelt, noun_of
+from bot.crews.spelling import MalformedJson, noun_of
 from bot.vocabulary import FactId
 
 REASON_LENGTH = 300
@@ -60,14 +60,15 @@ class Review:
 
 
 def matched(answer: str) -> frozenset[Pair]:
-    """The pairs of a matcher's answer. Raises :class:`Misspelt`."""
+    """The pairs of a matcher's answer. Raises :class:`MalformedJson`."""
     return frozenset(
         Pair(one.theory, work) for one in noun_of(Matching, answer).pairs for work in one.work
     )
 
 
 def judged(answer: str) -> tuple[frozenset[Pair], frozenset[Pair]]:
-    """The pairs of a reviewer's answer: those that are right, and those that are wrong. Raises :class:`Misspelt`."""
+    """The pairs of a reviewer's answer: those that are right, and those that are wrong.
+    Raises :class:`MalformedJson`."""
     verdicts = noun_of(Review, answer).pairs
     right = frozenset(Pair(one.theory, work) for one in verdicts for work in one.right)
     wrong = frozenset(Pair(one.theory, work) for one in verdicts for work in one.wrong)
@@ -75,7 +76,7 @@ def judged(answer: str) -> tuple[frozenset[Pair], frozenset[Pair]]:
 
 
 def checked(part: Part, text: str, brief: Brief, before: str | None) -> str:
-    """The answer in ``text``, in its normal form. Raises :class:`Misspelt` with what the model has to correct.
+    """The answer in ``text``, in its normal form. Raises :class:`MalformedJson` with what the model has to correct.
 
     ``before``: the last answer, which a review is about. Text around the JSON is removed, and so are pairs that the
     plan itself names, since they are known already.
@@ -93,12 +94,14 @@ def checked(part: Part, text: str, brief: Brief, before: str | None) -> str:
     right, wrong = judged(written)
     asked = matched(before or "")
     if asked and not asked & (right | wrong):
-        raise Misspelt("$.pairs: expected a verdict on each pair of the matcher, found none")
+        raise MalformedJson("$.pairs: expected a verdict on each pair of the matcher, found none")
     if right & wrong:
-        raise Misspelt("$.pairs: expected each pair to be right or wrong, found one that is both")
+        raise MalformedJson(
+            "$.pairs: expected each pair to be right or wrong, found one that is both"
+        )
     review = noun_of(Review, written)
     if any(len(one.why) > REASON_LENGTH for one in review.pairs):
-        raise Misspelt(f"$.pairs: expected each why with at most {REASON_LENGTH} characters")
+        raise MalformedJson(f"$.pairs: expected each why with at most {REASON_LENGTH} characters")
     return spelt(review)
 
 
@@ -125,6 +128,8 @@ def _known(pairs: frozenset[Pair], brief: Brief) -> None:
     theory, work = {fact.id for fact in brief.theory}, {fact.id for fact in brief.work}
     for pair in sorted(pairs):
         if pair.theory not in theory:
-            raise Misspelt(f"$.pairs: expected an id of the theory, found {pair.theory[:20]!r}")
+            raise MalformedJson(
+                f"$.pairs: expected an id of the theory, found {pair.theory[:20]!r}"
+            )
         if pair.work not in work:
-            raise Misspelt(f"$.pairs: expected ids of the work, found {pair.work[:20]!r}")
+            raise MalformedJson(f"$.pairs: expected ids of the work, found {pair.work[:20]!r}")

@@ -11,7 +11,7 @@ from bot.crews.answers import Part, checked, judged, matched
 from bot.crews.brief import Brief, Pair
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Step
-from bot.crews.spelling import Misspelt
+from bot.crews.spelling import MalformedJson
 from bot.record.draft import CrewFault, Engine
 
 TROUBLE = 300
@@ -47,14 +47,14 @@ def _to_do(part: Part, answer: str) -> frozenset[Pair]:
 
 
 def taken(done: Sequence[Step], step: Step, brief: Brief) -> None:
-    """Check that ``step`` is the next one. Raises :class:`Misspelt` if it is not, or if its answer is invalid."""
+    """Check that ``step`` is the next one. Raises :class:`MalformedJson` if it is not, or if its answer is invalid."""
     stages = due(done)
     if not stages or stages[0].name != step.name:
         expected = stages[0].name if stages else "no further step"
-        raise Misspelt(f"$.name: expected {expected}, found {step.name[:40]!r}")
+        raise MalformedJson(f"$.name: expected {expected}, found {step.name[:40]!r}")
     before = done[-1].answer if done else None
     if checked(stages[0].part, step.answer, brief, before) != step.answer:
-        raise Misspelt("$.answer: expected an answer spelled as all are")
+        raise MalformedJson("$.answer: expected an answer spelled as all are")
 
 
 def known(done: Sequence[Step], brief: Brief) -> tuple[Step, ...]:
@@ -63,7 +63,7 @@ def known(done: Sequence[Step], brief: Brief) -> tuple[Step, ...]:
     for step in done:
         try:
             taken(fitting, step, brief)
-        except Misspelt:
+        except MalformedJson:
             continue
         fitting.append(step)
     return tuple(fitting)

@@ -24,7 +24,7 @@ from bot.crews.model_client import Message, ModelClient
 from bot.crews.port import Step
 from bot.crews.prompt_data import data_block
 from bot.crews.settings import EXTRACTIVE, Model
-from bot.crews.spelling import Misspelt
+from bot.crews.spelling import MalformedJson
 
 _WORDS = Path(__file__).parent / "link_theory"
 _AGENTS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "agents.yaml").read_text("utf-8"))
@@ -122,7 +122,7 @@ def _guard(stage: Stage, brief: Brief, answers: Sequence[str]) -> Guard:
         before = answers[-1] if answers else None
         try:
             return True, answer_block(stage.name, checked(stage.part, output.raw, brief, before))
-        except Misspelt as error:
+        except MalformedJson as error:
             return False, str(error)
 
     return guard

@@ -20,7 +20,7 @@ from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.matching import alike
 from bot.crews.model_client import Message
 from bot.crews.prompt_data import read_block
-from bot.crews.spelling import Misspelt
+from bot.crews.spelling import MalformedJson
 from bot.record.draft import Purpose
 from bot.text.relations import TABLE, canonical_word
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
@@ -34,7 +34,7 @@ _RELATIONS = {
 
 
 def answer(part: Part, messages: Sequence[Message]) -> tuple[str, int, int]:
-    """The answer of ``part``, with 0 tokens. Raises :class:`Misspelt` if the prompt lacks what it needs."""
+    """The answer of ``part``, with 0 tokens. Raises :class:`MalformedJson` if the prompt lacks what it needs."""
     prompt = "\n".join(one["content"] for one in messages)
     found = alike(_brief(read_block(prompt)))
     if part is Part.MATCHING:
@@ -43,7 +43,7 @@ def answer(part: Part, messages: Sequence[Message]) -> tuple[str, int, int]:
         said for name, said in read_answers(prompt).items() if name.startswith(Part.MATCHING)
     ]
     if not matchings:
-        raise Misspelt("$: expected the matcher's answer in the prompt, found none")
+        raise MalformedJson("$: expected the matcher's answer in the prompt, found none")
     return spelt(_review(matched(matchings[-1]), found)), 0, 0
 
 

@@ -22,9 +22,9 @@ from bot.crews.wire import (
     Booked,
     Broken,
     Ended,
-    Garbled,
     Kill,
     Line,
+    MalformedLine,
     Ready,
     Run,
     Start,
@@ -172,7 +172,7 @@ class Pipe:
                     case Line() | Ended() as news:
                         if news.run in self._runs:  # else it has ended already
                             self._runs[news.run].put_nowait(news)
-        except Garbled as error:
+        except MalformedLine as error:
             why = str(error)
         except ValueError:
             why = "the crews' supervisor wrote a line that does not end"

@@ -8,7 +8,7 @@ import json
 from typing import Any, cast
 
 from bot.crews.brief import WORDS_LIMIT, Brief, TheoryFact, WorkFact
-from bot.crews.spelling import Misspelt
+from bot.crews.spelling import MalformedJson
 from bot.text.plain import plain
 from bot.text.relations import canonical_word
 
@@ -29,18 +29,18 @@ def data_block(brief: Brief) -> str:
 
 
 def read_block(text: str) -> dict[str, Any]:
-    """The contents of the first block in a prompt. Raises :class:`Misspelt` if there is none.
+    """The contents of the first block in a prompt. Raises :class:`MalformedJson` if there is none.
 
     The first one is the real one, because a task's own text comes before any answer of a model.
     """
     _, opening, rest = text.partition(OPENING)
     spelt, closing, _ = rest.partition(CLOSING)
     if not opening or not closing:
-        raise Misspelt("$: expected a data block, found none")
+        raise MalformedJson("$: expected a data block, found none")
     try:
         return cast("dict[str, Any]", json.loads(spelt))
     except (ValueError, RecursionError):
-        raise Misspelt("$: expected a data block of JSON, found something else") from None
+        raise MalformedJson("$: expected a data block of JSON, found something else") from None
 
 
 def _theory(fact: TheoryFact) -> dict[str, object]:

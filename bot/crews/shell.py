@@ -13,8 +13,8 @@ from bot.crews.course import due, finished, known, taken
 from bot.crews.pipe import Absent, Gone, Pipe
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
-from bot.crews.spelling import Misspelt
-from bot.crews.wire import Ended, Garbled, Line, Run, Stopped, read_run
+from bot.crews.spelling import MalformedJson
+from bot.crews.wire import Ended, Line, MalformedLine, Run, Stopped, read_run
 from bot.record.draft import CrewFault, Spent
 
 
@@ -88,7 +88,7 @@ class CrewPool:
             raise Failed(CrewFault.LATE, late) from None
         except Absent as error:
             raise Failed(CrewFault.ABSENT, str(error)) from None
-        except (Garbled, Gone) as error:
+        except (MalformedLine, Gone) as error:
             raise Failed(CrewFault.BROKEN, str(error)) from None
 
     async def _supervised(self) -> Pipe:
@@ -130,8 +130,8 @@ class CrewPool:
                     continue
                 try:
                     taken(done, step, job.brief)
-                except Misspelt as error:
-                    raise Garbled(
+                except MalformedJson as error:
+                    raise MalformedLine(
                         f"the crew's process told of a step that is none: {error}"
                     ) from None
                 done.append(step)
@@ -141,7 +141,8 @@ class CrewPool:
 
 
 async def _next(pipe: Pipe, run: Run) -> Step | Spent:
-    """The next step of ``run``, or a cost to book. Raises :class:`Failed` or :class:`Garbled` if there is none."""
+    """The next step of ``run``, or a cost to book. Raises :class:`Failed` or :class:`MalformedLine` if there is
+    none."""
     match await pipe.heard(run):
         case Ended(_, how):
             raise Failed(CrewFault.BROKEN, f"the crew's process ended before its course: {how}")
@@ -153,4 +154,4 @@ async def _next(pipe: Pipe, run: Run) -> Step | Spent:
         case Stopped(str(why), CrewFault() as fault):
             raise Failed(fault, why)
         case Stopped():
-            raise Garbled("the crew's process stopped before the end of its course")
+            raise MalformedLine("the crew's process stopped before the end of its course")

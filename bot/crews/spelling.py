@@ -26,7 +26,7 @@ _OPTIONAL = "not_planned"
 Noun = TypeVar("Noun")
 
 
-class Misspelt(ValueError):
+class MalformedJson(ValueError):
     """The JSON is not as expected. The message is one line: path, what was expected, what was found."""
 
 
@@ -40,7 +40,7 @@ def brief_text(brief: Brief) -> str:
 
 
 def brief_of(text: str) -> Brief:
-    """The inverse of :func:`brief_text`. Raises :class:`Misspelt`."""
+    """The inverse of :func:`brief_text`. Raises :class:`MalformedJson`."""
     return _read(Brief, _parsed(text), "$")
 
 
@@ -49,12 +49,12 @@ def step_text(step: Step) -> str:
 
 
 def step_of(text: str) -> Step:
-    """The inverse of :func:`step_text`. Raises :class:`Misspelt`."""
+    """The inverse of :func:`step_text`. Raises :class:`MalformedJson`."""
     return _read(Step, _parsed(text), "$")
 
 
 def noun_of(kind: type[Noun], text: str) -> Noun:
-    """Read ``text`` as the dataclass ``kind``. Raises :class:`Misspelt`."""
+    """Read ``text`` as the dataclass ``kind``. Raises :class:`MalformedJson`."""
     return _read(kind, _parsed(text), "$")
 
 
@@ -63,13 +63,13 @@ def _parsed(text: str) -> object:
         _refuse("$", f"at most {TEXT_LIMIT} characters", f"{len(text)} of them")
     try:
         return json.loads(text, object_pairs_hook=_once, parse_constant=_no_constant)
-    except Misspelt:
+    except MalformedJson:
         raise
     except json.JSONDecodeError as error:
         found = f"{error.msg} at line {error.lineno}, column {error.colno}"
-        raise Misspelt(_line("$", "JSON and nothing else", found)) from None
+        raise MalformedJson(_line("$", "JSON and nothing else", found)) from None
     except (ValueError, RecursionError):
-        raise Misspelt(_line("$", "JSON", "numbers too long or brackets too deep")) from None
+        raise MalformedJson(_line("$", "JSON", "numbers too long or brackets too deep")) from None
 
 
 def _once(pairs: list[tuple[str, object]]) -> dict[str, object]:
@@ -142,4 +142,4 @@ def _line(path: str, expected: str, found: str) -> str:
 
 
 def _refuse(path: str, expected: str, found: str) -> NoReturn:
-    raise Misspelt(_line(path, expected, found))
+    raise MalformedJson(_line(path, expected, found))

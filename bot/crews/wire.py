@@ -3,7 +3,7 @@
 The bot sends the model's settings, then ``run`` and ``kill``. The supervisor sends ``ready`` or ``broken``, passes on
 each ``line`` of a run, and reports how its process ``ended``. A run sends its steps, and at last why it stopped, or
 that it is complete. Before each call to a model it sends ``book``, and waits for the bot's ``booked``. Any other
-line is :class:`Garbled`, and ends the connection to its sender.
+line is :class:`MalformedLine`, and ends the connection to its sender.
 """
 
 import json
@@ -12,7 +12,7 @@ from typing import Any, NewType
 
 from bot.crews.port import Job, Step
 from bot.crews.settings import Model, Price
-from bot.crews.spelling import Misspelt, brief_of, brief_text, noun_of, step_of, step_text
+from bot.crews.spelling import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
 from bot.record.draft import CrewFault, Spent
 from bot.vocabulary import DraftId
 
@@ -26,7 +26,7 @@ FOREGROUND = "--foreground"
 """Argument of the supervisor: its crews then have normal priority."""
 
 
-class Garbled(Exception):
+class MalformedLine(Exception):
     """A line is not a valid message. The error's text is one line for people."""
 
 
@@ -141,7 +141,7 @@ def news_line(news: Ready | Broken | Line | Ended) -> bytes:
 
 
 def read_news(line: bytes) -> Ready | Broken | Line | Ended:
-    """Parse a message of the supervisor. Raises :class:`Garbled`."""
+    """Parse a message of the supervisor. Raises :class:`MalformedLine`."""
     match _table(line):
         case {"ready": True}:
             return Ready()
@@ -152,7 +152,7 @@ def read_news(line: bytes) -> Ready | Broken | Line | Ended:
         case {"run": int(run), "ended": str(how)}:
             return Ended(Run(run), how)
         case _:
-            raise Garbled("the crews' supervisor wrote what is not a message")
+            raise MalformedLine("the crews' supervisor wrote what is not a message")
 
 
 def run_line(said: Step | Spent | Stopped) -> bytes:
@@ -166,24 +166,24 @@ def run_line(said: Step | Spent | Stopped) -> bytes:
 
 
 def read_run(line: str) -> Step | Spent | Stopped:
-    """Parse a message of a run's process. Raises :class:`Garbled`."""
+    """Parse a message of a run's process. Raises :class:`MalformedLine`."""
     match _table(line):
         case {"step": str(text)}:
             try:
                 return step_of(text)
-            except Misspelt as error:
-                raise Garbled(f"the crew's process wrote what is no step: {error}") from None
+            except MalformedJson as error:
+                raise MalformedLine(f"the crew's process wrote what is no step: {error}") from None
         case {"book": dict(table)}:
             try:
                 return noun_of(Spent, json.dumps(table))
-            except Misspelt as error:
-                raise Garbled(f"the crew's process wrote what is no cost: {error}") from None
+            except MalformedJson as error:
+                raise MalformedLine(f"the crew's process wrote what is no cost: {error}") from None
         case {"stopped": None}:
             return Stopped()
         case {"stopped": str(why), "fault": fault} if fault in list(CrewFault):
             return Stopped(why, CrewFault(fault))
         case _:
-            raise Garbled("the crew's process wrote what is not a message")
+            raise MalformedLine("the crew's process wrote what is not a message")
 
 
 def _bytes(table: dict[str, Any]) -> bytes:
@@ -196,5 +196,5 @@ def _table(line: bytes | str) -> dict[str, Any]:
     except (ValueError, RecursionError):
         table = None
     if not isinstance(table, dict):
-        raise Garbled("a crew wrote what is not JSON")
+        raise MalformedLine("a crew wrote what is not JSON")
     return table

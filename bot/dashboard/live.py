@@ -13,7 +13,7 @@ from bot.api.connection import STREAMS
 from bot.dashboard.page import Parts
 from bot.errors import Outage, UserMistake
 from bot.system.tasks import wait_for
-from bot.webhooks.client_limits import Share, address_of
+from bot.webhooks.client_limits import Quota, address_of
 
 TICK = 2.0
 """Seconds between two looks at the log."""
@@ -21,7 +21,7 @@ ROUND = 8
 """Ticks after which the data is read anyway: rights, presence and queues change without the log."""
 PAUSE = 0.1
 """Seconds between the starts of two looks, of all streams together. None waits for another to end."""
-ROOM = Share(in_all=128, by_address=32)
+ROOM = Quota(in_all=128, by_address=32)
 GONE = "gone"
 """The version of a page that its viewer may not see any more."""
 Look = Callable[[], Awaitable[str]]

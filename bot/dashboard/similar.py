@@ -25,7 +25,7 @@ COMMON = 100
 VIEWS = 32
 LONGEST = 60.0
 """Seconds after which a trial is given up."""
-PATIENCE = 5.0
+TIMEOUT = 5.0
 """Seconds that a page waits for its first trial."""
 REST = 100
 """A result is kept so many times as long as it took, and at most ``OLDEST`` seconds."""
@@ -83,7 +83,7 @@ class Trials:
     async def of(self, view: Hashable, run: Callable[[], Trial | None]) -> Trial | None:
         """Raises TimeoutError while there is no result for ``view`` yet."""
         try:
-            async with asyncio.timeout(PATIENCE):
+            async with asyncio.timeout(TIMEOUT):
                 if view not in self._kept or self._kept[view][0] < time.monotonic():
                     await self._jobs.run(view, partial(self._run, view, run))
         except TimeoutError:

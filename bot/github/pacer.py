@@ -76,14 +76,14 @@ class _Window:
 class _Account:
     """What is known of one installation's allowance. ``rested_at``: when a whole burst of writes is allowed again.
 
-    ``patient_from``: when patient calls may go on, since little is left of the hour's requests.
+    ``background_from``: when background calls may go on, since little is left of the hour's requests.
     """
 
     points: _Window
     content: _Window
     rested_at: Instant = _LONG_AGO
     blocked_until: Instant = _LONG_AGO
-    patient_from: Instant = _LONG_AGO
+    background_from: Instant = _LONG_AGO
     strikes: int = 0
     latest: Instant = _LONG_AGO
     requests: tuple[int, int, Instant] | None = None
@@ -103,7 +103,7 @@ class Allowance:
 class Pacer:
     """Counts calls by installation: ask :meth:`ready_at`, then report with :meth:`admit` and :meth:`note`.
 
-    Writes go at once in a short burst, then one at a time, with a gap between them. Nobody waits for a ``patient``
+    Writes go at once in a short burst, then one at a time, with a gap between them. Nobody waits for a ``background``
     call. It leaves a share of each allowance to others, so these do not wait behind a backlog.
     ``now`` may go back by seconds, and calls wait until it has caught up; if it goes back by more, call
     :meth:`set_back`.
@@ -113,19 +113,21 @@ class Pacer:
         self._limits = limits or Limits()
         self._accounts: dict[InstallationId | None, _Account] = {}
 
-    def ready_at(self, call: Call, now: Instant, *, patient: bool = False) -> Instant:
+    def ready_at(self, call: Call, now: Instant, *, background: bool = False) -> Instant:
         """``now`` if ``call`` may be sent now; else the earliest time to ask again."""
         account = self._account(call.installation)
         spent = [(account.points, points(call))]
         if creates_content(call):
             spent.append((account.content, 1))
         free = (
-            window.free_at(cost, now, window.most // KEPT_SHARE if patient else 0)
+            window.free_at(cost, now, window.most // KEPT_SHARE if background else 0)
             for window, cost in spent
         )
-        ready = max(now, account.blocked_until, *free, account.patient_from if patient else now)
+        ready = max(
+            now, account.blocked_until, *free, account.background_from if background else now
+        )
         if call.writes:
-            burst = self._limits.burst // 2 if patient else self._limits.burst
+            burst = self._limits.burst // 2 if background else self._limits.burst
             ready = max(ready, Instant(account.rested_at - (burst - 1) * self._limits.write_gap))
         return ready
 
@@ -136,7 +138,7 @@ class Pacer:
                 window.set_back(by)
             account.rested_at = Instant(account.rested_at - by)
             account.blocked_until = Instant(account.blocked_until - by)
-            account.patient_from = Instant(account.patient_from - by)
+            account.background_from = Instant(account.background_from - by)
             account.latest = Instant(account.latest - by)
 
     def admit(self, call: Call, now: Instant) -> None:
@@ -177,7 +179,9 @@ class Pacer:
             account.strikes = 0
         if until is not None:
             account.blocked_until = Instant(max(account.blocked_until, until))
-        account.patient_from = nearly_used_up(outcome, KEPT_SHARE, now) or account.patient_from
+        account.background_from = (
+            nearly_used_up(outcome, KEPT_SHARE, now) or account.background_from
+        )
         if outcome.headers.get("x-ratelimit-resource", "core") == "core":
             account.requests = primary(outcome, now) or account.requests
 

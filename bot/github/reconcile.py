@@ -52,7 +52,7 @@ class Window:
 
 
 @dataclass(frozen=True, slots=True)
-class Looked:
+class Comparison:
     """What is missing among all that was sent before ``upto``."""
 
     missing: tuple[Attempt, ...]
@@ -61,7 +61,7 @@ class Looked:
 
 async def reconcile(
     window: Window, here: Callable[[Attempt], bool], send: Callable[[Call], Awaitable[Outcome]]
-) -> Looked | None:
+) -> Comparison | None:
     """The last attempt of each delivery of ``window`` that did not arrive, oldest first.
 
     The status is not reliable: a refused connection looks like many others, and another server may have answered 200.
@@ -86,7 +86,7 @@ async def reconcile(
     end = window.before if upto is None else upto
     sent = (one for one in asked if not window.precedes(one.at) and one.at < end)
     missing = sorted((one for one in sent if not here(one)), key=lambda one: (one.at, one.id))
-    return Looked(tuple(missing), end)
+    return Comparison(tuple(missing), end)
 
 
 async def _page(

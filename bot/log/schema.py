@@ -20,7 +20,7 @@ VERSION = 2
 _STEPS = {1: "ALTER TABLE entries ADD COLUMN mark BLOB NOT NULL DEFAULT x''"}
 """For each version of the schema, the statement that upgrades it to the next one."""
 _BUSY_MS = 10_000
-_PATIENCE_MS = 100
+_BUSY_TIMEOUT_MS = 100
 """How long a checkpoint waits for readers. It is short, since the writer may be waiting for the checkpoint."""
 _FULL = 2
 _STATEMENTS = 320
@@ -134,7 +134,7 @@ def _connect_at_rest(path: Path, vfs: str | None) -> apsw.Connection:
 def open_checkpointer(path: Path, vfs: str | None, synchronous: str) -> apsw.Connection:
     """A connection that only runs checkpoints. Raises ``Misconfigured``."""
     db = _connect(path, apsw.SQLITE_OPEN_READWRITE, vfs)
-    db.set_busy_timeout(_PATIENCE_MS)
+    db.set_busy_timeout(_BUSY_TIMEOUT_MS)
     with _closed_on_failure(db, path):
         _sync_as(db, synchronous)
     return db

@@ -12,7 +12,7 @@ from bot.log.port import Log
 from bot.messaging.peers import GroupView, Identity
 from bot.record.entry import Proposal
 from bot.record.plain import from_plain, to_plain
-from bot.system.notifier import Bell
+from bot.system.notifier import Notifier
 from bot.vocabulary import Index
 
 Params = TypeVar("Params")
@@ -34,10 +34,10 @@ NEW_LEADER = "the group of ecos is changing its leader: try again"
 class Group:
     """``fault``: why this member may be out of date. ``news`` rings when it gets one."""
 
-    def __init__(self, news: Bell | None = None) -> None:
+    def __init__(self, news: Notifier | None = None) -> None:
         self.view: GroupView | None = None
         self.fault: str | None = None
-        self._news = news or Bell()
+        self._news = news or Notifier()
         self._offered: dict[str, Callable[[Identity, bytes], Awaitable[bytes]]] = {}
 
     def join(self, view: GroupView) -> None:

@@ -18,7 +18,7 @@ from bot.log.history import Reading
 from bot.log.port import Log
 from bot.messaging.access import Access
 from bot.messaging.bus.port import Bus
-from bot.messaging.bus.queue import JobState, Queue, Terms
+from bot.messaging.bus.queue import JobState, Queue, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.reader import Reader
@@ -51,7 +51,9 @@ class Basis:
 class Messaging(Collector):
     """``unpublish`` deletes the topic of a name that no token has. It raises Outage."""
 
-    def __init__(self, folder: Path, bus: Bus, basis: Basis, access: Access, terms: Terms) -> None:
+    def __init__(
+        self, folder: Path, bus: Bus, basis: Basis, access: Access, terms: QueueLimits
+    ) -> None:
         self.bus = bus
         self.feed = Feed(basis.history, Store(events_in(folder), basis.history), access.state)
         self.access = access
@@ -103,17 +105,17 @@ class Messaging(Collector):
 
     async def run(self) -> None:
         """Follows the tokens and the lead."""
-        group, bell = self.group, self.tokens.changed
+        group, notifier = self.group, self.tokens.changed
         while True:
-            seen, role = bell.rung, (group.leads, group.follows)
+            seen, role = notifier.rung, (group.leads, group.follows)
             await self._arrange()
             for name, dispatcher in self.dispatchers.items():
                 dispatcher.look()
                 if group.follows and not self._shared:  # the leader has queues of its own
                     await self.bus.swap(name, await self.bus.load(name), b"")
             self.fault = None
-            while (seen, role) == (bell.rung, (group.leads, group.follows)):
-                await bell.wait(seen, LOOK if group.view else None)
+            while (seen, role) == (notifier.rung, (group.leads, group.follows)):
+                await notifier.wait(seen, LOOK if group.view else None)
 
     def _to_publish(self) -> set[Grant]:
         if self._shared and not self.group.leads:

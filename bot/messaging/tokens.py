@@ -17,7 +17,7 @@ from bot.messaging.group import Group, commit
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
-from bot.system.notifier import Bell
+from bot.system.notifier import Notifier
 from bot.vocabulary import Index
 from bot.webhooks.request_body import Refused
 
@@ -32,7 +32,7 @@ class Grants:
     """The part that only reads."""
 
     def __init__(self, history: Reading) -> None:
-        self.changed = Bell()
+        self.changed = Notifier()
         self._history = history
         self._grants: dict[str, Grant] = {}
         self._known: set[str] = set()

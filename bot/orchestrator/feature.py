@@ -6,15 +6,15 @@ Each table has one row for each class that it is about. ``bot/features/__init__.
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from bot.commands.row import Row
+from bot.commands.row import CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.inputs.changes import LastRule
-from bot.orchestrator.inputs.command_answer import Meaning
+from bot.orchestrator.inputs.command_answer import CommandHandler
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.rules.ruleset import Rule
-from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import Sentence, Trace
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, Trace
 from bot.orchestrator.say.proposal import Preview
 from bot.orchestrator.say.reversal import Reversal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -31,9 +31,9 @@ from bot.vocabulary import Index, InstallationId, Instant, IssueId
 class Feature:
     """Each command has a row and a meaning, each fact a fold and a sentence, each message a wording."""
 
-    rows: tuple[Row[Any], ...] = ()
+    rows: tuple[CommandSpec[Any], ...] = ()
     """How its commands are written, who may use them, and their help."""
-    meanings: tuple[Meaning[Any], ...] = ()
+    meanings: tuple[CommandHandler[Any], ...] = ()
     """What its commands do."""
     folds: tuple[Fold[Any], ...] = ()
     """How its facts change the state."""
@@ -43,9 +43,9 @@ class Feature:
     """Those of its tables that say until when ecos writes nothing in a thread."""
     allowed: tuple[FeatureTable[InstallationId, Index], ...] = ()
     """Those of its tables that say in which installations ecos is adopted, and since which entry."""
-    wordings: tuple[Wording[Any], ...] = ()
+    wordings: tuple[MessageRenderer[Any], ...] = ()
     """The text of its messages in threads."""
-    sentences: tuple[Sentence[Any], ...] = ()
+    sentences: tuple[LogDescription[Any], ...] = ()
     """How `ecos why` describes its facts, its inbounds and the ends of its writes."""
     reasons: tuple[Callable[[IssueId, Audience], Iterable[str]], ...] = ()
     """What `/ecos why` says about an item besides its links."""

@@ -81,13 +81,13 @@ class Leader:
         """Whether a feature will have a result soon, although the log shows no pending work."""
         return any(work.busy for work in self._features)
 
-    def begin(self, *, lasting: bool) -> None:
-        """Start all pending work of the log; ``lasting``: restart the lasting coroutines as well.
+    def begin(self, *, persistent: bool) -> None:
+        """Start all pending work of the log; ``persistent``: restart the persistent coroutines as well.
 
         On the folder of a scan, only the survey runs until the App's installations have replaced those of the scan.
         """
         context, around = self._context, self._around
-        context.begin(lasting=lasting)
+        context.begin(persistent=persistent)
         self._surveying = SurveyWorker(context)
         self._deciding = (DecisionWorker if self._decides else _Onlooker)(
             context, around, self._surveying
@@ -95,7 +95,7 @@ class Leader:
         self._importing = ImportWorker(context, around)
         self._acting = ActionWorker(context, around, self._importing, self._surveying.lost)
         self._reconciling = ReconcileWorker(context, self._inbox)
-        kept = {type(work): work for work in self._features if work.lasting and not lasting}
+        kept = {type(work): work for work in self._features if work.persistent and not persistent}
         self._features = tuple(kept.get(type(work), work) for work in self._works())
         self._received, self._decided = self._hooks("received"), self._hooks("decided")
         self._taking_over = scanned(context.state)
@@ -164,7 +164,7 @@ class Leader:
 
     def _begin_again(self) -> None:
         if self._context.fence is not None:
-            self.begin(lasting=True)
+            self.begin(persistent=True)
 
     def _works(self) -> tuple[FeatureWorker, ...]:
         kinds: tuple[type[FeatureWorker], ...] = with_features((), "works")

@@ -73,9 +73,9 @@ class Primary:
         self._context = context
         self._around = around
 
-    def begin(self, *, lasting: bool) -> None:
+    def begin(self, *, persistent: bool) -> None:
         context = self._context
-        context.begin(lasting=lasting)
+        context.begin(persistent=persistent)
         self._survey = _AwaitedSurvey(context)
         self._deciding = _Deciding(context, self._around, self._survey)
         context.scheduler.start(self._deciding.run())
@@ -88,4 +88,4 @@ class Primary:
         if isinstance(payload, Received):
             self._deciding.join(key)
         elif isinstance(payload, Unparked):
-            self.begin(lasting=True)  # the others insist on the order of the log within a lane
+            self.begin(persistent=True)  # the others insist on the order of the log within a lane

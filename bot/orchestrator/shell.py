@@ -18,14 +18,14 @@ from bot.vocabulary import Index, Instant
 
 _logger = structlog.get_logger()
 
-STOP_PATIENCE = 8.0
+STOP_TIMEOUT = 8.0
 """Seconds that a write in flight gets at the end, so that GitHub's answer still becomes a receipt."""
 
 
 class Leading(Protocol):
     """What a replica does while it leads; see ``Leader`` for the methods."""
 
-    def begin(self, *, lasting: bool) -> None: ...
+    def begin(self, *, persistent: bool) -> None: ...
 
     def dismiss(self) -> None: ...
 
@@ -68,21 +68,21 @@ class Shell:
         self._claimed = None
         if self._context.fence is not None:
             self._context.fence = None
-            self._context.begin(lasting=True)
+            self._context.begin(persistent=True)
 
     async def stop(self) -> None:
         """Start nothing new, let the writes in flight end and their receipts be committed, then return from ``run``."""
         self._context.stopping = True
         self._leader.dismiss()
         idled = asyncio.create_task(self._context.scheduler.idled())
-        await asyncio.wait({idled}, timeout=STOP_PATIENCE)
+        await asyncio.wait({idled}, timeout=STOP_TIMEOUT)
         idled.cancel()
         self.halt()
 
     def halt(self) -> None:
         """Stop at once, like a killed process: nothing in flight is waited for, and no receipt is written."""
         self._context.stopping = True
-        self._context.scheduler.cancel(lasting=True)
+        self._context.scheduler.cancel(persistent=True)
         self._context.broke(None)
 
     @property
@@ -142,12 +142,12 @@ class Shell:
                 _logger.info("leading", term=fence.term, replica=fence.replica)
             self._context.fence = fence
             self._context.recall()
-            self._leader.begin(lasting=True)
+            self._leader.begin(persistent=True)
 
     def _begin_anew(self) -> None:
         """The clock was ahead. What waits for a time would wait too long, so everything except crews starts again."""
         if self.leading:
-            self._leader.begin(lasting=False)
+            self._leader.begin(persistent=False)
 
 
 def answered(decided: Decided) -> tuple[Message, ...] | None:

@@ -22,7 +22,7 @@ from bot.orchestrator.decide.decision_worker import (
 from bot.orchestrator.decide.gather import GatherDependencies, gather
 from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
 from bot.orchestrator.inputs.incoming_text import source_of
-from bot.orchestrator.inputs.situation import Look, Looked
+from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.orchestrator.inputs.text_limits import FEWEST_TARGETS
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import broken
@@ -82,7 +82,7 @@ class Recheck:
     async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         return await self.send(calls)
 
-    async def look(self, look: Look) -> Looked:
+    async def look(self, look: TextRequest) -> ParsedTexts:
         return await self.context.read(look)
 
     def _overtakes(self, cause: str) -> bool:

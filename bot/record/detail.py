@@ -15,7 +15,7 @@ class Detail:
 
 @dataclass(frozen=True, slots=True)
 class Ended(Detail):
-    """How a write of one feature ended (``Done``). For ``ecos why``, each class has a row of ``Sentence``."""
+    """How a write of one feature ended (``Done``). For ``ecos why``, each class has a row of ``LogDescription``."""
 
 
 @kind("check-kept")

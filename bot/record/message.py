@@ -49,7 +49,7 @@ class MistakeKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """Something that ecos says. The row of ``Wording`` for its class makes its text.
+    """Something that ecos says. The row of ``MessageRenderer`` for its class makes its text.
 
     ``waits``: if the thread had its replies for the hour, it is written later; other messages are left out.
     ``failed``: it says why a command did nothing.

@@ -14,7 +14,7 @@ from bot.state.model import State
 from bot.vocabulary import Index, InstallationId, Instant, RepoId
 
 
-class What(StrEnum):
+class WaitKind(StrEnum):
     EVENTS = "events"
     """Received, and not decided yet."""
     IMPORTS = "imports"
@@ -32,7 +32,7 @@ class Backlog:
     ``since``: when the oldest came, or when the first of those that fail had its first failure.
     """
 
-    what: What
+    what: WaitKind
     home: InstallationId | None
     works: tuple[str, ...]
     since: Instant
@@ -49,22 +49,24 @@ def backlog(
 
     A newer update takes the place of one that fails, so the time of the first failure is kept apart.
     """
-    groups: dict[tuple[What, InstallationId | None], list[tuple[Index, str]]] = defaultdict(list)
-    failing: dict[tuple[What, InstallationId | None], Instant] = {}
+    groups: dict[tuple[WaitKind, InstallationId | None], list[tuple[Index, str]]] = defaultdict(
+        list
+    )
+    failing: dict[tuple[WaitKind, InstallationId | None], Instant] = {}
     for cause, one in state.waiting.items():
-        what = What.EVENTS if one.parked is None else What.PARKED
+        what = WaitKind.EVENTS if one.parked is None else WaitKind.PARKED
         groups[what, _home(state, one.repo)].append((one.received, cause))
     for repo, since in state.imports.items():
         if import_work(repo) not in but:
-            groups[What.IMPORTS, _home(state, repo)].append((since, import_work(repo)))
+            groups[WaitKind.IMPORTS, _home(state, repo)].append((since, import_work(repo)))
     for action, pending in state.outbox.items():
         if pending.settle_at is not None or _muted(pending.action, state):
             continue  # done, and only checked once more; or held back
-        key = What.UPDATES, _home(state, pending.action.item.repo)
+        key = WaitKind.UPDATES, _home(state, pending.action.item.repo)
         groups[key].append((pending.place[0], action))
         if pending.since is not None:
             failing[key] = min(pending.since, failing.get(key, pending.since))
-    order = list(What)
+    order = list(WaitKind)
     return tuple(
         Backlog(
             what,

@@ -36,18 +36,18 @@ def onward(state: State, relation: Relation) -> Onward:
     return steps
 
 
-def closes_circle(link: Link, steps: Onward) -> bool:
+def closes_cycle(link: Link, steps: Onward) -> bool:
     """Whether ``steps`` lead from the target of ``link`` back to its source."""
-    return circle_through(link, steps) is not None
+    return cycle_through(link, steps) is not None
 
 
-def circle_through(link: Link, steps: Onward) -> Path | None:
+def cycle_through(link: Link, steps: Onward) -> Path | None:
     """The shortest circle that ``link`` closes, from its source on."""
     back = _back(link.target, link.source, steps)
     return None if back is None else (link.source, *back)
 
 
-def all_circles(state: State) -> Iterator[tuple[Relation, Path]]:
+def all_cycles(state: State) -> Iterator[tuple[Relation, Path]]:
     """The circles of each relation, as paths that end where they began."""
     for relation in RELATIONS:
         starts = {link.source for link in state.links if link.relation is relation}

@@ -22,7 +22,7 @@ from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place, Span
 from bot.state.native import NOT_NATIVE, Native
-from bot.state.pending import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
+from bot.state.pending import DueErasure, Mistaken, Own, Pending, PostedReply, Refusal, Waiting
 from bot.state.table import Table, Transient
 from bot.vocabulary import (
     Index,
@@ -276,7 +276,7 @@ class State:
     away: Table[Link, LinkRecord] = field(default_factory=Map)
     replies: Table[IssueId, tuple[Instant, ...]] = field(default_factory=Map)
     limited: Table[IssueId, Instant] = field(default_factory=Map)
-    spoken: Table[IssueId, tuple[Spoken, ...]] = field(default_factory=Map)
+    spoken: Table[IssueId, tuple[PostedReply, ...]] = field(default_factory=Map)
     mistaken: Table[IssueId, tuple[Mistaken, ...]] = field(default_factory=Map)
     refused: Table[IssueId, tuple[Refusal, ...]] = field(default_factory=Map)
     own: Table[tuple[IssueId, Aspect], Own] = field(default_factory=Map)
@@ -286,7 +286,7 @@ class State:
     missed: Table[str, DeliveryMissed] = field(default_factory=Map)
     outbox: Table[ActionId, Pending] = field(default_factory=Map)
     desired: Table[tuple[IssueId, str], ActionId] = field(default_factory=Map)
-    erasing: Table[Place, Doom] = field(default_factory=Map)
+    erasing: Table[Place, DueErasure] = field(default_factory=Map)
     briefed: Table[IssueId, tuple[IssueId, ...]] = field(default_factory=Map)
     spent: tuple[int, Spent] = (0, Spent())
     written: Table[InstallationId, tuple[Instant, ...]] = field(default_factory=Map)

@@ -44,7 +44,7 @@ class Own:
 
 
 @dataclass(frozen=True, slots=True)
-class Spoken:
+class PostedReply:
     """A reply that ecos wrote at ``at`` and that may have to go.
 
     It ``names`` other repositories, contains ``titles`` of items, or explains only the commands ``mistaken``.
@@ -119,7 +119,7 @@ class Refusal:
 
 
 @dataclass(frozen=True, slots=True)
-class Doom:
+class DueErasure:
     """Texts of a place that is gone, which came with an entry up to ``upto``, must be erased."""
 
     upto: Index

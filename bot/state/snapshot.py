@@ -26,7 +26,7 @@ from bot.record.text import Place
 from bot.record.written import Tagged
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import FIELDS, TABLES, Account, LinkRecord, Repository, State, Statement
-from bot.state.pending import Doom, Mistaken, Own, Pending, Refusal, Spoken, Waiting
+from bot.state.pending import DueErasure, Mistaken, Own, Pending, PostedReply, Refusal, Waiting
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable, declared
 from bot.vocabulary import (
@@ -103,7 +103,7 @@ class _State:
     away: Pairs[Link, LinkRecord]
     replies: Pairs[IssueId, tuple[Instant, ...]]
     limited: Pairs[IssueId, Instant]
-    spoken: Pairs[IssueId, tuple[Spoken, ...]]
+    spoken: Pairs[IssueId, tuple[PostedReply, ...]]
     mistaken: Pairs[IssueId, tuple[Mistaken, ...]]
     refused: Pairs[IssueId, tuple[Refusal, ...]]
     own: Pairs[tuple[IssueId, Aspect], Own]
@@ -113,7 +113,7 @@ class _State:
     missed: Pairs[str, DeliveryMissed]
     outbox: Pairs[ActionId, _Pending]
     desired: Pairs[tuple[IssueId, str], ActionId]
-    erasing: Pairs[Place, Doom]
+    erasing: Pairs[Place, DueErasure]
     briefed: Pairs[IssueId, tuple[IssueId, ...]]
     spent: tuple[int, Spent]
     written: Pairs[InstallationId, tuple[Instant, ...]]

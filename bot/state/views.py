@@ -13,7 +13,7 @@ from bot.record.action import ActionId
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, MirrorEnd, Origin, Provenance
 from bot.record.text import Span
-from bot.state.cycles import all_circles
+from bot.state.cycles import all_cycles
 from bot.state.kept import own_comment
 from bot.state.keys import item_key
 from bot.state.model import LinkRecord, State
@@ -86,7 +86,7 @@ class ItemStatus:
 
 
 @dataclass(frozen=True, slots=True)
-class Circle:
+class Cycle:
     """``path`` ends where it began."""
 
     relation: Relation
@@ -120,7 +120,7 @@ class Overview:
     missed: tuple[str, ...]
     installed: int
     imported: int
-    circles: tuple[Circle, ...]
+    circles: tuple[Cycle, ...]
 
 
 def overview(state: State) -> Overview:
@@ -146,7 +146,7 @@ def overview(state: State) -> Overview:
         tuple(sorted(state.missed)),
         installed,
         installed - len(state.imports),
-        tuple(Circle(relation, path) for relation, path in all_circles(state)),
+        tuple(Cycle(relation, path) for relation, path in all_cycles(state)),
     )
 
 

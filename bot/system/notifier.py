@@ -3,7 +3,7 @@
 import asyncio
 
 
-class Bell:
+class Notifier:
     """``rung`` counts the news. Read it before looking for any, and pass it to :meth:`wait`, so that none is missed."""
 
     def __init__(self) -> None:

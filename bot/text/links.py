@@ -22,7 +22,7 @@ from bot.text.sentences.closing import as_pull_request, has_keyword, must_be_mea
 from bot.text.sentences.groups import Group, Named, named
 from bot.text.sentences.lookalikes import Likeness
 from bot.text.sentences.stacks import stacked
-from bot.text.sentences.statements import Told, is_unticked, told
+from bot.text.sentences.statements import GroupStatement, is_unticked, told
 from bot.text.sentences.tables import Cell, noted, tables_of
 from bot.text.sentences.trailers import Trailer, of_entries, of_row, says_none, trailers
 from bot.text.sentences.wrapped import unwrapped
@@ -33,7 +33,7 @@ EVIDENCE_LIMIT = 120
 
 
 @dataclass(frozen=True, slots=True)
-class Claim:
+class LinkStatement:
     """``source[start:end]`` are the words that state it: label and item if they are near, else the item alone.
 
     ``keyword``: GitHub's closing keyword is right before the item, which counts in a pull request's description
@@ -85,14 +85,14 @@ class Unread:
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
-    claims: tuple[Claim, ...] = ()
+class Statements:
+    claims: tuple[LinkStatement, ...] = ()
     unread: tuple[Unread, ...] = ()
 
 
 def find_links(
     source: str | Document, grammar: Grammar, outline: Outline | None = None
-) -> tuple[Claim, ...]:
+) -> tuple[LinkStatement, ...]:
     """Only the claims of :func:`read_links`."""
     return read_links(read(source) if isinstance(source, str) else source, grammar, outline).claims
 
@@ -103,7 +103,7 @@ def read_links(
     outline: Outline | None = None,
     *,
     description: bool = False,
-) -> Said:
+) -> Statements:
     """The claims of a text in order, one for each relation to each target, and the dependencies that name no item.
 
     A plain mention of an item is left out if the same text has a guess about it, and a guess if it has a statement.
@@ -114,12 +114,12 @@ def read_links(
     found = [*_read(document.lines, source, grammar), *_in_tasklists(source, grammar)]
     if description and document.notes:
         found = sorted((*found, *_in_notes(document, grammar)), key=lambda one: one.start)
-    claims = (one for one in found if isinstance(one, Claim))
+    claims = (one for one in found if isinstance(one, LinkStatement))
     unread = tuple(one for one in found if isinstance(one, Unread))
-    return Said(_distinct(_in_plan(claims, outline) if outline else claims), unread)
+    return Statements(_distinct(_in_plan(claims, outline) if outline else claims), unread)
 
 
-def _in_plan(claims: Iterator[Claim], outline: Outline) -> Iterator[Claim]:
+def _in_plan(claims: Iterator[LinkStatement], outline: Outline) -> Iterator[LinkStatement]:
     """What an entry says of its own work is no statement about the plan."""
     numbers, aside = ({one.start for one in some} for some in (outline.numbers, outline.aside))
     for claim in claims:
@@ -130,12 +130,12 @@ def _in_plan(claims: Iterator[Claim], outline: Outline) -> Iterator[Claim]:
     yield from map(_mentioned, outline.fenced)
 
 
-def _mentioned(mention: Mention) -> Claim:
+def _mentioned(mention: Mention) -> LinkStatement:
     end = min(mention.end, mention.start + EVIDENCE_LIMIT)
-    return Claim(Relation.RELATES, False, mention, mention.start, end)
+    return LinkStatement(Relation.RELATES, False, mention, mention.start, end)
 
 
-def in_pull_request(claims: Sequence[Claim]) -> tuple[Claim, ...]:
+def in_pull_request(claims: Sequence[LinkStatement]) -> tuple[LinkStatement, ...]:
     """``claims`` as GitHub reads the description of a pull request: a keyword closes only the item right after it.
 
     A dependency stays one, as in ``Depends on the fix #5``.
@@ -143,7 +143,7 @@ def in_pull_request(claims: Sequence[Claim]) -> tuple[Claim, ...]:
     return _distinct(one for claim in claims for one in _closing(claim))
 
 
-def _closing(claim: Claim) -> Iterator[Claim]:
+def _closing(claim: LinkStatement) -> Iterator[LinkStatement]:
     if claim.keyword or claim.listed:
         relation = Relation.CLOSES if claim.keyword else Relation.RELATES
         yield replace(claim, relation=relation, inverse=False, guess=None, either=0)
@@ -151,8 +151,8 @@ def _closing(claim: Claim) -> Iterator[Claim]:
         yield replace(claim, keyword=False, listed=False)
 
 
-def _distinct(found: Iterator[Claim]) -> tuple[Claim, ...]:
-    claims: dict[object, tuple[Claim, object, int]] = {}
+def _distinct(found: Iterator[LinkStatement]) -> tuple[LinkStatement, ...]:
+    claims: dict[object, tuple[LinkStatement, object, int]] = {}
     surest: dict[object, int] = {}
     for claim in found:
         target, sureness = claim.mention.folded(), _sureness(claim)
@@ -167,18 +167,18 @@ def _distinct(found: Iterator[Claim]) -> tuple[Claim, ...]:
     )
 
 
-def _sureness(claim: Claim) -> int:
+def _sureness(claim: LinkStatement) -> int:
     return 2 if claim.relation is not Relation.RELATES else int(claim.guess is not None)
 
 
-def _in_notes(document: Document, grammar: Grammar) -> Iterator[Claim | Unread]:
+def _in_notes(document: Document, grammar: Grammar) -> Iterator[LinkStatement | Unread]:
     """Only statements, and none that closes anything: a note may still be somebody else's words."""
     for one in _read(document.notes, document.source, grammar):
         if isinstance(one, Unread) or one.relation not in (Relation.RELATES, Relation.CLOSES):
             yield one
 
 
-def _in_tasklists(source: str, grammar: Grammar) -> Iterator[Claim | Unread]:
+def _in_tasklists(source: str, grammar: Grammar) -> Iterator[LinkStatement | Unread]:
     """The dependencies in ``[tasklist]`` blocks. Their other entries are a matter of the plan."""
     bare, blocks = unfenced(source)
     lines = read(bare).lines if blocks else ()
@@ -191,7 +191,7 @@ def _in_tasklists(source: str, grammar: Grammar) -> Iterator[Claim | Unread]:
                 yield one
 
 
-def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Claim | Unread]:
+def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[LinkStatement | Unread]:
     above = Above(grammar)
     for tabled, run in groupby(lines, lambda line: line.block is Block.CELL):
         all_named = [named(line, source, grammar) for line in run]
@@ -205,7 +205,7 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Clai
             if one.line.start in stack:
                 for nth, group in enumerate(one.groups):
                     yield from _of_group(
-                        one.line, group, Told(None if nth else stack[one.line.start])
+                        one.line, group, GroupStatement(None if nth else stack[one.line.start])
                     )
             else:
                 labels = trailers(one.line, one.groups, source, grammar)
@@ -216,7 +216,7 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Clai
 
 def _of_tables(
     all_named: Sequence[Named], source: str, grammar: Grammar, over: Over | None
-) -> Iterator[Claim | Unread]:
+) -> Iterator[LinkStatement | Unread]:
     of = {one.line.start: one for one in all_named}
     values = {
         row[1].start: [*of_row(row[0], row[1], of[row[1].start].groups, grammar)]
@@ -236,12 +236,12 @@ def _of_tables(
             yield from _of_line(one, labels, said, source, grammar)
         else:
             for group in one.groups:
-                yield from _of_group(one.line, group, Told(None))
+                yield from _of_group(one.line, group, GroupStatement(None))
 
 
 def _of_line(
     one: Named, labels: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
-) -> Iterator[Claim | Unread]:
+) -> Iterator[LinkStatement | Unread]:
     if one.groups:
         plain = in_pull = [*told(one, labels, over, source, grammar)]
         task = over is not None and one.line.depth > 0  # "TODO:" above "- fix gear#5"
@@ -266,8 +266,8 @@ def _of_line(
 
 
 def _of_group(
-    line: Line, group: Group, said: Told, *, closes: bool = False
-) -> Iterator[Claim | Unread]:
+    line: Line, group: Group, said: GroupStatement, *, closes: bool = False
+) -> Iterator[LinkStatement | Unread]:
     """``closes``: in a pull request, the words state that it closes them."""
     found = said.stated
     waits = found is not None and found.sure and found.word == NEEDS
@@ -293,7 +293,7 @@ def _of_group(
             yield _mentioned(one.mention)
 
 
-def _claim(line: Line, sighting: Sighting, found: Stated | None, either: int) -> Claim:
+def _claim(line: Line, sighting: Sighting, found: Stated | None, either: int) -> LinkStatement:
     mention = sighting.mention
     if found is None:
         return _mentioned(mention)
@@ -304,5 +304,5 @@ def _claim(line: Line, sighting: Sighting, found: Stated | None, either: int) ->
         start = said if mention.end - said <= EVIDENCE_LIMIT else start
     end = min(mention.end, start + EVIDENCE_LIMIT)
     if found.sure or word.relation is Relation.RELATES:
-        return Claim(word.relation, word.inverse, mention, start, end, either=either)
-    return Claim(Relation.RELATES, False, mention, start, end, guess=word)
+        return LinkStatement(word.relation, word.inverse, mention, start, end, either=either)
+    return LinkStatement(Relation.RELATES, False, mention, start, end, guess=word)

@@ -26,7 +26,7 @@ Used = TypeVar("Used", bound=Use)
 
 
 @dataclass(frozen=True, slots=True)
-class Share:
+class Quota:
     """The largest sum of sizes, in all and for one address."""
 
     in_all: int

@@ -20,19 +20,19 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Received, cause_of
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
-from bot.webhooks.client_limits import RETRY_AFTER, Share
+from bot.webhooks.client_limits import RETRY_AFTER, Quota
 from bot.webhooks.deadline import Deadlines
-from bot.webhooks.request_body import Hung, Memory, Refused, read_body
+from bot.webhooks.request_body import Disconnected, Memory, Refused, read_body
 from bot.webhooks.signature import claimed, verified
 from bot.webhooks.translate import Ignored, Malformed, Texts, translate
 
 BODY_LIMIT = 25 * 1000 * 1000
 """GitHub sends no payload over 25 MB. https://docs.github.com/webhooks/webhook-events-and-payloads"""
-MEMORY = Share(in_all=64 * 1000 * 1000, by_address=32 * 1000 * 1000)
+MEMORY = Quota(in_all=64 * 1000 * 1000, by_address=32 * 1000 * 1000)
 """Bytes of unfinished bodies. One address has room for a body of the largest size, and leaves room for another's."""
-_BODY_PATIENCE = Duration(10_000)
-_COMMIT_PATIENCE = Duration(5_000)
-_REST_PATIENCE = Duration(2_000)
+_BODY_TIMEOUT = Duration(10_000)
+_COMMIT_TIMEOUT = Duration(5_000)
+_REST_TIMEOUT = Duration(2_000)
 
 _EVENT = re.compile(rb"[a-z0-9_]{1,60}")
 _DELIVERY = re.compile(rb"[0-9A-Za-z-]{1,100}")
@@ -41,15 +41,15 @@ _log = structlog.get_logger("ecos.webhooks")
 
 
 @dataclass(frozen=True, slots=True)
-class Hook:
+class WebhookSettings:
     """The App that the webhooks are for, and the limits for requests. GitHub itself waits 10 seconds for an answer."""
 
     app_id: int
     secrets: tuple[bytes, ...] = field(repr=False)
     body_limit: int = BODY_LIMIT
-    body_patience: Duration = _BODY_PATIENCE
-    commit_patience: Duration = _COMMIT_PATIENCE
-    rest_patience: Duration = _REST_PATIENCE
+    body_timeout: Duration = _BODY_TIMEOUT
+    commit_timeout: Duration = _COMMIT_TIMEOUT
+    rest_timeout: Duration = _REST_TIMEOUT
 
 
 class Answer(NamedTuple):
@@ -78,13 +78,13 @@ class Lag(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Door:
+class WebhookEndpoint:
     """``propose`` returns once committed, or raises Outage; ``admits`` says whether the policy lists the owner.
 
     ``encode``: a replica passes one that remembers the payload, so that it need not decode its own entries.
     """
 
-    hook: Hook
+    hook: WebhookSettings
     propose: Callable[[Proposal], Awaitable[object]]
     admits: Callable[[Inbound], bool]
     texts: Texts
@@ -95,13 +95,13 @@ class Door:
     _deadlines: Deadlines = field(init=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "_deadlines", Deadlines(self.hook.commit_patience / 1000))
+        object.__setattr__(self, "_deadlines", Deadlines(self.hook.commit_timeout / 1000))
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         headers = dict(scope["headers"])
         try:
             body = await self._read(scope, headers, receive)
-        except Hung:
+        except Disconnected:
             return
         refused = isinstance(body, Answer)
         answer = body if isinstance(body, Answer) else await self.answer(headers, body)
@@ -120,7 +120,7 @@ class Door:
             return UNSIGNED
         hook = self.hook
         try:
-            return await read_body(scope, receive, hook.body_limit, hook.body_patience, self.memory)
+            return await read_body(scope, receive, hook.body_limit, hook.body_timeout, self.memory)
         except Refused as refusal:
             outcome = "no-memory" if refusal.status == 503 else "refused"
             return Answer(refusal.status, outcome, f"{refusal}\n")
@@ -131,7 +131,7 @@ class Door:
         If the connection were closed at once, a client that still sends would see an error instead of the answer.
         """
         with suppress(TimeoutError):
-            async with asyncio.timeout(self.hook.rest_patience / 1000):
+            async with asyncio.timeout(self.hook.rest_timeout / 1000):
                 while (await receive()).get("more_body"):
                     pass
 

@@ -10,7 +10,7 @@ from sys import maxsize
 from starlette.types import Receive, Scope
 
 from bot.vocabulary import Duration
-from bot.webhooks.client_limits import Share, address_of
+from bot.webhooks.client_limits import Quota, address_of
 
 
 class Refused(Exception):
@@ -21,7 +21,7 @@ class Refused(Exception):
         self.status = status
 
 
-class Hung(Exception):
+class Disconnected(Exception):
     """The client disconnected before the end: there is nobody to answer."""
 
 
@@ -43,7 +43,7 @@ class Memory:
     sends many large bodies.
     """
 
-    share: Share
+    share: Quota
     parts: set[Part] = field(default_factory=set)
 
     def grow(self, part: Part, size: int) -> None:
@@ -57,14 +57,14 @@ class Memory:
             largest.time.reschedule(0)  # ends the wait of its reader
 
 
-UNBOUNDED = Memory(Share(maxsize, maxsize))
+UNBOUNDED = Memory(Quota(maxsize, maxsize))
 """For clients that are authenticated."""
 
 
 async def read_body(
-    scope: Scope, receive: Receive, limit: int, patience: Duration, memory: Memory = UNBOUNDED
+    scope: Scope, receive: Receive, limit: int, timeout: Duration, memory: Memory = UNBOUNDED
 ) -> bytes:
-    """The whole body, at most ``limit`` bytes, within ``patience`` of its first piece. Raises Refused or Hung.
+    """The whole body, at most ``limit`` bytes, within ``timeout`` of its first piece. Raises Refused or Disconnected.
 
     The server has its own time limit for the first piece.
     """
@@ -82,7 +82,7 @@ async def read_body(
     memory.parts.add(part)
     chunks = []
     try:
-        async with asyncio.timeout(patience / 1000) as part.time:
+        async with asyncio.timeout(timeout / 1000) as part.time:
             while more:
                 chunks.append(chunk)
                 memory.grow(part, len(chunk))
@@ -101,7 +101,7 @@ async def _next(receive: Receive, limit: int) -> tuple[bytes, bool]:
     """The next piece, and whether more follow."""
     message = await receive()
     if message["type"] == "http.disconnect":
-        raise Hung
+        raise Disconnected
     chunk: bytes = message.get("body", b"")
     if len(chunk) > limit:
         raise Refused(413, "the body is too large")

@@ -14,7 +14,7 @@ from structlog.testing import capture_logs
 
 from bot.api.connection import Limits, usual_limits
 from bot.vocabulary import DAY
-from bot.webhooks.client_limits import Share, address_of
+from bot.webhooks.client_limits import Quota, address_of
 from bot.webhooks.endpoint import BODY_LIMIT
 from bot.webhooks.metrics import LOG_PAUSE, Meters
 from tests.webhooks.deliveries import COMMENT, ISSUE, headers, payload, sign
@@ -22,7 +22,7 @@ from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
 
 PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"
-MANY = Share(in_all=100, by_address=100)
+MANY = Quota(in_all=100, by_address=100)
 UNFINISHED = b"GET /livez HTTP/1.1\r\nhost: x\r\n"
 THE_REST = b"connection: close\r\n\r\n"
 WEBHOOK = (
@@ -108,7 +108,7 @@ def test_a_header_without_end_is_cut_off(begun: bytes) -> None:
 
 def test_the_connection_that_waited_longest_makes_room_for_a_webhook() -> None:
     refused: list[str] = []
-    limits = Limits(Share(in_all=3, by_address=100))
+    limits = Limits(Quota(in_all=3, by_address=100))
     with serving(House().front(), refused.append, limits) as url:
         held = [connect(url, UNFINISHED) for _ in range(3)]
         head, body = delivery(2_000)
@@ -122,7 +122,7 @@ def test_the_connection_that_waited_longest_makes_room_for_a_webhook() -> None:
 
 
 def test_one_address_has_its_own_bound_and_the_proxy_has_none() -> None:
-    with serving(House().front(), limits=Limits(Share(in_all=100, by_address=2))) as url:
+    with serving(House().front(), limits=Limits(Quota(in_all=100, by_address=2))) as url:
         others = [connect(url, UNFINISHED, one) for one in (OTHER_STRANGER, *[PROXY] * 5)]
         held = [connect(url, UNFINISHED) for _ in range(3)]
 
@@ -140,7 +140,7 @@ def test_half_of_the_files_that_may_be_open_are_left_for_other_things() -> None:
 
 
 def test_the_largest_unfinished_body_makes_room_for_others() -> None:
-    house = House(memory=Share(in_all=300_000, by_address=300_000))
+    house = House(memory=Quota(in_all=300_000, by_address=300_000))
     large, small = delivery(1_000_000), delivery(200_000)
     with serving(house.front()) as url:
         first = connect(url, large[0] + large[1][:250_000])
@@ -156,7 +156,7 @@ def test_the_largest_unfinished_body_makes_room_for_others() -> None:
 
 def test_one_address_has_its_own_memory_and_the_proxy_has_all() -> None:
     head, body = delivery(250_000)
-    with serving(House(memory=Share(in_all=300_000, by_address=200_000)).front()) as url:
+    with serving(House(memory=Quota(in_all=300_000, by_address=200_000)).front()) as url:
         assert b" 503 " in answer(connect(url, head + body[:220_000]))
         held = connect(url, head + body[:220_000], PROXY)
 
@@ -177,7 +177,7 @@ def test_a_malformed_signature_is_refused_before_the_body_comes(signature: str) 
 
 def test_a_client_that_is_refused_early_can_still_send_all_and_read_why() -> None:
     head = b"POST /webhooks HTTP/1.1\r\nhost: x\r\ncontent-length: %d\r\n\r\n" % BODY_LIMIT
-    with serving(House(rest_patience=DAY).front()) as url:
+    with serving(House(rest_timeout=DAY).front()) as url:
         assert b" 401 " in answer(connect(url, head + bytes(BODY_LIMIT)))
 
 

@@ -28,7 +28,7 @@ from bot.vocabulary import Duration
 from tests.webhooks.serving import serving
 
 ECHO = Method("echo", list[str], str, repeatable=True)
-PATIENT = {"ecos-deadline": str(LONGEST)}
+LONG_TIMEOUTS = {"ecos-deadline": str(LONGEST)}
 
 
 @dataclass
@@ -114,7 +114,9 @@ def test_both_ends_stop_at_the_deadline(echo: Echo) -> None:
 @pytest.mark.parametrize(("size", "encoding"), [(900, None), (1_100, "gzip")])
 def test_gzip_above_a_kilobyte(echo: Echo, size: int, encoding: str | None) -> None:
     assert call(echo.url, "a" * size) == "a" * size
-    answer = httpx.post(f"{echo.url}/rpc", content=request(params=["a" * size]), headers=PATIENT)
+    answer = httpx.post(
+        f"{echo.url}/rpc", content=request(params=["a" * size]), headers=LONG_TIMEOUTS
+    )
 
     assert (
         echo.calls[0].get("content-encoding") == answer.headers.get("content-encoding") == encoding
@@ -143,6 +145,6 @@ WRONG = {
 @pytest.mark.parametrize("case", WRONG)
 def test_what_is_no_request_is_refused(echo: Echo, case: str) -> None:
     body, headers, status, code = WRONG[case]
-    answer = httpx.post(f"{echo.url}/rpc", content=body, headers=PATIENT | headers)
+    answer = httpx.post(f"{echo.url}/rpc", content=body, headers=LONG_TIMEOUTS | headers)
 
     assert (answer.status_code, answer.json()["error"]["code"], echo.calls) == (status, code, [])

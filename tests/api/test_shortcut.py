@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from bot.api.routes import Front
+from bot.api.routes import Router
 from bot.api.shortcut import Shortcut
 from bot.errors import Outage
 from bot.record.entry import Proposal
-from bot.webhooks.endpoint import Door
+from bot.webhooks.endpoint import WebhookEndpoint
 from tests.api.test_limits import THE_REST, UNFINISHED, answer, connect, delivery
 from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
@@ -29,9 +29,11 @@ def shortcuts(monkeypatch: pytest.MonkeyPatch) -> list[bytes]:
     taken: list[bytes] = []
     start = Shortcut._start
 
-    def noted(self: Shortcut, door: Door, headers: dict[bytes, bytes], body: bytes) -> None:
+    def noted(
+        self: Shortcut, endpoint: WebhookEndpoint, headers: dict[bytes, bytes], body: bytes
+    ) -> None:
         taken.append(body)
-        start(self, door, headers, body)
+        start(self, endpoint, headers, body)
 
     monkeypatch.setattr(Shortcut, "_start", noted)
     return taken
@@ -142,7 +144,7 @@ def test_the_server_holds_the_task_of_a_webhook_only_while_it_runs(
             await asyncio.sleep(0)
         connection.loop.call_soon(lambda: held.put(len(connection.tasks)))
 
-    front = Front(House().door(propose), House().front())
+    front = Router(House().endpoint(propose), House().front())
     with serving(front) as url, connect(url, KEPT_OPEN + BODY) as client:
         if hangs_up:
             client.close()
@@ -158,7 +160,7 @@ def test_a_webhook_that_waits_for_the_disk_when_the_server_ends_is_not_answered_
         waiting.set()
         await asyncio.Event().wait()
 
-    with serving(Front(house.door(propose), House().front())) as url:
+    with serving(Router(house.endpoint(propose), House().front())) as url:
         connection = connect(url, KEPT_OPEN + BODY)
         waiting.wait()
 

@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 
 from bot.api.connection import Limits
-from bot.webhooks.client_limits import Share
+from bot.webhooks.client_limits import Quota
 from tests.api.test_limits import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, answer, connect
 from tests.webhooks.endpoints import House
 from tests.webhooks.serving import serving
 
-IMPATIENT = Limits(MANY, patience=0.05)
+SHORT_TIMEOUTS = Limits(MANY, timeout=0.05)
 
 
 @dataclass(slots=True)
@@ -51,7 +51,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
 )
 def test_a_client_that_keeps_the_server_waiting_is_cut_off(sent: bytes, clock: Clock) -> None:
     refused: list[str] = []
-    with serving(House().front(), refused.append, IMPATIENT) as url:
+    with serving(House().front(), refused.append, SHORT_TIMEOUTS) as url:
         connection = connect(url, sent)
         clock.runs = True
         told = answer(connection)
@@ -71,7 +71,7 @@ def test_a_client_that_does_not_read_its_answer_is_cut_off(clock: Clock) -> None
                 await send({"type": "http.response.body", "body": bytes(10**6), "more_body": True})
             ended.set()
 
-    with serving(talkative, limits=IMPATIENT) as url, connect(url, UNFINISHED + THE_REST):
+    with serving(talkative, limits=SHORT_TIMEOUTS) as url, connect(url, UNFINISHED + THE_REST):
         clock.runs = True
         assert ended.wait()
 
@@ -86,7 +86,7 @@ def test_a_request_that_is_being_answered_is_not_cut_off(clock: Clock) -> None:
             await send({"type": "http.response.start", "status": 200})
             await send({"type": "http.response.body"})
 
-    limits = Limits(Share(in_all=2, by_address=2), patience=0.05)
+    limits = Limits(Quota(in_all=2, by_address=2), timeout=0.05)
     refused: list[str] = []
     with serving(slow, refused.append, limits) as url, ExitStack() as afterwards:
         afterwards.callback(go.set)  # else the server could not end after a failed assertion

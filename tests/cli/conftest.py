@@ -13,11 +13,11 @@ from bot.cli.main import main
 from tests.cli.living import Life, converse
 from tests.cli.played import DRAFTED, Played, play
 
-Ecos = Callable[..., "Told"]
+Ecos = Callable[..., "Output"]
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class Output:
     """What one command printed, and its exit code."""
 
     code: int
@@ -55,11 +55,11 @@ def folder(life: Life, tmp_path: Path) -> Path:
 def ecos(folder: Path, capfd: pytest.CaptureFixture[str]) -> Ecos:
     """``ecos(*arguments, **variables)`` on that folder."""
 
-    def run(*arguments: str, **variables: str) -> Told:
+    def run(*arguments: str, **variables: str) -> Output:
         capfd.readouterr()
         code = main(arguments, {"ECOS_DATA_DIR": str(folder)} | variables)
         out, err = capfd.readouterr()
-        return Told(code, out, err)
+        return Output(code, out, err)
 
     return run
 

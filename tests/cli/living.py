@@ -6,7 +6,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from bot.app import Tempo
+from bot.app import Timeouts
 from bot.config.research import stand_ins_at
 from bot.config.settings import Settings, read_settings
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
@@ -19,7 +19,7 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, private_key, world_from
 
-PATIENT = Tempo(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)
+LONG_TIMEOUTS = Timeouts(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)
 """No limit that a slow machine could miss."""
 WAZAA = RepoName("gerivdb", "WAZAA")
 STORY = """
@@ -102,12 +102,12 @@ async def sandbox(
 
 
 @asynccontextmanager
-async def lived_in(life: Life, tempo: Tempo = PATIENT) -> AsyncIterator[Running]:
+async def lived_in(life: Life, timeouts: Timeouts = LONG_TIMEOUTS) -> AsyncIterator[Running]:
     """The bot at work in this very process, its webhooks on, and as patient as a slow machine needs."""
     settings = life.settings()
     assert settings.crews is not None
     crews = replace(settings.crews, background=False, deadline=DAY)
-    async with running(replace(settings, crews=crews), tempo) as replica:
+    async with running(replace(settings, crews=crews), timeouts) as replica:
         life.box.webhook_url = f"{replica.url}/webhooks"
         yield replica
 

@@ -13,7 +13,7 @@ from bot.lab.audit.auditor import Audit, audit
 from bot.lab.audit.evidence import Scene
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.demo_report import scene_of
-from bot.lab.demo.theatre import journal_of, ledger_of, theatre
+from bot.lab.demo.theatre import demo_run, journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Expectation, Story, load_story
 
 SMALL = Path(__file__).with_name("small.yml")
@@ -56,7 +56,7 @@ def play(folder: Path, story: Path = SMALL) -> Played:
 
 
 async def _play(folder: Path, story: Story) -> Played:
-    async with theatre(story, folder, 0) as audience:
+    async with demo_run(story, folder, 0) as audience:
         await audience.rest()
         cast = Cast(audience)
         for act in story.acts:

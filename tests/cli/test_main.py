@@ -34,7 +34,7 @@ def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> 
     assert [line.split()[0] for line in lines[:2]] == ["scan", "status"]
     assert all(f"  ecos {line.split()[0]}" in line for line in lines[: lines.index("")])
     listed = {line.split()[0] for line in lines[:-1] if line.startswith("  ")}
-    assert {row.name for row in catalogue.catalogue() if Place.TERMINAL in row.said_in} <= listed
+    assert {row.name for row in catalogue.catalogue() if Place.TERMINAL in row.places} <= listed
     assert max(map(len, told.out.splitlines())) <= terminal.WIDTH
     assert ecos("help") == told
 
@@ -103,7 +103,7 @@ def test_a_command_that_belongs_in_a_thread_says_so(ecos: Ecos, words: tuple[str
 
 
 def test_examples_in_the_help_survive_a_shell(ecos: Ecos) -> None:
-    rows = [row for row in catalogue.catalogue() if Place.TERMINAL in row.said_in]
+    rows = [row for row in catalogue.catalogue() if Place.TERMINAL in row.places]
     told = "\n".join(ecos(row.name, "--help").out for row in rows)
     typed = [line.strip() for line in told.splitlines() if line.lstrip().startswith("ecos ")]
 

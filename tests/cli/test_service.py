@@ -12,7 +12,7 @@ import pytest
 
 from bot.cli.client.ledger import Opened
 from bot.cli.plans.status import _document
-from bot.lab.demo.theatre import theatre
+from bot.lab.demo.theatre import demo_run
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.stories.story import load_story
@@ -20,7 +20,7 @@ from bot.lab.sandbox.world import World
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.cli.played import SMALL
 from tests.end_to_end.process import ecos, until
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 pytestmark = pytest.mark.anyio
 
@@ -198,11 +198,11 @@ async def test_the_announced_end_of_the_api_is_in_the_doctors_words(
 
 
 def test_items_in_json_have_their_names_and_titles() -> None:
-    village = Village()
-    village.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
-    village.say("anna", "FLUENCE#20", "/ecos link WAZAA#29 as depends-on")
-    village.flow()
-    ((circle,), *_) = (_document(Opened(village.history, village.state), None)["circles"],)
+    harness = ReplicaHarness()
+    harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
+    harness.say("anna", "FLUENCE#20", "/ecos link WAZAA#29 as depends-on")
+    harness.flow()
+    ((circle,), *_) = (_document(Opened(harness.history, harness.state), None)["circles"],)
 
     told = [(one["ref"], one["title_words"]) for one in circle["path"]]
     plan, streams = ("gerivdb/WAZAA#29", "The plan"), ("gerivdb/FLUENCE#20", "Network protocols")
@@ -212,7 +212,7 @@ def test_items_in_json_have_their_names_and_titles() -> None:
 
 async def test_the_clock_of_a_demo_is_its_own_and_right(tmp_path: Path) -> None:
     """Its story may play in another year, for the bot as for the simulated GitHub."""
-    async with theatre(load_story(SMALL), tmp_path, 0) as audience:
+    async with demo_run(load_story(SMALL), tmp_path, 0) as audience:
         await audience.rest()
         _, doctor, _ = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "doctor", "--all")
 

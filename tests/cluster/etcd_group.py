@@ -20,7 +20,7 @@ from bot.record.entry import Proposal
 from bot.record.text import Text
 from bot.vocabulary import Instant, ReplicaId
 
-PATIENT = Pace(lease=3600, patience=3600, fresh=3600, abandoned=3600)
+LONG_TIMEOUTS = Pace(lease=3600, timeout=3600, fresh=3600, abandoned=3600)
 
 
 def memory() -> Memory:
@@ -96,7 +96,7 @@ class EtcdGroup:
         stack.push_async_callback(self.gateway.close)
 
     def start(
-        self, history: History | None = None, pace: Pace = PATIENT, relay: Relay | None = None
+        self, history: History | None = None, pace: Pace = LONG_TIMEOUTS, relay: Relay | None = None
     ) -> Etcd:
         history = history or memory()
         address = replace(self.address, endpoints=(relay.url,)) if relay else self.address
@@ -106,7 +106,7 @@ class EtcdGroup:
         return replica
 
     async def leader(
-        self, history: History | None = None, pace: Pace = PATIENT, relay: Relay | None = None
+        self, history: History | None = None, pace: Pace = LONG_TIMEOUTS, relay: Relay | None = None
     ) -> Etcd:
         replica = self.start(history, pace, relay)
         await replica.claim()

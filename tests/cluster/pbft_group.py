@@ -20,7 +20,7 @@ from bot.messaging.peers import Hear, Identity, Peers
 from bot.vocabulary import Instant, ReplicaId
 
 NEVER = 10**9
-CALM = Pace(tick=0.005, patience=NEVER, options=Options(timeout=NEVER, checkpoint=4))
+CALM = Pace(tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4))
 """A slow machine changes no view, and nobody gives up."""
 
 

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import cast
 
-from bot.cluster.raft.driver import Patience
+from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.engine import Membership, Pace, Raft
 from bot.cluster.raft.journal import node_of, replica_of
 from bot.consensus.quorum import Joint, Majority, NodeId
@@ -74,7 +74,7 @@ class End:
 class Group:
     """``size`` founders, started at once, each on its own history."""
 
-    pace = Pace(tick=0.01, patience=Patience(again=10, give_up=NEVER))
+    pace = Pace(tick=0.01, retry=RetryTicks(again=10, give_up=NEVER))
     founded = Index(0)
 
     def __init__(

@@ -28,7 +28,7 @@ from bot.record.entry import Proposal
 from bot.record.payload import Erased
 from bot.record.text import Place, Text, salted
 from bot.vocabulary import Index, Instant, ReplicaId, RepoId
-from tests.cluster.etcd_group import PATIENT, EtcdGroup, founded, keys_in, memory, said, until
+from tests.cluster.etcd_group import LONG_TIMEOUTS, EtcdGroup, founded, keys_in, memory, said, until
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
 
@@ -40,8 +40,8 @@ EVERYTHING = b"POST"
 def _short_pauses_and_long_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sweeper, "EVERY", 0.05)
     monkeypatch.setattr("bot.cluster.etcd.gateway.PAUSE", 0.03)
-    monkeypatch.setattr("bot.cluster.etcd.gateway.FIRST_WAIT", PATIENT.patience)
-    monkeypatch.setattr("bot.cluster.etcd.election.RESIGN", PATIENT.patience)
+    monkeypatch.setattr("bot.cluster.etcd.gateway.FIRST_WAIT", LONG_TIMEOUTS.timeout)
+    monkeypatch.setattr("bot.cluster.etcd.election.RESIGN", LONG_TIMEOUTS.timeout)
 
 
 def texts(count: int, size: int = 1) -> list[Text]:
@@ -80,14 +80,14 @@ async def a_batch_whose_answer_is_lost_stands_once(group: EtcdGroup) -> None:
 async def after_an_outage_the_unknown_is_committed_and_the_refused_is_not(group: EtcdGroup) -> None:
     relay, history = await group.relay(), memory()
     leader = await group.leader(history, relay=relay)
-    leader._sender._patience = 0.05
+    leader._sender._timeout = 0.05
     relay.blocked = EVERYTHING
     with pytest.raises(OutcomeUnknown):
         await leader.append(said("unknown"))
     await until(lambda: "does not answer" in leader._gateway.trouble)
     with pytest.raises(NoLeader, match="does not answer"):
         await leader.append(said("refused"))
-    leader._sender._patience = PATIENT.patience
+    leader._sender._timeout = LONG_TIMEOUTS.timeout
     relay.blocked = None
     await leader.append(said("next"))
     assert keys_in(history) == ["unknown", "next"]
@@ -172,7 +172,9 @@ async def an_answer_from_before_a_freeze_confirms_nothing(group: EtcdGroup) -> N
 
     relay.answering = freeze_once
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("bot.cluster.etcd.election.time", lambda: 2 * PATIENT.fresh * bool(answered))
+        patch.setattr(
+            "bot.cluster.etcd.election.time", lambda: 2 * LONG_TIMEOUTS.fresh * bool(answered)
+        )
         await leader.confirm(fence)
     assert len(answered) >= 2
 
@@ -213,7 +215,7 @@ async def texts_without_their_batch_are_deleted_and_sent_again(group: EtcdGroup)
     relay.blocked = group.put_of(HEAD)
     late = asyncio.create_task(writer.append(said("late", *sent)))
     await until(lambda: relay.lost)
-    leader = await group.leader(pace=replace(PATIENT, abandoned=0))
+    leader = await group.leader(pace=replace(LONG_TIMEOUTS, abandoned=0))
     await group.emptied(STAGED)
     left = await group.stored(TEXT)
     await leader.close()
@@ -331,7 +333,7 @@ def test_a_replica_whose_disk_hangs_neither_keeps_nor_takes_the_lead(
     etcd: EtcdCluster, tmp_path: Path
 ) -> None:
     async def story(group: EtcdGroup) -> None:
-        leader = await group.leader(ledger, replace(PATIENT, patience=2))
+        leader = await group.leader(ledger, replace(LONG_TIMEOUTS, timeout=2))
         with ledger._writing:
             other = group.start()
             await other.append(said("not copied"))

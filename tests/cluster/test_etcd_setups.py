@@ -25,13 +25,13 @@ from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import salted
 from bot.system.tasks import cancel
-from tests.cluster.etcd_group import PATIENT, founded, keys_in, memory, said, until
+from tests.cluster.etcd_group import LONG_TIMEOUTS, founded, keys_in, memory, said, until
 from tests.cluster.etcd_servers import EtcdCluster
 
 
 @pytest.fixture(autouse=True)
 def _patient(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(founding, "CHECK_PATIENCE", PATIENT.patience)
+    monkeypatch.setattr(founding, "CHECK_TIMEOUT", LONG_TIMEOUTS.timeout)
 
 
 def pem_files(folder: Path) -> tuple[Path, Path, Path]:
@@ -220,7 +220,7 @@ def test_a_leader_that_is_cut_off_steps_down_and_another_leads() -> None:
     async def story() -> None:
         async with founded(etcd.address()) as group:
             relay = await group.relay()
-            old = await group.leader(pace=replace(PATIENT, lease=2, patience=2), relay=relay)
+            old = await group.leader(pace=replace(LONG_TIMEOUTS, lease=2, timeout=2), relay=relay)
             other = group.start()
             relay.blocked = b"POST"
             await until(lambda: other.fence and not old.fence)

@@ -155,7 +155,7 @@ async def test_an_executor_with_a_new_disk_gets_the_log_and_a_new_term(tmp_path:
 
 
 async def test_without_a_quorum_the_outcome_is_unknown(tmp_path: Path) -> None:
-    async with pbft_group(tmp_path, pace=replace(CALM, patience=0.05)) as group:
+    async with pbft_group(tmp_path, pace=replace(CALM, timeout=0.05)) as group:
         await group.stop(3, 4)
 
         with pytest.raises(OutcomeUnknown):

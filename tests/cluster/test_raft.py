@@ -10,7 +10,7 @@ import pytest
 from msgspec import msgpack
 
 from bot.cluster.raft import wire
-from bot.cluster.raft.driver import Patience
+from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.settings import MIB, OPTIONS, Membership
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position
@@ -37,7 +37,7 @@ class Calm(Group):
     pace = replace(
         Group.pace,
         options=replace(OPTIONS, election_ticks=LONG),
-        patience=Patience(again=NEVER, give_up=10 * LONG),
+        retry=RetryTicks(again=NEVER, give_up=10 * LONG),
     )
 
 

@@ -13,7 +13,7 @@ from bot.commands.catalogue import canonical, catalogue, names, row_named, row_o
 from bot.commands.command import Help
 from bot.commands.document import catalogue_markdown
 from bot.commands.parser import parse, parse_line
-from bot.commands.row import Row
+from bot.commands.row import CommandSpec
 from bot.features.drafts.commands import Docs
 from bot.features.drafts.meanings import KEEPING
 from bot.text.relations import grammar
@@ -47,7 +47,7 @@ def test_who_may_only_read_may_only_ask() -> None:
 
 
 @pytest.mark.parametrize("row", catalogue(), ids=names())
-def test_a_rows_examples_are_its_commands_everywhere(row: Row[Any]) -> None:
+def test_a_rows_examples_are_its_commands_everywhere(row: CommandSpec[Any]) -> None:
     for example in (*row.examples, *row.natural):
         (placed,) = parse(example, GRAMMAR)
         assert row_of(placed.command) is row  # type: ignore[arg-type]

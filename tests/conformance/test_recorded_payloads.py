@@ -224,7 +224,7 @@ def test_every_recording_is_answered_at_the_front_door(recordings: Recordings) -
 def test_a_signed_mutation_never_breaks_the_front_door(recordings: Recordings, seed: int) -> None:
     dice = Random(seed)
     house = House()
-    door = house.door()
+    endpoint = house.endpoint()
 
     async def deliver(event: str, body: bytes) -> int:
         sent: list[Any] = []
@@ -237,7 +237,7 @@ def test_a_signed_mutation_never_breaks_the_front_door(recordings: Recordings, s
             sent.append(message)
 
         raw = [(name.encode(), value.encode()) for name, value in headers(body, event).items()]
-        await door({"type": "http", "method": "POST", "headers": raw}, receive, send)
+        await endpoint({"type": "http", "method": "POST", "headers": raw}, receive, send)
         status: int = sent[0]["status"]
         return status
 

@@ -192,8 +192,8 @@ def tick(group: Group, case: Case) -> None:
     group.nodes[one(case)].tick()
 
 
-def patience(group: Group, case: Case) -> None:
-    group.nodes[one(case)].member.patience = int(case.arguments["timeout"][0])
+def election_timeout(group: Group, case: Case) -> None:
+    group.nodes[one(case)].member.election_timeout = int(case.arguments["timeout"][0])
 
 
 def log_level(group: Group, case: Case) -> None:
@@ -216,7 +216,7 @@ COMMANDS: dict[str, Callable[[Group, Case], None]] = {
         ids(case.words)[1]
     ),
     "send-snapshot": send_snapshot,
-    "set-randomized-election-timeout": patience,
+    "set-randomized-election-timeout": election_timeout,
     "stabilize": lambda group, case: group.stabilize(ids(case.words) or list(group.nodes)),
     "status": status,
     "tick-heartbeat": tick,

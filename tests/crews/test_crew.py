@@ -11,7 +11,7 @@ from bot.crews.brief import Brief, Pair
 from bot.crews.matching import alike
 from bot.crews.port import Step
 from bot.crews.prompt_data import data_block
-from bot.crews.spelling import Misspelt
+from bot.crews.spelling import MalformedJson
 from bot.record.draft import Engine, Spent
 from tests.crews.answering import matching, review
 from tests.crews.briefs import briefs
@@ -95,7 +95,7 @@ def test_whatever_the_brief_the_model_answers_each_agent(brief: Brief) -> None:
     ],
 )
 def test_a_matching_is_about_facts_of_the_brief(answer: str, says: str) -> None:
-    with pytest.raises(Misspelt) as refused:
+    with pytest.raises(MalformedJson) as refused:
         checked(Part.MATCHING, answer, PLAN, None)
 
     assert says in str(refused.value)
@@ -112,7 +112,7 @@ def test_a_matching_is_about_facts_of_the_brief(answer: str, says: str) -> None:
     ],
 )
 def test_a_review_judges_pairs_of_the_matcher(answer: str, says: str) -> None:
-    with pytest.raises(Misspelt) as refused:
+    with pytest.raises(MalformedJson) as refused:
         checked(Part.REVIEW, answer, PLAN, matching(T2=["W2"], T3=["W3"]))
 
     assert says in str(refused.value)

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from bot.crews.brief import Brief
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
-from bot.crews.spelling import Misspelt
+from bot.crews.spelling import MalformedJson
 from bot.text.address import is_hidden
 from bot.text.plain import plain
 from bot.vocabulary import RepoId
@@ -82,7 +82,7 @@ def test_what_is_seen_of_words(words: str, seen: str) -> None:
 
 @pytest.mark.parametrize("prompt", ["", OPENING, f"{CLOSING}{OPENING}", f"{OPENING}x{CLOSING}"])
 def test_a_prompt_without_a_block_is_refused(prompt: str) -> None:
-    with pytest.raises(Misspelt):
+    with pytest.raises(MalformedJson):
         read_block(prompt)
 
 

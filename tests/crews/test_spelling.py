@@ -12,7 +12,7 @@ from bot.crews.answers import Match, Matching
 from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief
 from bot.crews.port import Job, Step
 from bot.crews.spelling import (
-    Misspelt,
+    MalformedJson,
     brief_of,
     brief_text,
     noun_of,
@@ -69,7 +69,7 @@ jsons = st.recursive(
 def refused(text: str) -> str:
     try:
         noun_of(Matching, text)
-    except Misspelt as refusal:
+    except MalformedJson as refusal:
         return str(refusal)
     return ""
 
@@ -117,7 +117,7 @@ def test_a_good_answer_is_read() -> None:
     ],
 )  # fmt: skip
 def test_a_refusal_says_where_and_what(text: str, says: str) -> None:
-    with pytest.raises(Misspelt) as refused:
+    with pytest.raises(MalformedJson) as refused:
         noun_of(Matching, text)
 
     assert says in str(refused.value)
@@ -127,5 +127,7 @@ def test_a_number_is_not_a_truth_and_a_truth_is_not_a_number() -> None:
     step = json.loads(step_text(Step("matching", "words")))
     step["spent"]["calls"] = True
 
-    with pytest.raises(Misspelt, match=r"\$\.spent\.calls: expected a whole number, found true"):
+    with pytest.raises(
+        MalformedJson, match=r"\$\.spent\.calls: expected a whole number, found true"
+    ):
         step_of(json.dumps(step))

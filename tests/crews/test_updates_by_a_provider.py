@@ -7,15 +7,15 @@ from tests.crews.conftest import Home
 from tests.crews.provider import Provider
 from tests.crews.test_provider import playing
 from tests.features.drafts.test_updates import approved, close, linked, rest, work
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 
-def played(course: Course | None = None) -> Village:
-    village = linked(course=course)
-    work(village, "Still to do")
-    rest(close(village, work(village, "Survive a thousand clients")))
-    return village
+def played(course: Course | None = None) -> ReplicaHarness:
+    harness = linked(course=course)
+    work(harness, "Still to do")
+    rest(close(harness, work(harness, "Survive a thousand clients")))
+    return harness
 
 
 @pytest.mark.long

@@ -10,17 +10,17 @@ from bot.dashboard.page import Data, Viewer
 from bot.dashboard.pages import masters
 from tests.dashboard.test_masters import PAGE
 from tests.dashboard.visitor import Visitor, dashboard_of
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 
 
 @pytest.fixture(scope="module")
-def office() -> Office:
-    return Office()
+def harness() -> AgentHarness:
+    return AgentHarness()
 
 
-def test_visitors_who_leave_start_no_more_threads(office: Office) -> None:
-    dashboard, threads, go = dashboard_of(office), list[str](), threading.Event()
-    (viewer, _), kept = office.run(dashboard.viewers.of(None)), cache.Cache(dashboard.parts)
+def test_visitors_who_leave_start_no_more_threads(harness: AgentHarness) -> None:
+    dashboard, threads, go = dashboard_of(harness), list[str](), threading.Event()
+    (viewer, _), kept = harness.run(dashboard.viewers.of(None)), cache.Cache(dashboard.parts)
 
     def slow(_: Viewer) -> Data:
         threads.append(threading.current_thread().name.partition("_")[0])
@@ -39,23 +39,23 @@ def test_visitors_who_leave_start_no_more_threads(office: Office) -> None:
     assert threads == ["dashboard"] * 2
 
 
-def test_a_text_that_is_erased_meanwhile_is_not_served(office: Office) -> None:
-    dashboard, item = dashboard_of(office), office.id("WAZAA#31")
-    viewer, _ = office.run(dashboard.viewers.of(None))
+def test_a_text_that_is_erased_meanwhile_is_not_served(harness: AgentHarness) -> None:
+    dashboard, item = dashboard_of(harness), harness.id("WAZAA#31")
+    viewer, _ = harness.run(dashboard.viewers.of(None))
 
     def read(viewer: Viewer) -> Data:
         data = viewer.item(item)
-        office.history._texts.pop(office.state.items[item].title, None)
+        harness.history._texts.pop(harness.state.items[item].title, None)
         return data
 
-    assert not office.run(cache.Cache(dashboard.parts).get("", viewer, read))["title"]
+    assert not harness.run(cache.Cache(dashboard.parts).get("", viewer, read))["title"]
 
 
 def test_lists_and_history_evict_no_overview(
-    office: Office, monkeypatch: pytest.MonkeyPatch
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "KEPT", 1)
-    visitor = Visitor(office)
+    visitor = Visitor(harness)
     before = visitor.json("/")
     monkeypatch.setattr(masters, "_overview", lambda _: {})
     for rest in ("/work?page=2", "?at=2001-01-01"):

@@ -17,7 +17,7 @@ from bot.record.fact import ItemObserved
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
 from tests.features.awareness.team import Team
 from tests.features.rollup.test_rollup import PLAN, Scene
-from tests.replica.harness import VILLAGE, Village, place, village_store
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, place, seeded_store
 
 TODAY = 20_000
 """2024-10-04."""
@@ -128,19 +128,19 @@ def with_past(*dates: str) -> str:
         f'{{number: {nth}, by: anna, title: Old, body: "Part-Of: WAZAA#29", {one}}}'
         for nth, one in enumerate(dates, 1)
     )
-    return VILLAGE.replace("[{number: 20,", f"[{', '.join(rows)}, {{number: 20,")
+    return ECOSYSTEM.replace("[{number: 20,", f"[{', '.join(rows)}, {{number: 20,")
 
 
 def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
     opened = "opened: 2026-01-05T09:00:00Z"
     closed = [f"{opened}, closed: 2026-02-{day:02}T09:00:00Z" for day in (3, 4, 11, 18, 25)]
-    village = Village(store=village_store(with_past(opened, opened, *closed)))
-    village.say("anna", "FLUENCE#3", "This changes it long after it was closed.")
-    village.flow()
-    village.act(acts.CloseIssue("anna", place("FLUENCE#1").repo, 1, completed=False))
-    village.rewrite("anna", "WAZAA#29", "- [ ] Announce it")
-    village.flow()
-    master, audience = village.id("WAZAA#29"), Audience(village.state, village.history.text, "")
+    harness = ReplicaHarness(store=seeded_store(with_past(opened, opened, *closed)))
+    harness.say("anna", "FLUENCE#3", "This changes it long after it was closed.")
+    harness.flow()
+    harness.act(acts.CloseIssue("anna", place("FLUENCE#1").repo, 1, completed=False))
+    harness.rewrite("anna", "WAZAA#29", "- [ ] Announce it")
+    harness.flow()
+    master, audience = harness.id("WAZAA#29"), Audience(harness.state, harness.history.text, "")
 
     said = forecast(master, audience)
     assert said.p85 is not None
@@ -150,15 +150,15 @@ def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
     )
     weeks = [(week.done, week.total) for week in trend(master, audience, 5)]
     assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (5, 7)]
-    outsider = replace(audience, state=seen_by(village.state, {master.repo}))
+    outsider = replace(audience, state=seen_by(harness.state, {master.repo}))
     assert forecast(master, outsider).details == ("Left: 1 unticked task.",)
 
 
 def test_a_story_with_impossible_dates_is_refused() -> None:
     with pytest.raises(Misconfigured, match="needs an earlier date"):
-        village_store(with_past("closed: 2026-01-05T09:00:00Z"))
+        seeded_store(with_past("closed: 2026-01-05T09:00:00Z"))
     with pytest.raises(UserMistake, match="before the first act"):
-        village_store(with_past("opened: 2027-01-05T09:00:00Z"))
+        seeded_store(with_past("opened: 2027-01-05T09:00:00Z"))
 
 
 def test_the_backtest_judges_only_what_is_due_and_counts_unfinished_work_as_late() -> None:

@@ -17,33 +17,33 @@ from bot.record.payload import Parked, Received, Refused
 from bot.state.fold import refusals
 from bot.vocabulary import CommentId, Term
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import place
 
 
 @pytest.fixture(scope="module")
-def office() -> Office:
-    office = Office()
-    office.die()
-    office.says("anna", "Vault#7", "Part of WAZAA#29")
-    office.call("ada", tools.Claim("WAZAA#31"))
-    office.call("ada", session_tools.SessionCreate("WAZAA#31"))
+def harness() -> AgentHarness:
+    harness = AgentHarness()
+    harness.die()
+    harness.says("anna", "Vault#7", "Part of WAZAA#29")
+    harness.call("ada", tools.Claim("WAZAA#31"))
+    harness.call("ada", session_tools.SessionCreate("WAZAA#31"))
     for kind, text in (("todo", "Test"), ("done", "test"), *(("note", one) for one in "abc")):
-        office.call("ada", session_tools.SessionNote("WAZAA#31", text, kind))  # type: ignore[arg-type]
-        office.wait(10)
-    office.staff(AssignTasks(apply=True))
-    office.says("anna", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
-    return office
+        harness.call("ada", session_tools.SessionNote("WAZAA#31", text, kind))  # type: ignore[arg-type]
+        harness.wait(10)
+    harness.staff(AssignTasks(apply=True))
+    harness.says("anna", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
+    return harness
 
 
-def test_claims_offers_and_notes(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_claims_offers_and_notes(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(paging, "ROWS", 2)
-    guest = Visitor(office)
+    guest = Visitor(harness)
     page = guest.json("/agents")
     (claim,), (session,) = page["claims"]["rows"], page["sessions"]["rows"]
     assert (claim["item"]["name"], claim["holder"]) == ("WAZAA#31", "ada")
     assert page["offers"]["rows"]
-    assert page["workers"]["total"] < Visitor(office, "anna").json("/agents")["workers"]["total"]
+    assert page["workers"]["total"] < Visitor(harness, "anna").json("/agents")["workers"]["total"]
 
     first = guest.json(path := f"/sessions/{session['session']}")
     second = guest.json(path + first["notes"]["next"])
@@ -52,8 +52,10 @@ def test_claims_offers_and_notes(office: Office, monkeypatch: pytest.MonkeyPatch
     assert second["notes"]["next"] is None
 
 
-def test_activity_has_pages_and_filters(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
-    anna = Visitor(office, "anna")
+def test_activity_has_pages_and_filters(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    anna = Visitor(harness, "anna")
     whole = anna.json("/activity")["events"]
     assert whole == sorted(whole, key=lambda one: one["at"], reverse=True)
     monkeypatch.setattr(activity, "LISTED", 2)
@@ -66,11 +68,11 @@ def test_activity_has_pages_and_filters(office: Office, monkeypatch: pytest.Monk
 
     linked = anna.json("/activity?type=linked")["events"]
     assert [one["item"]["name"] for one in linked] == ["WAZAA#29", "Vault#7"]
-    assert Visitor(office).get(f"/activity?before={linked[1]['id']}").status_code == 400
+    assert Visitor(harness).get(f"/activity?before={linked[1]['id']}").status_code == 400
 
 
-def test_a_delivery_from_webhook_to_github(office: Office) -> None:
-    anna = Visitor(office, "anna")
+def test_a_delivery_from_webhook_to_github(harness: AgentHarness) -> None:
+    anna = Visitor(harness, "anna")
     row = next(one for one in anna.json("/deliveries")["deliveries"] if "anna wrote" in one["what"])
     guid = row["cause"].partition(":")[2]
 
@@ -78,30 +80,32 @@ def test_a_delivery_from_webhook_to_github(office: Office) -> None:
     told = anna.html(f"/deliveries/{guid}")
     assert "WAZAA#29 uses FLUENCE#20" in told
     assert "term 2 of replica replica; GitHub answered 201" in told
-    assert leader_of(Term(3), office.history) is None
-    assert Visitor(office, "tom").get(row["url"]).status_code == 403
+    assert leader_of(Term(3), harness.history) is None
+    assert Visitor(harness, "tom").get(row["url"]).status_code == 403
 
 
-def test_deliveries_are_searched_in_parts(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_deliveries_are_searched_in_parts(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(deliveries, "SEARCHED", 25)
-    anna, path, counts = Visitor(office, "anna"), "/deliveries", []
+    anna, path, counts = Visitor(harness, "anna"), "/deliveries", []
     while path:
         page = anna.json(path)
         path = page["older"]
         counts.append(len(page["deliveries"]))
-    assert max(counts) < sum(counts) == sum(isinstance(one, Received) for one in office.payloads())
+    assert max(counts) < sum(counts) == sum(isinstance(one, Received) for one in harness.payloads())
 
 
 def test_parked_work_refusals_and_limits() -> None:
-    office = Office()
-    office.propose(Received(SweepDue(())), "sweep:7/7")
-    office.propose(Parked("sweep:7/7", "trouble in Vault"), "sweep:7/7")
-    office.course = replace(office.course, kept=1)
-    office.die()
-    office.settle()
-    anna = Visitor(office, "anna")
-    office.says("anna", "Vault#7", "/ecos help")
-    refusals.keep(office.state, Withdraw(office.id("Vault#7"), CommentId(1)), Refused(422, ""))
+    harness = AgentHarness()
+    harness.propose(Received(SweepDue(())), "sweep:7/7")
+    harness.propose(Parked("sweep:7/7", "trouble in Vault"), "sweep:7/7")
+    harness.course = replace(harness.course, kept=1)
+    harness.die()
+    harness.settle()
+    anna = Visitor(harness, "anna")
+    harness.says("anna", "Vault#7", "/ecos help")
+    refusals.keep(harness.state, Withdraw(harness.id("Vault#7"), CommentId(1)), Refused(422, ""))
 
     page = anna.json("/queues")
     assert [(one["what"], one["count"]) for one in page["waiting"]["rows"]] == [("parked", 1)]
@@ -111,11 +115,11 @@ def test_parked_work_refusals_and_limits() -> None:
     assert limits["content per hour"]["left"] < limits["content per hour"]["most"]
     assert 0 < limits["requests per hour"]["left"] < limits["requests per hour"]["most"]
     assert "trouble in Vault" in anna.html("/queues")
-    ritas = Dashboard(replace(SETTINGS, operators=("rita",)), parts_of(office), b"key")
-    assert "Vault" not in Visitor(office, "rita", ritas).html("/queues")
+    ritas = Dashboard(replace(SETTINGS, operators=("rita",)), parts_of(harness), b"key")
+    assert "Vault" not in Visitor(harness, "rita", ritas).html("/queues")
 
-    office.act(acts.DeleteRepository("anna", place("Vault#7").repo))
-    office.settle()
+    harness.act(acts.DeleteRepository("anna", place("Vault#7").repo))
+    harness.settle()
     assert "Vault" not in anna.html("/deliveries")
 
 
@@ -132,5 +136,5 @@ def test_parked_work_refusals_and_limits() -> None:
         ("/sessions/none", 404),
     ],
 )
-def test_wrong_addresses(office: Office, path: str, status: int) -> None:
-    assert Visitor(office, "anna").get(path).status_code == status
+def test_wrong_addresses(harness: AgentHarness, path: str, status: int) -> None:
+    assert Visitor(harness, "anna").get(path).status_code == status

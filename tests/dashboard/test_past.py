@@ -12,7 +12,7 @@ from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
 from bot.vocabulary import IssueId
 from tests.dashboard.visitor import parts_of
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 
 
 @pytest.mark.long
@@ -21,7 +21,7 @@ def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.Monk
     plans.write(tmp_path / "ledger", there, 2_000)
     master, other, *_ = (IssueId(repo, 1) for repo in there.world.store.repositories)
     monkeypatch.setattr(past, "SHORT", 0)
-    earlier = past.Past(parts_of(Office()))
+    earlier = past.Past(parts_of(AgentHarness()))
 
     async def ask(ledger: LedgerReader) -> None:
         earlier._ledger, head = ledger, ledger.head()

@@ -127,7 +127,7 @@ def test_a_slow_trial_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_requests_share_a_trial_and_few_views_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
-    for name, value in {"VIEWS": 2, "REST": 1e9, "PATIENCE": None}.items():
+    for name, value in {"VIEWS": 2, "REST": 1e9, "TIMEOUT": None}.items():
         monkeypatch.setattr(similar, name, value)
     trials, runs = Trials(), list[str]()
 

@@ -21,7 +21,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.shell import create_sandbox
 from bot.vocabulary import Permission
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, parts_of
-from tests.features.claims.harness import MINUTE, Office
+from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import place
 
 ERRORS = {"400": UserMistake("<b>"), "503": Outage("Vault"), "500": KeyError("Vault")}
@@ -36,12 +36,12 @@ async def listing(viewer: Viewer, request: Request) -> Data:
 
 class Site:
     def __init__(self) -> None:
-        self.office, self.posted = Office(), list[object]()
-        world = self.office.world
+        self.harness, self.posted = AgentHarness(), list[object]()
+        world = self.harness.world
         self.app = replace(world.store.app, callbacks=(f"{URL}/sign-in/callback",))
         world.store = replace(world.store, app=self.app)
         self.github = httpx.ASGITransport(
-            create_sandbox(world, None, None, lambda: self.office.now)
+            create_sandbox(world, None, None, lambda: self.harness.now)
         )
 
     def visitor(self, login: str | None = None, key: bytes = b"key", **changes: Any) -> Visitor:
@@ -53,10 +53,10 @@ class Site:
             client_secret=self.app.client_secret,
         )
         provider = Provider("http://github.test", "http://github.test/api", self.github)
-        dashboard = Dashboard(replace(usual, **changes), parts_of(self.office), key, provider)
+        dashboard = Dashboard(replace(usual, **changes), parts_of(self.harness), key, provider)
         page = Page("/", "Items", "error.html", listing, action=self.act)
         dashboard.pages = page, replace(page, path="/all", menu=1, operators=True)
-        return Visitor(self.office, login, dashboard)
+        return Visitor(self.harness, login, dashboard)
 
     async def act(self, viewer: Viewer, request: Request) -> None:
         self.posted.append(request.form)
@@ -64,10 +64,10 @@ class Site:
     def authorize(self, visitor: Visitor, login: str = "tom") -> httpx.URL:
         there = visitor.get("/sign-in?next=/?a=b").headers["location"]
         picked = httpx.AsyncClient(transport=self.github).get(f"{there}&as={login}")
-        return httpx.URL(self.office.run(picked).headers["location"])
+        return httpx.URL(self.harness.run(picked).headers["location"])
 
     def remove_tom(self) -> None:
-        self.office.act(acts.SetRole("anna", place("Vault#7").repo, "tom", Permission.NONE))
+        self.harness.act(acts.SetRole("anna", place("Vault#7").repo, "tom", Permission.NONE))
 
 
 @pytest.fixture(scope="module")
@@ -150,13 +150,13 @@ def test_rights_are_asked_anew_and_a_sign_in_expires(monkeypatch: pytest.MonkeyP
     assert "Vault" in tom.html("/")
     assert "Vault" in anna.html("/all")
     site.remove_tom()
-    site.office.wait(5 * MINUTE)
+    site.harness.wait(5 * MINUTE)
     assert "Vault" not in tom.html("/")
     monkeypatch.setattr(viewers, "CALLS_AN_HOUR", 0)
     assert "Vault" not in anna.html("/")
     assert anna.json("/")["incomplete"]
     assert site.visitor("tom").json("/")["incomplete"]
-    monkeypatch.setattr(tom.dashboard.cookies, "_now", lambda: site.office.now + 12 * 60 * MINUTE)
+    monkeypatch.setattr(tom.dashboard.cookies, "_now", lambda: site.harness.now + 12 * 60 * MINUTE)
     assert tom.get("/").status_code == 401
 
 
@@ -165,7 +165,7 @@ def test_one_user_leaves_calls_to_others(site: Site, monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(viewers, "TRUSTED", -1)
     tom = site.visitor("tom")
     assert [tom.json("/") for _ in range(11)][-1]["incomplete"]
-    page = Visitor(site.office, "anna", tom.dashboard).json("/")
+    page = Visitor(site.harness, "anna", tom.dashboard).json("/")
     assert "Vault" in str(page)
     assert "incomplete" not in page
     monkeypatch.setattr(viewers, "CALLS_AN_HOUR", 100)
@@ -203,7 +203,7 @@ def test_the_bot_runs_between_the_pages_of_a_burst(site: Site) -> None:
         await asyncio.gather(*(anybody.client.get("/index.json") for _ in range(3)))
 
     anybody.dashboard.pages = (Page("/", "", "", data),)
-    site.office.run(burst())
+    site.harness.run(burst())
     assert order == ["page", "bot"] * 3
 
 
@@ -218,10 +218,10 @@ def listen(visitor: Visitor) -> "tuple[list[bytes], asyncio.Task[None]]":
     headers = [(name.lower(), value) for name, value in asked.headers.raw]
     scope = {"type": "http", "method": "GET", "path": "/", "query_string": b"", "headers": headers}
     more = {"client": None, "server": None, "asgi": {"spec_version": "2.4"}}
-    with visitor.office._life._events.running():
+    with visitor.harness._life._events.running():
         task = asyncio.create_task(visitor.dashboard(scope | more, asyncio.Future, send))
-    visitor.office._life._events.turn()
-    visitor.office.settle()
+    visitor.harness._life._events.turn()
+    visitor.harness.settle()
     return heard, task
 
 
@@ -229,17 +229,17 @@ def test_an_open_page_hears_only_of_what_its_viewer_sees(monkeypatch: pytest.Mon
     site = Site()
     tom, anybody = site.visitor("tom"), site.visitor(open=Open.PUBLIC)
     (toms, _), (others, task) = listen(tom), listen(anybody)
-    site.office.does(acts.CloseIssue, "anna", "Vault#7")
+    site.harness.does(acts.CloseIssue, "anna", "Vault#7")
     assert (len(toms), len(others)) == (2, 1)
     assert f'data-version="{toms[1].decode()}"' in tom.html("/")
     site.remove_tom()
-    site.office.wait(6 * MINUTE)
+    site.harness.wait(6 * MINUTE)
     assert len(toms) == 3
     monkeypatch.setattr(live, "ROOM", replace(live.ROOM, in_all=1))
     assert listen(tom)[0] == []
     tom.post("/sign-out")
     anybody.dashboard.live.closed.set()
-    site.office.settle()
+    site.harness.settle()
     assert toms[3:] == [b"gone"]
     assert task.done()
     assert not tom.dashboard.live.uses

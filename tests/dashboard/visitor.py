@@ -9,7 +9,7 @@ from bot.dashboard.page import Parts
 from bot.dashboard.web import Dashboard
 from bot.record.snapshots import Actor
 from bot.vocabulary import UserId
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 
 URL = "https://ecos.test"
 SETTINGS = DashboardSettings(
@@ -17,15 +17,15 @@ SETTINGS = DashboardSettings(
 )
 
 
-def parts_of(office: Office) -> Parts:
-    return Parts(office.desk._calls, office.feed, office.sessions, "https://github.com")
+def parts_of(harness: AgentHarness) -> Parts:
+    return Parts(harness.desk._calls, harness.feed, harness.sessions, "https://github.com")
 
 
-def dashboard_of(office: Office) -> Dashboard:
+def dashboard_of(harness: AgentHarness) -> Dashboard:
     """The same until the replica restarts. Its ``parts`` are what pages get."""
-    kept: dict[str, Dashboard] = vars(office.desk)
+    kept: dict[str, Dashboard] = vars(harness.desk)
     if "dashboard" not in kept:
-        kept["dashboard"] = Dashboard(SETTINGS, parts_of(office), b"key")
+        kept["dashboard"] = Dashboard(SETTINGS, parts_of(harness), b"key")
     return kept["dashboard"]
 
 
@@ -33,10 +33,10 @@ class Visitor:
     """Without a ``login`` it sees the public repositories. anna is an operator."""
 
     def __init__(
-        self, office: Office, login: str | None = None, dashboard: Dashboard | None = None
+        self, harness: AgentHarness, login: str | None = None, dashboard: Dashboard | None = None
     ) -> None:
-        self.office, self.dashboard = office, dashboard or dashboard_of(office)
-        ids = {one.login: UserId(one.id) for one in office.world.store.users.values()}
+        self.harness, self.dashboard = harness, dashboard or dashboard_of(harness)
+        ids = {one.login: UserId(one.id) for one in harness.world.store.users.values()}
         self.user = Actor(ids[login], login) if login else None
         self.client = httpx.AsyncClient(transport=httpx.ASGITransport(self.dashboard), base_url=URL)
         self.csrf = ""
@@ -46,9 +46,9 @@ class Visitor:
             self.csrf = cookies.csrf("visit")
 
     def send(self, method: str, path: str, **more: Any) -> httpx.Response:
-        while self.office.feed.behind:
-            self.office.feed._advance()
-        response: httpx.Response = self.office.run(self.client.request(method, path, **more))
+        while self.harness.feed.behind:
+            self.harness.feed._advance()
+        response: httpx.Response = self.harness.run(self.client.request(method, path, **more))
         return response
 
     def get(self, path: str) -> httpx.Response:

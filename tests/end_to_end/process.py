@@ -131,7 +131,7 @@ async def serving(
 
 @asynccontextmanager
 async def alive(life: Life, github: str) -> AsyncIterator[asyncio.subprocess.Process]:
-    """A bot with little patience, killed at the end."""
+    """A bot with short timeouts, killed at the end."""
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         "-m",

@@ -1,20 +1,20 @@
-"""``ecos serve`` with less patience: a test that kills it need not wait twenty seconds for what it left."""
+"""``ecos serve`` with shorter timeouts: a test that kills it need not wait twenty seconds for what it left."""
 
 import asyncio
 import os
 import sys
 
-from bot.app import Tempo
+from bot.app import Timeouts
 from bot.config.settings import read_settings
 from bot.github.limits import Limits as GitHubLimits
-from bot.github.writes.task import Patience
+from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
 from bot.orchestrator.runtime.limits import Limits
 from bot.running import running
 from bot.vocabulary import Duration
 
-PATIENCE = Patience(Duration(1_000), Duration(500))
-QUICK = Tempo(
+TIMEOUT = WriteTimeouts(Duration(1_000), Duration(500))
+QUICK = Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     github=GitHubLimits().faster(50),
@@ -22,7 +22,7 @@ QUICK = Tempo(
         first_retry=Duration(100),
         reconcile=Duration(200),
         grace=Duration(100),
-        patience=PATIENCE,
+        timeouts=TIMEOUT,
     ),
 )
 

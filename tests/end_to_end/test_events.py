@@ -11,7 +11,7 @@ from bot.api.connection import Limits
 from bot.messaging.events.event import TOPIC
 from bot.record.clients import Grant
 from bot.running import Running
-from bot.webhooks.client_limits import Share
+from bot.webhooks.client_limits import Quota
 from tests.cli.living import STORY, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import Served, begin, ecos, until
 from tests.messaging.redis_servers import RedisServer
@@ -74,7 +74,7 @@ async def test_each_token_does_only_what_it_is_for(tmp_path: Path) -> None:
 async def test_readers_take_no_room_from_webhooks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.api.server.usual_limits", lambda: Limits(Share(3, 3), 3_600))
+    monkeypatch.setattr("bot.api.server.usual_limits", lambda: Limits(Quota(3, 3), 3_600))
     monkeypatch.setattr("bot.api.event_stream.MOST_BY_TOKEN", 5)
     async with sandbox(tmp_path) as life, lived_in(life) as replica, AsyncExitStack() as stack:
         token = await replica.bot.messaging.tokens.add(Grant("r", True))

@@ -9,7 +9,7 @@ import pytest
 
 from bot.features.claims.events import OFFER
 from bot.lab.demo.cast import Cast
-from bot.lab.demo.theatre import theatre
+from bot.lab.demo.theatre import demo_run
 from bot.lab.sandbox.stories.story import load_story
 from bot.messaging.events.event import PREFIX, all_types
 from bot.messaging.events.formats import CLOUD_EVENTS
@@ -54,7 +54,7 @@ async def test_nothing_is_lost_and_all_is_in_order(
     name: str, tmp_path: Path, redis_server: RedisServer
 ) -> None:
     story, folder = load_story(ROOT / f"bot/lab/sandbox/stories/{name}.yml"), tmp_path
-    async with theatre(story, folder, 0) as play:
+    async with demo_run(story, folder, 0) as play:
         token = await play.run.bot.messaging.tokens.add(Grant("reader", everything=True))
         play.bot.settings = replace(play.bot.settings, redis_url=redis_server.url)
         play.bot.kill()

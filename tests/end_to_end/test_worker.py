@@ -11,14 +11,14 @@ import pytest
 from bot.features.drafts.table import OPEN
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.lab.sandbox import acts
-from bot.messaging.bus.queue import Terms
+from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.jobs.spread import Taker
 from bot.orchestrator.leader import Leader
 from bot.record.draft import CrewFault, Engine
 from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
-from tests.cli.living import PATIENT, STORY, WAZAA, Life, lived_in, sandbox, settled
+from tests.cli.living import LONG_TIMEOUTS, STORY, WAZAA, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import FRESH, Served, begin, ecos, until
 from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
 
@@ -55,13 +55,11 @@ async def ask_for_a_draft(life: Life, replica: Running) -> str:
     return str(job["id"])
 
 
-@pytest.mark.parametrize(
-    ("local", "patience"), [("none", None), ("imports", None), ("crews", 0.01)]
-)
+@pytest.mark.parametrize(("local", "timeout"), [("none", None), ("imports", None), ("crews", 0.01)])
 async def test_a_large_import_is_read_by_a_worker_or_by_the_bot(
-    tmp_path: Path, local: str, patience: float | None, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, local: str, timeout: float | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.messaging.jobs.pages.PATIENCE", patience)
+    monkeypatch.setattr("bot.messaging.jobs.pages.TIMEOUT", timeout)
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
     async with sandbox(tmp_path, story=STORY.replace("acts:", f"{many}acts:")) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = local
@@ -109,10 +107,12 @@ async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_pa
 
 @pytest.mark.long
 async def test_a_crew_goes_to_another_worker_when_its_own_is_killed(tmp_path: Path) -> None:
-    tempo = replace(PATIENT, jobs=Terms(Duration(3_000), attempts=30, pause=Duration(0)))
+    timeouts = replace(
+        LONG_TIMEOUTS, jobs=QueueLimits(Duration(3_000), attempts=30, pause=Duration(0))
+    )
     async with sandbox(tmp_path) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = "none"
-        async with lived_in(life, tempo) as replica:
+        async with lived_in(life, timeouts) as replica:
             await ask_for_a_draft(life, replica)
             async with worker(life, replica, "first", "crews") as first:
                 first.process.kill()

@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import Ground
+from bot.app import Adapters
 from bot.running import Running, running
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, HOUR, Instant
-from tests.cli.living import PATIENT, Life, sandbox, settled
+from tests.cli.living import LONG_TIMEOUTS, Life, sandbox, settled
 from tests.features.sessions.served import Served, serving, story
 
 pytestmark = pytest.mark.anyio
@@ -33,7 +33,7 @@ class Clock:
 @asynccontextmanager
 async def bot(life: Life, clock: Clock, **changed: str) -> AsyncIterator[Running]:
     settings = replace(life, environment=life.environment | changed).settings()
-    async with running(replace(settings, crews=None), PATIENT, Ground(clock)) as run:
+    async with running(replace(settings, crews=None), LONG_TIMEOUTS, Adapters(clock)) as run:
         life.box.webhook_url = f"{run.url}/webhooks"
         yield run
 

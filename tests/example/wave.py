@@ -3,13 +3,13 @@
 from bot.commands.arguments import Slot
 from bot.commands.canonical import item
 from bot.commands.command import Command
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.frozen import dataclass
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Wording
-from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
@@ -63,7 +63,7 @@ def _told(fact: Waved, log: LogText) -> str:
 
 WAVE = Feature(
     rows=(
-        Row(
+        CommandSpec(
             value=Wave,
             group=Group.VIEWS,
             permission=Permission.WRITE,
@@ -75,16 +75,16 @@ WAVE = Feature(
             examples=("/ecos wave", "/ecos wave WAZAA#29"),
         ),
     ),
-    meanings=(Meaning(Wave, _wave),),
+    meanings=(CommandHandler(Wave, _wave),),
     folds=(Fold(Waved, _count),),
     tables=(WAVES,),
     wordings=(
-        Wording(
+        MessageRenderer(
             WavesShown,
             lambda said, audience: TEXTS[audience.language].waves_shown(
                 name=audience.name(said.item), count=WAVES.of(audience.state).get(said.item, 0)
             ),
         ),
     ),
-    sentences=(Sentence(Waved, _told),),
+    sentences=(LogDescription(Waved, _told),),
 )

@@ -32,7 +32,7 @@ from bot.config.settings import Settings
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits
 from bot.github.writes.marker import marker_of, marks_roll_up
-from bot.github.writes.task import Patience
+from bot.github.writes.task import WriteTimeouts
 from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.log.outcome import NotCommitted
@@ -42,22 +42,22 @@ from bot.record.entry import Committed, Proposal
 from bot.running import Running
 from bot.state.snapshot import state_hash
 from bot.vocabulary import Duration
-from bot.webhooks.endpoint import Hook
+from bot.webhooks.endpoint import WebhookSettings
 from tests.end_to_end import fork_server
 from tests.end_to_end.quick_bot import QUICK
 from tests.faults.builds import PATCHES, Real, around
 from tests.faults.trace import digest
 
 SECOND = Duration(1_000)
-TEMPO = replace(
+TIMEOUTS = replace(
     QUICK,
-    hook=Hook,
+    hook=WebhookSettings,
     github=Limits().faster(1_000),
     loop=replace(
         QUICK.loop,
         longest_retry=SECOND,
         reconcile=Duration(500),
-        patience=Patience(Duration(300), Duration(200)),
+        timeouts=WriteTimeouts(Duration(300), Duration(200)),
         grace=SECOND,
         roll_up_gap=SECOND,
     ),
@@ -178,7 +178,7 @@ class Orders:
 
 @asynccontextmanager
 async def _running(real: Real, settings: Settings, **more: object) -> AsyncIterator[Running]:
-    async with real(settings, TEMPO, **more) as run:
+    async with real(settings, TIMEOUTS, **more) as run:
         orders = Orders(run.bot)
         run.bot.supervisor.start("orders", orders._obey())
         run.bot.supervisor.start("reports", orders._report())

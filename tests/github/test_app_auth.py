@@ -126,11 +126,11 @@ def test_fifty_calls_on_a_cold_cache_fetch_one_token() -> None:
 def test_whoever_gives_up_waiting_leaves_the_token_to_the_others() -> None:
     async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
         impatient = asyncio.create_task(github.send(get("/a")))
-        patient = asyncio.create_task(github.send(get("/b")))
+        background = asyncio.create_task(github.send(get("/b")))
         await asyncio.sleep(0)
         await asyncio.sleep(0)
         impatient.cancel()
-        return [await patient]
+        return [await background]
 
     [outcome], server = scene(minting("one"), play)
     assert isinstance(outcome, Answer)

@@ -12,7 +12,7 @@ from bot.github.writes.classify import (
     classify,
     failure,
 )
-from bot.github.writes.task import GivenUp, Heard, Postponed, Tries
+from bot.github.writes.task import GivenUp, Postponed, TimedOutcome, Tries
 from bot.record.action import Reply
 from bot.vocabulary import InstallationId, Instant
 from tests.github.virtual import Stage
@@ -23,7 +23,7 @@ READ = Call(InstallationId(1), "GET", "/repos/o/r/issues/1/comments")
 
 
 def meaning(outcome: Outcome, call: Call = WRITE, tries: int = 0) -> Meaning:
-    return classify(call, Heard(outcome, NOW), tries)
+    return classify(call, TimedOutcome(outcome, NOW), tries)
 
 
 @pytest.mark.parametrize("status", [200, 201, 204])

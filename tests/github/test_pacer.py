@@ -49,10 +49,10 @@ def test_relations_between_issues_are_content_also_when_they_go() -> None:
     assert [creates_content(call) for call in calls] == [True, True, True, True, False]
 
 
-def burst(pacer: Pacer, call: Call, now: Instant, *, patient: bool = False) -> int:
+def burst(pacer: Pacer, call: Call, now: Instant, *, background: bool = False) -> int:
     """How many go at once."""
     sent = 0
-    while pacer.ready_at(call, now, patient=patient) == now:
+    while pacer.ready_at(call, now, background=background) == now:
         pacer.admit(call, now)
         sent += 1
     return sent
@@ -67,12 +67,12 @@ def test_ten_writes_go_at_once_and_then_one_each_second() -> None:
     assert burst(pacer, REACTION, at(11_000)) == 10
 
 
-def test_a_patient_write_leaves_half_of_the_burst_to_others() -> None:
+def test_a_background_write_leaves_half_of_the_burst_to_others() -> None:
     pacer = Pacer()
-    assert burst(pacer, COMMENT, T, patient=True) == 5
-    assert pacer.ready_at(COMMENT, T, patient=True) == at(1000)
+    assert burst(pacer, COMMENT, T, background=True) == 5
+    assert pacer.ready_at(COMMENT, T, background=True) == at(1000)
     for second in range(1, 100):
-        assert burst(pacer, COMMENT, at(1000 * second), patient=True) == 1
+        assert burst(pacer, COMMENT, at(1000 * second), background=True) == 1
     assert burst(pacer, COMMENT, at(99_000)) == 5
 
 
@@ -125,13 +125,13 @@ def test_the_limits_are_githubs() -> None:
     assert max(len([one for one in sent if at <= one < at + 60_000]) for at in sent[:100]) <= 80
 
 
-def test_a_patient_call_leaves_a_fifth_of_each_allowance_to_others() -> None:
+def test_a_background_call_leaves_a_fifth_of_each_allowance_to_others() -> None:
     pacer = Pacer()
-    assert burst(pacer, READ, T, patient=True) == 720
-    assert pacer.ready_at(READ, T, patient=True) == at(60_000)
+    assert burst(pacer, READ, T, background=True) == 720
+    assert pacer.ready_at(READ, T, background=True) == at(60_000)
     assert burst(pacer, READ, T) == 180
     pacer, now, sent = Pacer(), T, 0
-    while (now := pacer.ready_at(EDIT, now, patient=True)) < at(3_600_000):
+    while (now := pacer.ready_at(EDIT, now, background=True)) < at(3_600_000):
         pacer.admit(EDIT, now)
         sent += 1
     assert sent == 400
@@ -169,13 +169,13 @@ def test_a_spent_allowance_blocks_until_its_reset_even_after_a_success() -> None
     assert pacer.ready_at(READ, T) == at(90_000)
 
 
-def test_when_little_is_left_of_the_hour_patient_calls_wait_for_the_next() -> None:
+def test_when_little_is_left_of_the_hour_background_calls_wait_for_the_next() -> None:
     pacer = Pacer()
     reset = str(T // 1000 + 90)
     for left, ready in ((1_000, T), (999, at(90_000))):
         headers = {"x-ratelimit-limit": "5000", "x-ratelimit-remaining": str(left)}
         pacer.note(READ, Answer(200, headers | {"x-ratelimit-reset": reset}), T)
-        assert pacer.ready_at(READ, T, patient=True) == ready
+        assert pacer.ready_at(READ, T, background=True) == ready
         assert pacer.ready_at(READ, T) == T
 
 

@@ -14,7 +14,7 @@ from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.github.writes.label import Label
 from bot.github.writes.marker import reply_marker, roll_up_marker, signed
 from bot.github.writes.reaction import reaction
-from bot.github.writes.task import GivenUp, Heard, Performed, Postponed, Settled, Task, Tries
+from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task, TimedOutcome, Tries
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import Comment, DeleteComment, EditComment
 from bot.orchestrator.act.action_run import perform, settle
@@ -60,7 +60,7 @@ def write(stage: Stage, body: str) -> CommentId:
     return CommentId(heard.outcome.body["id"])
 
 
-def run(stage: Stage, performance: Coroutine[Call, Heard | None, Any]) -> Any:
+def run(stage: Stage, performance: Coroutine[Call, TimedOutcome | None, Any]) -> Any:
     """One attempt, without crashes."""
     stage.calls.clear()
     try:
@@ -71,12 +71,12 @@ def run(stage: Stage, performance: Coroutine[Call, Heard | None, Any]) -> Any:
         return end.value
 
 
-def hear(performance: Coroutine[Call, Heard | None, Any], *outcomes: Outcome) -> Any:
+def hear(performance: Coroutine[Call, TimedOutcome | None, Any], *outcomes: Outcome) -> Any:
     """The result of an attempt that hears just these."""
     try:
         performance.send(None)
         for outcome in outcomes:
-            performance.send(Heard(outcome, START))
+            performance.send(TimedOutcome(outcome, START))
     except StopIteration as end:
         return end.value
     raise AssertionError("it wanted to hear more")

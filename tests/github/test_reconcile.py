@@ -7,7 +7,7 @@ from bot.github.port import Answer, NoAnswer, Outcome
 from bot.github.reader import NotOffered
 from bot.github.reconcile import (
     Attempt,
-    Looked,
+    Comparison,
     Window,
     attempts_call,
     read_delivery,
@@ -88,7 +88,7 @@ def test_one_is_missing_once_by_its_last_attempt() -> None:
         work.send(page(listed(2, "d", 30, action="opened"), listed(1, "d", 5)))
 
     last = Attempt(AttemptId(2), "d", Instant(NINE + 30_000), "issues", "opened", 0)  # type: ignore[arg-type]
-    assert end.value.value == Looked((last,), Instant(NINE + 40_000))
+    assert end.value.value == Comparison((last,), Instant(NINE + 40_000))
     assert redelivery_call(last.id).path == "/app/hook/deliveries/2/attempts"
 
 

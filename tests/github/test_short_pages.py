@@ -19,7 +19,7 @@ from bot.vocabulary import Relation
 from tests.github.test_performer import say, write
 from tests.github.virtual import Stage
 from tests.lab.sandbox.client import app_jwt
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 
 
 @pytest.fixture(autouse=True)
@@ -30,13 +30,13 @@ def _short_pages(monkeypatch: pytest.MonkeyPatch) -> None:
 class Direct:
     """GitHub for a test without a replica."""
 
-    def __init__(self, village: Village) -> None:
-        self.village = village
+    def __init__(self, harness: ReplicaHarness) -> None:
+        self.harness = harness
         self.asked = 0
 
     async def send(self, call: Call) -> Outcome:
         self.asked += 1
-        return Port(self.village.world, app_jwt).send(call, self.village.now)
+        return Port(self.harness.world, app_jwt).send(call, self.harness.now)
 
 
 def test_a_reply_whose_answer_was_lost_is_found_behind_the_first_page() -> None:
@@ -63,40 +63,40 @@ def test_a_roll_up_is_found_behind_the_first_page() -> None:
 
 
 def test_a_relation_is_found_behind_the_first_page() -> None:
-    village = Village()
+    harness = ReplicaHarness()
     plan = place("WAZAA#29")
     others = ("WAZAA#31", "ECOYSTEM#236", "FLUENCE#20", "DevTools#162")
     for other in others:
-        village.act(acts.Block("anna", plan.repo, plan.number, place(other)))
-    home = min(village.world.store.installations)
+        harness.act(acts.Block("anna", plan.repo, plan.number, place(other)))
+    home = min(harness.world.store.installations)
     call = standing_call(home, plan, Relation.DEPENDS_ON)
 
-    found = [asyncio.run(stands(Direct(village).send, call, place(other))) for other in others]
+    found = [asyncio.run(stands(Direct(harness).send, call, place(other))) for other in others]
 
     assert found == [True] * 4
-    assert not asyncio.run(stands(Direct(village).send, call, place("Extension#1")))
+    assert not asyncio.run(stands(Direct(harness).send, call, place("Extension#1")))
 
 
 def test_a_relation_that_stands_is_not_added_again_for_a_short_page() -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     plan = place("WAZAA#29")
     for other in ("WAZAA#31", "ECOYSTEM#236", "FLUENCE#20"):
-        village.act(acts.Block("anna", plan.repo, plan.number, place(other)))
-    for hook in village.world.due_webhooks(village.now):
-        village.world.delivered(hook, 0, village.now)  # nobody has told ecos
-    village.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    village.flow()
+        harness.act(acts.Block("anna", plan.repo, plan.number, place(other)))
+    for hook in harness.world.due_webhooks(harness.now):
+        harness.world.delivered(hook, 0, harness.now)  # nobody has told ecos
+    harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.flow()
 
-    asked = [one for one in village.world.journal if isinstance(one, Requested)]
+    asked = [one for one in harness.world.journal if isinstance(one, Requested)]
     assert [one for one in asked if one.method == "POST" and "dependencies" in one.path] == []
 
 
 def test_the_doctor_sees_every_installation() -> None:
-    village = Village()
-    (first, *_) = village.world.store.installations.values()
-    direct = Direct(village)
+    harness = ReplicaHarness()
+    (first, *_) = harness.world.store.installations.values()
+    direct = Direct(harness)
     told = asyncio.run(ask(direct, INSTALLATIONS, None))
 
-    assert len(told["body"]) == len(village.world.store.installations) > 0
+    assert len(told["body"]) == len(harness.world.store.installations) > 0
     assert first.id in [one["id"] for one in told["body"]]

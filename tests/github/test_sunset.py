@@ -7,7 +7,7 @@ from bot.github.notices import Notices
 from bot.github.port import Answer, Call
 from bot.github.reader import read_item
 from bot.github.writes.classify import Denied, Later, classify
-from bot.github.writes.task import Heard
+from bot.github.writes.task import TimedOutcome
 from bot.vocabulary import Instant
 
 BEFORE, AFTER = "Wed, 27 Nov 2019 14:34:29 GMT", "Fri, 27 Nov 2020 14:34:29 GMT"
@@ -29,13 +29,13 @@ GONE = (
 def test_a_version_that_ended_is_an_outage_and_no_end_of_an_item(answer: Answer) -> None:
     with pytest.raises(Outage, match="update ecos"):
         read_item(answer)
-    assert isinstance(classify(CALL, Heard(answer, Instant(0)), 0), Later)
+    assert isinstance(classify(CALL, TimedOutcome(answer, Instant(0)), 0), Later)
 
 
 @pytest.mark.parametrize("answer", GONE)
 def test_an_item_that_is_gone_is_gone(answer: Answer) -> None:
     assert read_item(answer) is None
-    assert isinstance(classify(CALL, Heard(answer, Instant(0)), 0), Denied)
+    assert isinstance(classify(CALL, TimedOutcome(answer, Instant(0)), 0), Denied)
 
 
 def test_an_end_that_is_near_is_logged_once_with_its_day() -> None:

@@ -13,7 +13,7 @@ from urllib.parse import unquote
 from bot.github.grant import PERMISSIONS
 from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.github.writes.marker import text_of
-from bot.github.writes.task import GivenUp, Heard, Performed, Postponed, Settled, Task, Tries
+from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task, TimedOutcome, Tries
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.records import Token
@@ -150,7 +150,7 @@ class Stage:
         self.world.advance(self.now)
         return Ending(result, settled, life.tries)
 
-    def send(self, call: Call) -> Heard:
+    def send(self, call: Call) -> TimedOutcome:
         self.calls.append(call)
         headers = {"authorization": f"Bearer {TOKEN}"}
         request = Request(
@@ -169,7 +169,7 @@ class Stage:
             took = ROUND_TRIP if answer.kind == "broken-late" else CLIENT_TIMEOUT
             outcome = NoAnswer(answer.kind, sent=True)
         self.now = Instant(self.now + took)
-        return Heard(outcome, self.now)
+        return TimedOutcome(outcome, self.now)
 
     def comments(self) -> list[str]:
         """The texts of the App's comments, oldest first."""
@@ -212,7 +212,11 @@ class Stage:
         return result
 
     def _survive(
-        self, performance: Coroutine[Call, Heard | None, Any], life: Life, *, settling: bool = False
+        self,
+        performance: Coroutine[Call, TimedOutcome | None, Any],
+        life: Life,
+        *,
+        settling: bool = False,
     ) -> object:
         try:
             result = self._drive(performance, life, settling=settling)
@@ -228,7 +232,7 @@ class Stage:
         return result
 
     def _drive(
-        self, performance: Coroutine[Call, Heard | None, Any], life: Life, *, settling: bool
+        self, performance: Coroutine[Call, TimedOutcome | None, Any], life: Life, *, settling: bool
     ) -> object:
         try:
             call = performance.send(None)

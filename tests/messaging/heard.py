@@ -1,4 +1,4 @@
-"""What ``/events`` sends of a village's log."""
+"""What ``/events`` sends of a harness's log."""
 
 import asyncio
 from dataclasses import dataclass
@@ -18,29 +18,29 @@ from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 
 @dataclass
 class GitHubOf:
-    village: Village
+    harness: ReplicaHarness
 
     async def send(self, call: Call) -> Outcome:
-        return self.village._life._port.send(call, self.village.now)
+        return self.harness._life._port.send(call, self.harness.now)
 
 
-def as_user(village: Village, login: str) -> Grant:
-    user = village.world.store.user_named(login)
+def as_user(harness: ReplicaHarness, login: str) -> Grant:
+    user = harness.world.store.user_named(login)
     assert user is not None
     return Grant(login, user=Actor(user.id, login))
 
 
 def sent(
-    village: Village, grant: Grant = OPERATOR, query: str = "", store: Path | None = None
+    harness: ReplicaHarness, grant: Grant = OPERATOR, query: str = "", store: Path | None = None
 ) -> httpx.Response:
     async def ask() -> httpx.Response:
-        access = Access(lambda: village.state, GitHubOf(village), lambda: village.now)
-        feed = Feed(village.history, Store(store, village.history), access.state)
+        access = Access(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
+        feed = Feed(harness.history, Store(store, harness.history), access.state)
         transport = httpx.ASGITransport(Stream(feed, access, lambda _: grant, Group()))
         async with asyncio.TaskGroup() as tasks, httpx.AsyncClient(transport=transport) as client:
             running = tasks.create_task(feed.run())
@@ -58,8 +58,8 @@ def events_in(answer: httpx.Response) -> list[Event]:
     return [CLOUD_EVENTS.read(one[6:]) for one in lines if one.startswith("data: {")]
 
 
-def heard(village: Village, grant: Grant = OPERATOR, query: str = "") -> list[str]:
+def heard(harness: ReplicaHarness, grant: Grant = OPERATOR, query: str = "") -> list[str]:
     """As on the terminal, without times and the owner."""
-    village.flow()
-    events = events_in(sent(village, grant, query))
+    harness.flow()
+    events = events_in(sent(harness, grant, query))
     return [" ".join(line(one).replace("gerivdb/", "").split()[1:]) for one in events]

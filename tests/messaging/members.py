@@ -32,7 +32,7 @@ def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
             yield run
 
     monkeypatch.setattr(Context, "tail", late)
-    monkeypatch.setattr("bot.cluster.group.member.PATIENCE", LONGEST)
+    monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", LONGEST)
     monkeypatch.setattr("bot.cluster.group.member.ROUND", 0.04)
     return ledgers
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from bot.errors import Misconfigured
-from bot.messaging.bus.queue import Job, JobState, Queue, Terms
+from bot.messaging.bus.queue import Job, JobState, Queue, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.group import Group
 from bot.messaging.jobs.board import Board, OwnSource
@@ -18,7 +18,7 @@ from bot.vocabulary import Duration, Instant
 
 pytestmark = pytest.mark.anyio
 
-TERMS = Terms(lease=Duration(40), attempts=2, pause=Duration(0))
+TERMS = QueueLimits(lease=Duration(40), attempts=2, pause=Duration(0))
 
 
 class Desk:

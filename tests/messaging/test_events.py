@@ -13,38 +13,38 @@ from bot.messaging.access import TRUSTED, Access
 from bot.record.clients import Grant
 from bot.vocabulary import Visibility
 from tests.messaging.heard import GitHubOf, as_user, events_in, heard, sent
-from tests.replica.harness import Village, place, policy
+from tests.replica.harness import ReplicaHarness, place, policy
 
 
-def close(village: Village, where: str) -> None:
-    village.act(acts.CloseIssue("anna", place(where).repo, place(where).number))
-    village.flow()
+def close(harness: ReplicaHarness, where: str) -> None:
+    harness.act(acts.CloseIssue("anna", place(where).repo, place(where).number))
+    harness.flow()
 
 
-def written(*texts: tuple[str, str]) -> Village:
-    village = Village(policy=policy(checks="gate"))
-    village.flow()
+def written(*texts: tuple[str, str]) -> ReplicaHarness:
+    harness = ReplicaHarness(policy=policy(checks="gate"))
+    harness.flow()
     for where, text in texts:
-        village.rewrite("anna", where, text)
-        village.flow()
-    return village
+        harness.rewrite("anna", where, text)
+        harness.flow()
+    return harness
 
 
-def with_a_hidden_blocker() -> Village:
-    village = written(("Vault#7", "Needed-By: WAZAA#29"), ("WAZAA#29", "Depends on FLUENCE#20"))
-    close(village, "FLUENCE#20")
-    return village
+def with_a_hidden_blocker() -> ReplicaHarness:
+    harness = written(("Vault#7", "Needed-By: WAZAA#29"), ("WAZAA#29", "Depends on FLUENCE#20"))
+    close(harness, "FLUENCE#20")
+    return harness
 
 
 def test_an_item_is_blocked_from_its_first_open_blocker_to_its_last() -> None:
-    village = written(
+    harness = written(
         ("DevTools#162", "Depends on FLUENCE#20"),
         ("DevTools#162", "Depends on Extension#1 and WAZAA#31"),
     )
-    close(village, "Extension#1")
-    close(village, "WAZAA#31")
+    close(harness, "Extension#1")
+    close(harness, "WAZAA#31")
 
-    assert heard(village, query="repository=devtools") == [
+    assert heard(harness, query="repository=devtools") == [
         "linked DevTools#162 depends-on FLUENCE#20",
         "blocked DevTools#162 by FLUENCE#20",
         "linked DevTools#162 depends-on WAZAA#31",
@@ -55,31 +55,31 @@ def test_an_item_is_blocked_from_its_first_open_blocker_to_its_last() -> None:
 
 
 def test_a_mention_is_an_event_once_it_is_confirmed() -> None:
-    village = written()
-    village.say("stranger", "WAZAA#31", "Uses FLUENCE#20")
-    assert heard(village, query="type=linked") == []
-    village.say("anna", "WAZAA#31", "/ecos confirm FLUENCE#20")
-    assert heard(village, query="type=ecos.linked") == ["linked WAZAA#31 uses FLUENCE#20"]
+    harness = written()
+    harness.say("stranger", "WAZAA#31", "Uses FLUENCE#20")
+    assert heard(harness, query="type=linked") == []
+    harness.say("anna", "WAZAA#31", "/ecos confirm FLUENCE#20")
+    assert heard(harness, query="type=ecos.linked") == ["linked WAZAA#31 uses FLUENCE#20"]
 
 
 def test_one_edit_moves_a_plan_once() -> None:
-    village = written(("WAZAA#29", "Coordinates FLUENCE#20 and Extension#1. Uses DevTools#162."))
-    close(village, "DevTools#162")
-    close(village, "FLUENCE#20")
+    harness = written(("WAZAA#29", "Coordinates FLUENCE#20 and Extension#1. Uses DevTools#162."))
+    close(harness, "DevTools#162")
+    close(harness, "FLUENCE#20")
 
-    assert heard(village, query="type=plan.progressed") == [
+    assert heard(harness, query="type=plan.progressed") == [
         "plan.progressed WAZAA#29 done=0 total=2",
         "plan.progressed WAZAA#29 done=1 total=2",
     ]
 
 
 def test_a_check_is_an_event_when_its_result_changes() -> None:
-    village = written(("WAZAA#30", "Depends-On: FLUENCE#20\nDepends-On: Extension#1"))
-    close(village, "FLUENCE#20")
-    close(village, "Extension#1")
+    harness = written(("WAZAA#30", "Depends-On: FLUENCE#20\nDepends-On: Extension#1"))
+    close(harness, "FLUENCE#20")
+    close(harness, "Extension#1")
 
     assert [
-        re.sub(".* conclusion=", "", one) for one in heard(village, query="type=check.changed")
+        re.sub(".* conclusion=", "", one) for one in heard(harness, query="type=check.changed")
     ] == [
         "success waits=false",
         "failure waits=true",
@@ -88,36 +88,36 @@ def test_a_check_is_an_event_when_its_result_changes() -> None:
 
 
 def test_an_approved_draft_names_who_approved() -> None:
-    village = written(("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)"))
-    village.say("anna", "WAZAA#29", "/ecos docs --link-theory")
-    village.wait(60_000)
-    village.say("anna", "WAZAA#29", "/ecos approve")
+    harness = written(("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)"))
+    harness.say("anna", "WAZAA#29", "/ecos docs --link-theory")
+    harness.wait(60_000)
+    harness.say("anna", "WAZAA#29", "/ecos approve")
 
-    assert heard(village, query="type=draft.approved") == [
+    assert heard(harness, query="type=draft.approved") == [
         "draft.approved WAZAA#29 automatic=false by=anna purpose=link-theory"
     ]
 
 
 def test_each_reader_gets_what_follows_from_the_items_that_it_sees() -> None:
-    village, query = with_a_hidden_blocker(), "type=blocked,free,plan.progressed"
+    harness, query = with_a_hidden_blocker(), "type=blocked,free,plan.progressed"
     public, private = (
-        Grant("r", repository=village.id(one).repo) for one in ("WAZAA#29", "Vault#7")
+        Grant("r", repository=harness.id(one).repo) for one in ("WAZAA#29", "Vault#7")
     )
 
-    for grant in (as_user(village, "rita"), public):
-        assert heard(village, grant, query) == [
+    for grant in (as_user(harness, "rita"), public):
+        assert heard(harness, grant, query) == [
             "blocked WAZAA#29 by FLUENCE#20",
             "free WAZAA#29 of FLUENCE#20",
         ]
-    for grant in (as_user(village, "tom"), private):
-        assert heard(village, grant, query) == ["blocked WAZAA#29 by Vault#7"]
+    for grant in (as_user(harness, "tom"), private):
+        assert heard(harness, grant, query) == ["blocked WAZAA#29 by Vault#7"]
 
 
 def test_each_reader_counts_the_work_that_it_sees() -> None:
-    village = written(("Vault#7", "Part of WAZAA#29"), ("FLUENCE#20", "Part of WAZAA#29"))
-    village.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+    harness = written(("Vault#7", "Part of WAZAA#29"), ("FLUENCE#20", "Part of WAZAA#29"))
+    harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
     counts = {
-        login: [one[25:] for one in heard(village, as_user(village, login), "type=plan.progressed")]
+        login: [one[25:] for one in heard(harness, as_user(harness, login), "type=plan.progressed")]
         for login in ("rita", "tom")
     }
 
@@ -126,14 +126,14 @@ def test_each_reader_counts_the_work_that_it_sees() -> None:
 
 
 def test_earlier_events_are_hidden_with_their_repository_and_their_ids_stay_cursors() -> None:
-    village = written(("WAZAA#31", "Uses FLUENCE#20"), ("DevTools#162", "Uses Extension#1"))
-    rita = as_user(village, "rita")
-    first, second = events_in(sent(village, rita, "type=linked"))
-    village.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
-    village.flow()
+    harness = written(("WAZAA#31", "Uses FLUENCE#20"), ("DevTools#162", "Uses Extension#1"))
+    rita = as_user(harness, "rita")
+    first, second = events_in(sent(harness, rita, "type=linked"))
+    harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
+    harness.flow()
 
-    assert events_in(sent(village, rita, "type=linked")) == [second]
-    assert events_in(sent(village, rita, f"after={first.id}")) == [second]
+    assert events_in(sent(harness, rita, "type=linked")) == [second]
+    assert events_in(sent(harness, rita, f"after={first.id}")) == [second]
 
 
 def test_nothing_is_skipped_while_github_does_not_say_who_may_see_it(
@@ -142,35 +142,35 @@ def test_nothing_is_skipped_while_github_does_not_say_who_may_see_it(
     async def silent(*_: object) -> NoAnswer:
         return NoAnswer("down", sent=False)
 
-    village = with_a_hidden_blocker()
+    harness = with_a_hidden_blocker()
     monkeypatch.setattr(GitHubOf, "send", silent)
-    text = sent(village, as_user(village, "tom")).text
+    text = sent(harness, as_user(harness, "tom")).text
 
     assert "linked" not in text
     assert "event: interrupted\ndata: GitHub does not say at present what tom may see" in text
 
 
 def test_every_event_is_a_cursor() -> None:
-    village = with_a_hidden_blocker()
-    events = events_in(sent(village))
+    harness = with_a_hidden_blocker()
+    events = events_in(sent(harness))
     assert [one.sequence for one in events] == sorted(str(one.sequence) for one in events)
     for nth, one in enumerate(events, 1):
         index = str(one.sequence)[:12]
         later = [other for other in events if str(other.sequence)[:12] > index]
-        assert events_in(sent(village, query=f"after={one.id}")) == events[nth:]
-        assert events_in(sent(village, query=f"after={one.sequence}")) == events[nth:]
-        assert events_in(sent(village, query=f"after={int(index)}")) == later
+        assert events_in(sent(harness, query=f"after={one.id}")) == events[nth:]
+        assert events_in(sent(harness, query=f"after={one.sequence}")) == events[nth:]
+        assert events_in(sent(harness, query=f"after={int(index)}")) == later
     assert (
         f"id: {events[-1].id}\ndata: connected\n\nevent: end"
-        in sent(village, query="after=now").text
+        in sent(harness, query="after=now").text
     )
 
 
 def test_the_store_goes_on_with_its_log_and_starts_again_with_another(tmp_path: Path) -> None:
-    store, village = tmp_path / "events", with_a_hidden_blocker()
-    before = events_in(sent(village, store=store))
-    close(village, "Vault#7")
-    assert before != events_in(sent(village, store=store)) == events_in(sent(village))
+    store, harness = tmp_path / "events", with_a_hidden_blocker()
+    before = events_in(sent(harness, store=store))
+    close(harness, "Vault#7")
+    assert before != events_in(sent(harness, store=store)) == events_in(sent(harness))
 
     restored = written(("Vault#7", "Needed-By: WAZAA#29"))
     assert sent(restored, store=store).text == sent(restored).text
@@ -189,25 +189,25 @@ def test_the_store_goes_on_with_its_log_and_starts_again_with_another(tmp_path: 
     ],
 )
 def test_a_wrong_query_is_explained(query: str, error: str) -> None:
-    village = written()
-    answer = sent(village, as_user(village, "rita"), query)
+    harness = written()
+    answer = sent(harness, as_user(harness, "rita"), query)
 
     assert answer.status_code == 400
     assert error in answer.json()["error"]
 
 
 def test_during_a_suspension_only_those_wait_who_saw_the_repository() -> None:
-    village = written()
-    access = Access(lambda: village.state, GitHubOf(village), lambda: village.now)
+    harness = written()
+    access = Access(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
 
     def sees(login: str) -> bool:
         return bool(
-            asyncio.run(access.visible(as_user(village, login), [village.id("Vault#7").repo]))
+            asyncio.run(access.visible(as_user(harness, login), [harness.id("Vault#7").repo]))
         )
 
     assert (sees("tom"), sees("rita")) == (True, False)
-    village.act(acts.Suspend("anna", "gerivdb"))
-    village.wait(TRUSTED)
+    harness.act(acts.Suspend("anna", "gerivdb"))
+    harness.wait(TRUSTED)
     assert not sees("rita")
     with pytest.raises(Outage):
         sees("tom")

@@ -28,18 +28,18 @@ GOLDEN = Path(__file__).with_name("golden")
 @cache
 def examples() -> list[Event]:
     """The last event of each type. Ids, times and indexes depend on the whole replica, so they are fixed here."""
-    village = written(
+    harness = written(
         ("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)\n\nCoordinates FLUENCE#20"),
         ("WAZAA#30", "Depends-On: FLUENCE#20"),
     )
-    close(village, "FLUENCE#20")
-    village.rewrite("anna", "WAZAA#30", "")
+    close(harness, "FLUENCE#20")
+    harness.rewrite("anna", "WAZAA#30", "")
     for command in ("docs --link-theory", "approve"):
-        village.say("anna", "WAZAA#29", f"/ecos {command}")
-        village.wait(60_000)
-    offer = OfferSet(village.id("WAZAA#31"), Offer("@tom", Instant(1_900_000_000_000)))
-    village.propose(Received(StaffingChanged((offer,))), "call:offer")
-    village.wait(60_000)
+        harness.say("anna", "WAZAA#29", f"/ecos {command}")
+        harness.wait(60_000)
+    offer = OfferSet(harness.id("WAZAA#31"), Offer("@tom", Instant(1_900_000_000_000)))
+    harness.propose(Received(StaffingChanged((offer,))), "call:offer")
+    harness.wait(60_000)
     for by, where, text in (
         ("tom", "WAZAA#31", "/ecos claim"),
         ("anna", "WAZAA#31", "Depends on Extension#1"),
@@ -47,9 +47,9 @@ def examples() -> list[Event]:
         ("anna", "WAZAA#30", "Looks good."),
         ("tom", "WAZAA#29", "/ecos session create\n/ecos session close"),
     ):
-        village.say(by, where, text)
-        village.wait(60_000)
-    last = {one.type: one for one in events_in(sent(village))}
+        harness.say(by, where, text)
+        harness.wait(60_000)
+    last = {one.type: one for one in events_in(sent(harness))}
     return [
         replace(one, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
         for n, one in enumerate((last[name] for name in all_types()), 1)

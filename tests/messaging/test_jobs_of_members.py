@@ -13,7 +13,7 @@ from bot.cluster.mesh.mesh import Mesh
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
-from bot.messaging.bus.queue import Job, Queue, Terms
+from bot.messaging.bus.queue import Job, Queue, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.group import Group
 from bot.messaging.jobs.board import Board, OwnSource, Take
@@ -40,7 +40,9 @@ class Seat:
 
     def __init__(self, team: "Team", peers: Mesh) -> None:
         self.team, self.peers, self.leader, group = team, peers, team.leader, Group()
-        self.dispatcher = Dispatcher(Queue(team.bus, "q", wall_clock, Terms(DAY, 5, DAY)), group)
+        self.dispatcher = Dispatcher(
+            Queue(team.bus, "q", wall_clock, QueueLimits(DAY, 5, DAY)), group
+        )
         self.board = Board({"q": self.dispatcher}, group)
         group.join(self)
         peers.on_lost(self.dispatcher.lost)
@@ -160,7 +162,7 @@ async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
 
     pages, take = list[type](), _Page.take
     monkeypatch.setattr(_Page, "take", taken)
-    monkeypatch.setattr("bot.messaging.jobs.pages.PATIENCE", None)
+    monkeypatch.setattr("bot.messaging.jobs.pages.TIMEOUT", None)
     monkeypatch.setattr("bot.messaging.jobs.dispatcher.is_for", lambda _, to, *__: to.name != "a")
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
     async with sandbox(tmp_path, story=STORY.replace("acts:", f"{many}acts:")) as life:

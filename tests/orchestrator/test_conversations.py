@@ -21,7 +21,7 @@ from bot.lab.sandbox.stories.story import VERBS, StoryAct
 from bot.lab.sandbox.wire import Observer
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import RepoId
-from tests.replica.harness import Village, policy
+from tests.replica.harness import ReplicaHarness, policy
 
 FILES = sorted((Path(__file__).parent / "conversations").glob("*.txt"))
 GATES = {"default": "observe", "gerivdb/WAZAA": "gate", "gerivdb/FLUENCE": "advise"}
@@ -65,17 +65,17 @@ def unmarked(text: str) -> str:
     return text.replace(FROM, "").replace(TO, "")
 
 
-def transcript(village: Village, acts: list[dict[str, Any]]) -> str:
+def transcript(harness: ReplicaHarness, acts: list[dict[str, Any]]) -> str:
     names: Names = {}
-    village.flow()
+    harness.flow()
     said: list[str] = []
     for act in acts:
-        seen = len(list(village.deeds()))
-        names, _ = play(village.world, _story_act(act), names, village.now)
-        village.wait(2_000)
-        village.flow()
-        said += [_title(act), *_deeds(village, list(village.deeds())[seen:])]
-    said += ["links", *_links(village)]
+        seen = len(list(harness.deeds()))
+        names, _ = play(harness.world, _story_act(act), names, harness.now)
+        harness.wait(2_000)
+        harness.flow()
+        said += [_title(act), *_deeds(harness, list(harness.deeds())[seen:])]
+    said += ["links", *_links(harness)]
     return "\n".join(said) + "\n"
 
 
@@ -90,13 +90,13 @@ def _title(act: dict[str, Any]) -> str:
     return f"{act['by']} · {verb} {act[verb]}{with_what}"
 
 
-def _deeds(village: Village, deeds: list[Effect]) -> Iterator[str]:
+def _deeds(harness: ReplicaHarness, deeds: list[Effect]) -> Iterator[str]:
     for deed in deeds:
         if deed.by != "ecos[bot]" or deed.kind == "label-created":
             continue
         assert deed.repo is not None
         place = (
-            f"{village.world.store.repositories[deed.repo].name}#{deed.number or ' in its queue'}"
+            f"{harness.world.store.repositories[deed.repo].name}#{deed.number or ' in its queue'}"
         )
         if deed.kind.endswith(("pinned", "minimized")):
             heading = _ADDRESS.sub(r"[\1]", unmarked(text_of(deed.content))).splitlines()[0]
@@ -115,7 +115,7 @@ def _deeds(village: Village, deeds: list[Effect]) -> Iterator[str]:
             )
         elif deed.kind.startswith(("sub-issue", "blocker")):
             repo, _, number = deed.content.partition("#")
-            other = village.world.store.repositories[RepoId(int(repo))].name
+            other = harness.world.store.repositories[RepoId(int(repo))].name
             yield f"  {deed.kind} on {place}: {other}#{number}"
         else:
             yield f"  {deed.kind} on {place}: {deed.content}"
@@ -123,12 +123,12 @@ def _deeds(village: Village, deeds: list[Effect]) -> Iterator[str]:
         yield "  (nothing)"
 
 
-def _links(village: Village) -> Iterator[str]:
-    for link, record in sorted(village.state.links.items()):
+def _links(harness: ReplicaHarness) -> Iterator[str]:
+    for link, record in sorted(harness.state.links.items()):
         standing = "" if record.stands else " (overruled)"
         if record.stands and not record.confirmed:
             standing = " (unconfirmed)"
-        ends = village.written(link.source), link.relation.value, village.written(link.target)
+        ends = harness.written(link.source), link.relation.value, harness.written(link.target)
         yield f"  {' '.join(ends)}{standing}"
 
 
@@ -145,8 +145,8 @@ def cases() -> list[Any]:
 def test_ecos_says_this_and_nothing_else(path: Path, nth: int, observer: Observer | None) -> None:
     text = path.read_text("utf-8")
     case = list(_CASE.finditer(text))[nth]
-    village = Village(observer=observer, policy=policy(**POLICIES.get(path.stem, {})))
-    said = transcript(village, yaml.safe_load(case[2]))
+    harness = ReplicaHarness(observer=observer, policy=policy(**POLICIES.get(path.stem, {})))
+    said = transcript(harness, yaml.safe_load(case[2]))
     if os.environ.get("REWRITE"):
         path.write_text(text[: case.start(3)] + said + "\n" + text[case.end(3) :], "utf-8")
         return
@@ -155,4 +155,4 @@ def test_ecos_says_this_and_nothing_else(path: Path, nth: int, observer: Observe
 
 def test_an_act_that_github_refuses_is_no_conversation() -> None:
     with pytest.raises(Refusal):
-        transcript(Village(), [{"by": "stranger", "close": "WAZAA#29"}])
+        transcript(ReplicaHarness(), [{"by": "stranger", "close": "WAZAA#29"}])

@@ -36,37 +36,37 @@ PLANS = {
 
 def begun(plan: FaultPlan, *, replaced: bool) -> Sectioned:
     """A section is about to be written, or to be written anew."""
-    village = Sectioned(Course())
-    village.flow()
+    harness = Sectioned(Course())
+    harness.flow()
     if replaced:
-        village.approve("before")
-        village.flow()
-    village.world.faults = plan
-    village.approve("now")
-    return village
+        harness.approve("before")
+        harness.flow()
+    harness.world.faults = plan
+    harness.approve("now")
+    return harness
 
 
 def edited(plan: FaultPlan, moments: tuple[int, ...], *, replaced: bool = False) -> Sectioned:
     """A line is added after so many steps, the next one so many steps later."""
-    village = begun(plan, replaced=replaced)
+    harness = begun(plan, replaced=replaced)
     for nth, wait in enumerate(moments):
         for _ in range(wait):
-            village.step()
-        village.add(f"line {nth}")
-    village.flow()
-    village.world.faults = FaultPlan()
-    village.wait(20 * 60_000)  # so that news that was lost is found missing and asked for
-    village.flow()
-    return village
+            harness.step()
+        harness.add(f"line {nth}")
+    harness.flow()
+    harness.world.faults = FaultPlan()
+    harness.wait(20 * 60_000)  # so that news that was lost is found missing and asked for
+    harness.flow()
+    return harness
 
 
-def survives(village: Sectioned, lines: int, plan: str) -> bool:
+def survives(harness: Sectioned, lines: int, plan: str) -> bool:
     """Every line stands, or somebody was told that edits crossed.
 
     The last one stands in any case, unless a second write of ours lands when nobody counted on it any more.
     """
-    missing = [nth for nth in range(lines) if f"line {nth}" not in village.people]
-    told = village.said(PLAN)
+    missing = [nth for nth in range(lines) if f"line {nth}" not in harness.people]
+    told = harness.said(PLAN)
     assert set(told) <= {CROSSED}
     assert lines - 1 not in missing or plan == LATE_TWICE
     return not missing or bool(told)
@@ -80,12 +80,12 @@ def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
 ) -> None:
     crossings = 0
     for moment in range(0, steps(PLANS[plan], replaced), 1 if LONG else 3):
-        village = edited(PLANS[plan], (moment,), replaced=replaced)
+        harness = edited(PLANS[plan], (moment,), replaced=replaced)
 
-        assert village.people == f"{WORDS}\n\nline 0", moment
-        assert village.standing == Standing("now", intact=True), moment
-        assert village.said(PLAN) == [], moment
-        crossings += restored(village)
+        assert harness.people == f"{WORDS}\n\nline 0", moment
+        assert harness.standing == Standing("now", intact=True), moment
+        assert harness.said(PLAN) == [], moment
+        crossings += restored(harness)
     assert crossings > 0, "an edit came between"
 
 
@@ -106,16 +106,16 @@ def test_of_edits_at_any_moments_none_is_lost_in_silence(
 
 def test_an_edit_on_top_of_ours_stays_and_one_sentence_tells_of_the_other() -> None:
     told = [
-        village
+        harness
         for moment in range(steps(FaultPlan(), replaced=False))
         for wait in WAITS
-        if (village := edited(FaultPlan(), (moment, wait))).said(PLAN)
+        if (harness := edited(FaultPlan(), (moment, wait))).said(PLAN)
     ]
 
     assert told
-    for village in told:
-        assert village.said(PLAN) == [CROSSED]
-        assert village.people == f"{WORDS}\n\nline 1"
+    for harness in told:
+        assert harness.said(PLAN) == [CROSSED]
+        assert harness.people == f"{WORDS}\n\nline 1"
 
 
 @pytest.mark.long
@@ -142,23 +142,23 @@ def test_without_what_was_put_back_in_mind_ecos_would_quarrel_with_itself(
 def quarrel() -> None:
     """Two edits within one second, of which GitHub does not tell which is the last, and a write of ours in between."""
     for moment in range(steps(FaultPlan(), replaced=False)):
-        village = begun(FaultPlan(), replaced=False)
+        harness = begun(FaultPlan(), replaced=False)
         for nth in range(moment + 300):
             if nth in (moment, moment + 2):
-                village.add(f"line {nth - moment}")
-            village.step()
-        assert restored(village) < 4, "a quarrel"
+                harness.add(f"line {nth - moment}")
+            harness.step()
+        assert restored(harness) < 4, "a quarrel"
 
 
 def steps(plan: FaultPlan, replaced: bool) -> int:
     """How many things happen until the section stands and nothing is owed."""
-    village, count = begun(plan, replaced=replaced), 0
-    while not village.quiet() and village.step():
+    harness, count = begun(plan, replaced=replaced), 0
+    while not harness.quiet() and harness.step():
         count += 1
     return count
 
 
-def restored(village: Sectioned) -> int:
+def restored(harness: Sectioned) -> int:
     """How many of our writes gave a person's words back."""
-    ours = (one for one in village.deeds() if one.kind == "issue-edited")
+    ours = (one for one in harness.deeds() if one.kind == "issue-edited")
     return sum("line 0" in one.content for one in ours)

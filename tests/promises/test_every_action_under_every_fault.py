@@ -34,7 +34,7 @@ from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
 from bot.github.writes.label import Label
 from bot.github.writes.marker import text_of
 from bot.github.writes.own_comments import Found, thread_path
-from bot.github.writes.task import GivenUp, Patience, Performed, Task
+from bot.github.writes.task import GivenUp, Performed, Task, WriteTimeouts
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
 from bot.lab.sandbox.faults import (
@@ -576,10 +576,13 @@ def test_without_the_lookup_a_lost_answer_leaves_a_twin(
 
 
 @pytest.mark.parametrize("case", ["a reply", "new links"])
-def test_without_patience_a_broken_call_makes_a_twin(case: str) -> None:
+def test_without_waiting_a_broken_call_makes_a_twin(case: str) -> None:
     hasty, patient = Stage(), Stage()
-    for stage, patience in ((hasty, Patience(Duration(0), Duration(0))), (patient, Patience())):
-        task = replace(CASES[case].task(stage), patience=patience)
+    for stage, timeouts in (
+        (hasty, WriteTimeouts(Duration(0), Duration(0))),
+        (patient, WriteTimeouts()),
+    ):
+        task = replace(CASES[case].task(stage), timeouts=timeouts)
         stage.suffer(once(LateWrite(Duration(15_000))).plan("POST", 0))
         stage.do(task)
 

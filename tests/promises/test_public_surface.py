@@ -153,7 +153,7 @@ def comment_lines() -> Iterator[str]:
             f"needs {row.permission.name.lower()}",
             f"group {row.group.value}",
             "acts" if row.acting else "only answers",
-            *(f"place {place.value}" for place in row.said_in),
+            *(f"place {place.value}" for place in row.places),
             *(f"alias {alias}" for alias in row.aliases),
             *(f"example {spelled(example)}" for example in (*row.examples, *row.natural)),
             *(f"help {code.value} {row.help(code)} {row.more(code)}" for code in Language),

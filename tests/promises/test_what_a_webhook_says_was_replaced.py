@@ -78,35 +78,35 @@ class Misled(Sectioned):
 @pytest.mark.parametrize("news", NEWS)
 @pytest.mark.parametrize("field", [*RIGHT, *WRONG])
 def test_a_text_that_nobody_edits_meanwhile_stays(field: str, news: str) -> None:
-    village = Misled((RIGHT | WRONG)[field])
-    village.flow()
+    harness = Misled((RIGHT | WRONG)[field])
+    harness.flow()
     for words in ("The plan.\n\n- one\n- two", "The plan.\n\n- one", "The plan.\n\n- one\n- three"):
-        village.write(words)
-        village.flow()
-    village.world.faults = NEWS[news]
-    village.approve("first")
-    village.flow()
-    village.approve("second")
-    village.rest()
+        harness.write(words)
+        harness.flow()
+    harness.world.faults = NEWS[news]
+    harness.approve("first")
+    harness.flow()
+    harness.approve("second")
+    harness.rest()
 
-    assert village.people == village.past[-1]
-    assert village.said(PLAN) == []
+    assert harness.people == harness.past[-1]
+    assert harness.said(PLAN) == []
 
 
 @pytest.mark.parametrize("field", WRONG)
 def test_an_edit_that_crossed_is_put_back_or_the_thread_is_told(field: str) -> None:
     lost = 0
     for moment in range(1, 12):
-        village = Misled(WRONG[field])
-        village.flow()
-        village.approve("now")
+        harness = Misled(WRONG[field])
+        harness.flow()
+        harness.approve("now")
         for _ in range(moment):
-            village.step()
-        village.add("One more line.")
-        village.rest()
+            harness.step()
+        harness.add("One more line.")
+        harness.rest()
 
-        assert village.last_stands is (village.said(PLAN) == []), moment
-        lost += not village.last_stands
+        assert harness.last_stands is (harness.said(PLAN) == []), moment
+        lost += not harness.last_stands
     assert lost > 0, "the edit came between"
 
 
@@ -122,27 +122,27 @@ deeds = st.sampled_from(("add", "go back", "empty", "approve", "comment"))
 def test_what_a_person_wrote_last_stands_or_the_thread_is_told(
     field: str, news: str, course: list[tuple[str, int]]
 ) -> None:
-    village = Misled((RIGHT | WRONG)[field])
-    village.flow()
-    village.world.faults = NEWS[news]
-    village.approve("now")
+    harness = Misled((RIGHT | WRONG)[field])
+    harness.flow()
+    harness.world.faults = NEWS[news]
+    harness.approve("now")
     for nth, (deed, steps) in enumerate(course):
         match deed:
             case "add":
-                village.add(f"line {nth}")
+                harness.add(f"line {nth}")
             case "go back":
-                village.write(village.past[-2:][0])
+                harness.write(harness.past[-2:][0])
             case "empty":
-                village.write("")
+                harness.write("")
             case "approve":
-                village.approve(f"now {nth}")
+                harness.approve(f"now {nth}")
             case _:
-                village.say("tom", PLAN, "A word.")
+                harness.say("tom", PLAN, "A word.")
         for _ in range(steps):
-            village.step()
-    village.rest()
+            harness.step()
+    harness.rest()
 
-    assert set(village.said(PLAN)) <= {CROSSED}
+    assert set(harness.said(PLAN)) <= {CROSSED}
     # GitHub's time is in seconds: which of two edits within one is the last, late news does not tell
-    tied = len(set(village.seconds[-2:])) == 1
-    assert village.last_stands or village.said(PLAN) or tied
+    tied = len(set(harness.seconds[-2:])) == 1
+    assert harness.last_stands or harness.said(PLAN) or tied

@@ -16,7 +16,7 @@ from bot.features.rollup import comment as rolling
 from bot.github.port import Call
 from bot.github.writes.marker import reply_marker, roll_up_marker, signed
 from bot.github.writes.own_comments import find
-from bot.github.writes.task import GivenUp, Heard, Performed, Task
+from bot.github.writes.task import GivenUp, Performed, Task, TimedOutcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.record.action import ActionId
@@ -45,7 +45,7 @@ class Watched(Stage):
     def watch(self) -> None:
         self.watching, self.moment = True, 0
 
-    def send(self, call: Call) -> Heard:
+    def send(self, call: Call) -> TimedOutcome:
         self._meddle()
         before = self.made_by_people()
         heard = super().send(call)

@@ -32,7 +32,7 @@ from bot.config import agents, profiles
 from bot.config.file_keys import KEYS
 from bot.config.variables import VARIABLES
 from bot.dashboard.registry import all_pages
-from bot.lab.demo.demo_report import NO_BOOKS, Aftermath, DemoReport
+from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema
 from bot.messaging.events import store
@@ -228,7 +228,7 @@ class Live:
             case ["demo", "--once", "--json"]:
                 return {*json.loads(calm.as_json(0))}
             case ["demo", "--once", "--json", "--chaos", "SEED"]:
-                wild = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0, Aftermath(1, 0, 0, ()))
+                wild = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0, ChaosResult(1, 0, 0, ()))
                 return {*json.loads(wild.as_json(0))}
             case ["demo", "--once", "--json", *more]:
                 return OF_DEMOS.get(" ".join(more), set())

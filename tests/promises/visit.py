@@ -17,15 +17,15 @@ from mcp.client.streamable_http import streamable_http_client
 from bot.cli.client import local_bot
 from bot.running import Running
 from bot.vocabulary import Duration
-from tests.cli.living import PATIENT, Life, lived_in, sandbox, settled
+from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos
 from tests.programs import free_ports
 from tests.promises.shapes import keys
 
 QUICK = replace(
-    PATIENT,
-    github=PATIENT.github.faster(1000),
-    loop=replace(PATIENT.loop, roll_up_gap=Duration(1)),
+    LONG_TIMEOUTS,
+    github=LONG_TIMEOUTS.github.faster(1000),
+    loop=replace(LONG_TIMEOUTS.loop, roll_up_gap=Duration(1)),
 )
 STORY = """
 name: surface

@@ -1,4 +1,4 @@
-"""An office in which every page has something to show, and the addresses of all pages, from their registry."""
+"""A harness in which every page has something to show, and the addresses of all pages, from their registry."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from urllib.parse import quote
@@ -16,7 +16,7 @@ from bot.features.claims.offers import OFFERS
 from bot.features.suggestions import ranking
 from bot.lab.sandbox import acts
 from tests.dashboard.test_similar import alike
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import place
 
 PLAN, CHORE, OTHER, PULL = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
@@ -32,27 +32,27 @@ def show_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(similar, "REST", -1)
 
 
-def fill(office: Office, text: str) -> str:
+def fill(harness: AgentHarness, text: str) -> str:
     """``text`` is in titles, a task, a workflow's name and notes. Returns the session."""
-    office.act(acts.EditIssue("anna", WAZAA, 29, text, f"- [ ] {text}\n- [ ] #31"))
-    office.act(acts.EditIssue("anna", WAZAA, 31, text, "Part of #29"))
-    office.open("anna", "WAZAA", text, "Part of #29\n\nDepends on #31")
-    office.act(acts.OpenPull("anna", WAZAA, text, "Part of #29\n\nDepends on #32"))
-    office.open("anna", "WAZAA", text)
+    harness.act(acts.EditIssue("anna", WAZAA, 29, text, f"- [ ] {text}\n- [ ] #31"))
+    harness.act(acts.EditIssue("anna", WAZAA, 31, text, "Part of #29"))
+    harness.open("anna", "WAZAA", text, "Part of #29\n\nDepends on #31")
+    harness.act(acts.OpenPull("anna", WAZAA, text, "Part of #29\n\nDepends on #32"))
+    harness.open("anna", "WAZAA", text)
     for first, second in alike(4):
-        office.open("anna", "DevTools", second, f"Uses {office.open('anna', 'DevTools', first)}")
+        harness.open("anna", "DevTools", second, f"Uses {harness.open('anna', 'DevTools', first)}")
     for _ in range(2):
-        office.open("anna", "Extension", f"Login forgets passwords {text}", TWICE)
-    office.settle()
-    office.act(acts.EndWorkflow("anna", WAZAA, text, "failure", 33))
-    office.call("ada", tools.Claim(CHORE))
-    session = str(office.call("ada", session_tools.SessionCreate(PLAN))["session"])
+        harness.open("anna", "Extension", f"Login forgets passwords {text}", TWICE)
+    harness.settle()
+    harness.act(acts.EndWorkflow("anna", WAZAA, text, "failure", 33))
+    harness.call("ada", tools.Claim(CHORE))
+    session = str(harness.call("ada", session_tools.SessionCreate(PLAN))["session"])
     for kind in ("todo", "finding"):
-        office.call("ada", session_tools.SessionNote(PLAN, text, kind))
-    office.says("anna", PLAN, "/ecos docs --summary")
-    office.staff(ProfileChange("ada", capacity="3"))
-    office.staff(AssignTasks(apply=True))
-    assert OFFERS.of(office.state)
+        harness.call("ada", session_tools.SessionNote(PLAN, text, kind))
+    harness.says("anna", PLAN, "/ecos docs --summary")
+    harness.staff(ProfileChange("ada", capacity="3"))
+    harness.staff(AssignTasks(apply=True))
+    assert OFFERS.of(harness.state)
     return session
 
 

@@ -27,7 +27,7 @@ from tests.properties.test_hidden_traffic import (
     says,
 )
 from tests.properties.test_who_may_know import Open
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 LINKING = tuple(one for one in OPENLY if "#" in one)
 openly = st.lists(doings(DOINGS, (29, 30, 7), LINKING), min_size=2, max_size=4).map(tuple)
@@ -37,15 +37,15 @@ PART = (says("Part of WAZAA#29", 7), (), ())
 BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
 
 
-def received(village: Village) -> list[bytes]:
-    user, repository = as_user(village, "rita"), Grant("r", repository=village.id("WAZAA#29").repo)
+def received(harness: ReplicaHarness) -> list[bytes]:
+    user, repository = as_user(harness, "rita"), Grant("r", repository=harness.id("WAZAA#29").repo)
     asked = ((user, ""), (repository, ""), (user, "after=now"), (user, "repository=Vault"))
-    return [sent(village, grant, query).content for grant, query in asked]
+    return [sent(harness, grant, query).content for grant, query in asked]
 
 
-def check_that_events_add_up_to_the_state(village: Village) -> None:
+def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
     links, blocked = set[Link](), set[IssueId]()
-    for one in events_in(sent(village, query="type=linked,unlinked,blocked,free")):
+    for one in events_in(sent(harness, query="type=linked,unlinked,blocked,free")):
         item, other = (
             IssueId(end.repository_id, end.number) for end in (one.item, one.other) if end
         )
@@ -56,10 +56,10 @@ def check_that_events_add_up_to_the_state(village: Village) -> None:
         elif one.item.repository.endswith("WAZAA"):
             assert (item in blocked) == (one.type == "free")
             blocked ^= {item}
-    state = village.state
-    here = (item for item in state.items if item.repo == village.id("WAZAA#29").repo)
+    state = harness.state
+    here = (item for item in state.items if item.repo == harness.id("WAZAA#29").repo)
     assert links == {link for link, record in state.links.items() if record.confirmed}
-    assert blocked == {*filter(Audience(state, village.history.text, "").work.unmet, here)}
+    assert blocked == {*filter(Audience(state, harness.history.text, "").work.unmet, here)}
 
 
 @given(opened, openly, hidden, hidden, st.booleans())

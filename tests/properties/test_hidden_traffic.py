@@ -26,7 +26,7 @@ from bot.record.payload import Decided
 from bot.vocabulary import Instant, IssueId, IssueRef, RepoName, Visibility
 from tests.lab.sandbox.client import START
 from tests.properties.test_who_may_know import HIDDEN, Open, Secret, leak, policy_of, store_of
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 OPEN, FRIEND = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Friend")
 TURN = 150_000
@@ -61,10 +61,10 @@ World = tuple[Turn, ...]
 """What is done in hiding in each turn, counted from its beginning."""
 
 
-def played(opened: Open, turns: tuple[Turn, ...], hidden: World, *, exists: bool) -> Village:
+def played(opened: Open, turns: tuple[Turn, ...], hidden: World, *, exists: bool) -> ReplicaHarness:
     store = store_of(opened.here, opened.there, opened.namesake, Secret(exists=exists))
-    village = Village(policy=policy_of(opened), store=store)
-    village.flow()
+    harness = ReplicaHarness(policy=policy_of(opened), store=store)
+    harness.flow()
     start = Instant(START + TURN)  # what was imported until then took longer in one world
     for nth, turn in enumerate(turns):
         begun = start + TURN * (nth + 1)
@@ -72,73 +72,73 @@ def played(opened: Open, turns: tuple[Turn, ...], hidden: World, *, exists: bool
         moments = [(one.after, number, OPEN, one) for number, one in enumerate(turn)]
         moments += [(one.after, -1, HIDDEN, one) for one in secret]
         for after, _, repo, one in sorted(moments, key=lambda moment: moment[:2]):
-            village.wait(begun + after - village.now)
-            do(village, repo, one)
-    village.wait(TURN)  # and not until nothing is owed: a muted thread is owed its roll-up for ever
-    return village
+            harness.wait(begun + after - harness.now)
+            do(harness, repo, one)
+    harness.wait(TURN)  # and not until nothing is owed: a muted thread is owed its roll-up for ever
+    return harness
 
 
-def do(village: Village, repo: RepoName, doing: Doing) -> None:
+def do(harness: ReplicaHarness, repo: RepoName, doing: Doing) -> None:
     by, number, plan = doing.by, doing.number, IssueRef(OPEN, doing.other)
     try:
         match doing.what:
             case "say":
-                village.act(acts.Comment(by, repo, number, doing.text))
+                harness.act(acts.Comment(by, repo, number, doing.text))
             case "body":
-                village.act(acts.EditIssue(by, repo, number, body=doing.text))
+                harness.act(acts.EditIssue(by, repo, number, body=doing.text))
             case "edit":
-                edit_newest(village, repo, doing)
+                edit_newest(harness, repo, doing)
             case "title":
-                village.act(acts.EditIssue(by, repo, number, title=f"After {doing.after} ms"))
+                harness.act(acts.EditIssue(by, repo, number, title=f"After {doing.after} ms"))
             case "close":
-                village.act(acts.CloseIssue(by, repo, number))
+                harness.act(acts.CloseIssue(by, repo, number))
             case "reopen":
-                village.act(acts.ReopenIssue(by, repo, number))
+                harness.act(acts.ReopenIssue(by, repo, number))
             case "label":
-                village.act(acts.AddLabel(by, repo, number, "blocked"))
+                harness.act(acts.AddLabel(by, repo, number, "blocked"))
             case "delete":
-                village.act(acts.DeleteIssue(by, repo, number))
+                harness.act(acts.DeleteIssue(by, repo, number))
             case "rename":
-                village.act(acts.RenameRepository(by, repo, "Crypt"))
+                harness.act(acts.RenameRepository(by, repo, "Crypt"))
             case "archive":
-                village.act(acts.ArchiveRepository(by, repo))
+                harness.act(acts.ArchiveRepository(by, repo))
             case "leave":
-                village.act(acts.ChooseRepositories(by, "gerivdb", (OPEN, FRIEND)))
+                harness.act(acts.ChooseRepositories(by, "gerivdb", (OPEN, FRIEND)))
             case "come":
-                village.act(acts.ChooseRepositories(by, "gerivdb", (OPEN, FRIEND, HIDDEN)))
+                harness.act(acts.ChooseRepositories(by, "gerivdb", (OPEN, FRIEND, HIDDEN)))
             case "part":
-                village.act(acts.AddSubIssue(by, repo, number, plan))
+                harness.act(acts.AddSubIssue(by, repo, number, plan))
             case "take in":
-                village.act(acts.AddSubIssue(by, OPEN, doing.other, IssueRef(repo, number)))
+                harness.act(acts.AddSubIssue(by, OPEN, doing.other, IssueRef(repo, number)))
             case "no part":
-                village.act(acts.RemoveSubIssue(by, repo, number, plan))
+                harness.act(acts.RemoveSubIssue(by, repo, number, plan))
             case "wait":
-                village.act(acts.Block(by, repo, number, plan))
+                harness.act(acts.Block(by, repo, number, plan))
             case "no wait":
-                village.act(acts.Unblock(by, repo, number, plan))
+                harness.act(acts.Unblock(by, repo, number, plan))
             case other:
                 raise AssertionError(other)
     except Refusal:
         pass  # nothing of that kind is there to be done
 
 
-def edit_newest(village: Village, repo: RepoName, doing: Doing) -> None:
+def edit_newest(harness: ReplicaHarness, repo: RepoName, doing: Doing) -> None:
     """The last of the people's comments there."""
-    store = village.world.store
+    store = harness.world.store
     found = store.repository_named(repo)
     said = store.comments_on(IssueId(found.id, doing.number)) if found is not None else ()
     for comment in [one.id for one in said if one.author != store.app.user][-1:]:
-        village.edit(doing.by, comment, doing.text)
+        harness.edit(doing.by, comment, doing.text)
 
 
-def writes(village: Village) -> dict[str, list[str]]:
+def writes(harness: ReplicaHarness) -> dict[str, list[str]]:
     """The writes in the open repository by what they take their turn with; how soon each came, and what it says.
 
     All that creates content takes turns, for GitHub counts it together; any other kind does so with its like in its
     thread. Between two of these the order tells how fast GitHub let ecos go, of which all that it does has a part.
     """
-    here, found, last = village.id("WAZAA#29").repo, defaultdict[str, list[str]](list), START
-    for entry in village.world.journal:
+    here, found, last = harness.id("WAZAA#29").repo, defaultdict[str, list[str]](list), START
+    for entry in harness.world.journal:
         if not isinstance(entry, Requested | Acted) or entry.effect is None:
             continue
         effect = entry.effect
@@ -155,12 +155,12 @@ def writes(village: Village) -> dict[str, list[str]]:
     return found
 
 
-def decided(village: Village) -> list[str]:
+def decided(harness: ReplicaHarness) -> list[str]:
     """All that was decided to be done in the open repository, kind and target, in order."""
-    here = village.id("WAZAA#29").repo
+    here = harness.id("WAZAA#29").repo
     return [
         row_of(action).target(action)
-        for one in village.payloads()
+        for one in harness.payloads()
         if isinstance(one, Decided)
         for action in one.actions
         if action.item.repo == here
@@ -214,7 +214,7 @@ in_hiding = doings((*DOINGS, "delete", "rename", "archive", "leave", "come"), (7
 hidden = st.lists(in_hiding, max_size=4).map(tuple)
 
 
-def differences(one: Village, other: Village) -> Iterator[tuple[object, object]]:
+def differences(one: ReplicaHarness, other: ReplicaHarness) -> Iterator[tuple[object, object]]:
     for look in (writes, decided):
         yield look(one), look(other)
 
@@ -294,8 +294,8 @@ def test_what_happens_in_hiding_moves_nothing_in_the_open(
 
 
 def test_what_follows_its_facts_is_drafted_anew() -> None:
-    village = played(Open(), FOLLOWS, (), exists=True)
-    approved, anew = writes(village)["issue-edited #29"]
+    harness = played(Open(), FOLLOWS, (), exists=True)
+    approved, anew = writes(harness)["issue-edited #29"]
     assert "still open" in approved
     assert "later" in anew
     assert "is closed" in anew

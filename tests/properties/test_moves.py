@@ -15,7 +15,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.state.fold import moves
 from bot.vocabulary import IssueId, RepoName, Visibility
-from tests.replica.harness import Village, policy, village_store
+from tests.replica.harness import ReplicaHarness, policy, seeded_store
 
 REPOS = ("Alder", "Birch", "Cedar")
 TITLES = ("ashen", "bronze", "copper", "dusky", "ebony", "fawn")
@@ -68,7 +68,7 @@ def store_of(visible: tuple[Visibility, ...]) -> Store:
         - {{number: 2, by: anna, title: {TITLES[2 * nth + 1]}}}"""
         for nth, name in enumerate(REPOS)
     )
-    return village_store(f"""
+    return seeded_store(f"""
 name: moves
 ecosystem:
   app: ecos
@@ -80,53 +80,53 @@ expect: []
 """)
 
 
-def play(visible: tuple[Visibility, ...], steps: list[Step]) -> Village:
+def play(visible: tuple[Visibility, ...], steps: list[Step]) -> ReplicaHarness:
     masters = [f"gerivdb/{name}#1" for name in REPOS]
-    village = Village(store=store_of(visible), policy=policy(master_issues=masters))
-    village.flow()
+    harness = ReplicaHarness(store=store_of(visible), policy=policy(master_issues=masters))
+    harness.flow()
     for step in steps:
-        one, other = (at(village, title) for title in (step.one, step.other))
+        one, other = (at(harness, title) for title in (step.one, step.other))
         name = RepoName("gerivdb", REPOS[step.repo])
         try:
             if isinstance(step.what, Visibility):
-                village.act(acts.ChangeVisibility("anna", name, step.what))
+                harness.act(acts.ChangeVisibility("anna", name, step.what))
             elif step.what == MOVE:
-                ref = written(village, one)
+                ref = written(harness, one)
                 repo, _, number = ref.partition("#")
-                village.act(
+                harness.act(
                     acts.TransferIssue("anna", RepoName("gerivdb", repo), int(number), name)
                 )
             else:
-                village.say(
-                    "anna", written(village, one), step.what.format(written(village, other))
+                harness.say(
+                    "anna", written(harness, one), step.what.format(written(harness, other))
                 )
         except Refusal:
             continue  # GitHub moves nothing to where more people may read it, nor to where it is
-        village.flow()
-        village.wait(90_000)
-    return village
+        harness.flow()
+        harness.wait(90_000)
+    return harness
 
 
-def at(village: Village, title: int) -> IssueId:
+def at(harness: ReplicaHarness, title: int) -> IssueId:
     """Where the item is now."""
-    (found,) = (one.at for one in village.world.store.issues.values() if one.title == TITLES[title])
+    (found,) = (one.at for one in harness.world.store.issues.values() if one.title == TITLES[title])
     return found
 
 
-def written(village: Village, item: IssueId) -> str:
-    return f"{village.world.store.repositories[item.repo].name}#{item.number}"
+def written(harness: ReplicaHarness, item: IssueId) -> str:
+    return f"{harness.world.store.repositories[item.repo].name}#{item.number}"
 
 
-def told_too_much(village: Village) -> Iterator[str]:
+def told_too_much(harness: ReplicaHarness) -> Iterator[str]:
     """What ecos shows to people who may not see it: titles of items, and names of repositories that it links."""
-    store = village.world.store
+    store = harness.world.store
     seen = [
         (one.on.repo, one.body) for one in store.comments.values() if one.author == store.app.user
     ]
     seen += [(item.at.repo, item.body or "") for item in store.issues.values()]
     for where, text in seen:
         for nth, title in enumerate(TITLES):
-            if title in text and not may_see(store, where, at(village, nth).repo):
+            if title in text and not may_see(store, where, at(harness, nth).repo):
                 yield f"{title} in {store.repositories[where].name}: {text}"
         for repo in store.repositories.values():
             if f"[{repo.name}\\#" in text and not may_see(store, where, repo.id):
@@ -165,19 +165,21 @@ def test_nothing_of_ecos_names_what_its_readers_may_not_see(
 @pytest.mark.parametrize("hidden", [False, True], ids=["moved away", "hidden"])
 def test_a_reply_that_is_on_its_way_meanwhile_is_taken_back(hidden: bool) -> None:
     for moment in range(150, 400, 25):
-        village = Village(store=store_of((OPEN, OPEN, HIDDEN)), policy=policy(master_issues=[]))
-        village.flow()
-        village.say("anna", written(village, at(village, 2)), "/ecos status Alder#1")
-        village.wait(moment)
+        harness = ReplicaHarness(
+            store=store_of((OPEN, OPEN, HIDDEN)), policy=policy(master_issues=[])
+        )
+        harness.flow()
+        harness.say("anna", written(harness, at(harness, 2)), "/ecos status Alder#1")
+        harness.wait(moment)
         name, cedar = RepoName("gerivdb", "Alder"), RepoName("gerivdb", "Cedar")
-        village.act(
+        harness.act(
             acts.ChangeVisibility("anna", name, HIDDEN)
             if hidden
             else acts.TransferIssue("anna", name, 1, cedar)
         )
-        village.flow()
+        harness.flow()
 
-        assert list(told_too_much(village)) == []
+        assert list(told_too_much(harness)) == []
 
 
 def test_it_shows_when_a_moved_issue_keeps_what_ecos_wrote(monkeypatch: pytest.MonkeyPatch) -> None:

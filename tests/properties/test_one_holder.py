@@ -20,7 +20,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.replica import Replica
 from bot.state.feature_tables.claims import CLAIMS
 from tests.conftest import LONG
-from tests.features.claims.harness import MINUTE, Office
+from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.properties.claim_model import Call, Deed, Issue, later, outcomes
 from tests.replica.harness import place
 from tests.replica.virtual import Course
@@ -50,9 +50,9 @@ class Play:
     """``possible``: for each issue, all states of the model that explain what was seen."""
 
     def __init__(self, seed: int) -> None:
-        self.dice, self.office = Random(seed), Office(course=Course(seed))
-        self.office.open("tom", "WAZAA", "Another chore")
-        self.office.says("tom", "WAZAA#29", "/ecos agent toms")
+        self.dice, self.harness = Random(seed), AgentHarness(course=Course(seed))
+        self.harness.open("tom", "WAZAA", "Another chore")
+        self.harness.says("tom", "WAZAA#29", "/ecos agent toms")
         self.possible = {item: {Issue()} for item in ITEMS}
         self.tokens: list[tuple[str, str, int]] = []
         self.pulls: dict[str, int] = {}
@@ -60,28 +60,28 @@ class Play:
 
     def run(self) -> None:
         for _ in range(ROUNDS):
-            start = self.office.now
+            start = self.harness.now
             self.act()
             self.look(start + EXPIRY * MINUTE - 20_000)
             self.age(EXPIRY)
             self.look(start + EXPIRY * MINUTE + 20_000)
             self.age(ROUND - EXPIRY)
-            self.office.wait(start + ROUND * MINUTE - self.office.now)
+            self.harness.wait(start + ROUND * MINUTE - self.harness.now)
         assert len({token for _, _, token in self.tokens}) == len(self.tokens)
 
     def act(self) -> None:
-        dice, office, begun = self.dice, self.office, list[Begun]()
-        closed = [one for one in ITEMS if not office.is_open(one)]
+        dice, harness, begun = self.dice, self.harness, list[Begun]()
+        closed = [one for one in ITEMS if not harness.is_open(one)]
         where = dice.choice(closed or ITEMS)
         deed = self.deed(where) if dice.random() < 0.6 else None
         for _ in range(0 if deed and deed.what in ALONE else dice.choice((0, 0, 1, 2, 3, 4))):
-            office.wait(dice.choice(GAPS))
+            harness.wait(dice.choice(GAPS))
             who, asked = self.request()
-            begun.append((who, asked, office.begin(who, asked)))
+            begun.append((who, asked, harness.begin(who, asked)))
         if crash := dice.random() < 0.2:
-            office.wait(dice.randrange(dice.choice((15, 500, 2_000, 32_000))))
-            office.die()
-        office.settle()
+            harness.wait(dice.randrange(dice.choice((15, 500, 2_000, 32_000))))
+            harness.die()
+        harness.settle()
         assert crash or all(task.done() for _, _, task in begun)
         for item in ITEMS:
             calls = (self.call(item, one) for one in begun)
@@ -118,44 +118,44 @@ class Play:
         return Call("claim", who, ok, answer.get("token"), int(asked.lasting[:-1]), told)
 
     def deed(self, item: str) -> Deed:
-        office, number, by = self.office, place(item).number, self.dice.choice(("tom", "anna"))
-        assigned, pull = office.assignees(item), self.pulls.get(item)
+        harness, number, by = self.harness, place(item).number, self.dice.choice(("tom", "anna"))
+        assigned, pull = harness.assignees(item), self.pulls.get(item)
         choices = [*COMMENTS * 2, *(("abandon", "abandon", "merge") * 3 if pull else ("pull",))]
         choices += ["unassign"] * 8 if assigned else []
         choices += (
             [] if by in assigned or any(one.assigned for one in self.possible[item]) else ["assign"]
         )
-        choices += [] if office.labels(item) or item != ITEMS[0] else ["label"]
-        match what := self.dice.choice(choices) if office.is_open(item) else "reopen":
+        choices += [] if harness.labels(item) or item != ITEMS[0] else ["label"]
+        match what := self.dice.choice(choices) if harness.is_open(item) else "reopen":
             case "assign":
-                office.act(acts.Assign(by, WAZAA, number, by))
+                harness.act(acts.Assign(by, WAZAA, number, by))
             case "unassign":
-                office.act(acts.Unassign(by, WAZAA, number, assigned[0]))
+                harness.act(acts.Unassign(by, WAZAA, number, assigned[0]))
             case "label":
-                office.act(acts.AddLabel(by, WAZAA, number, "claimed"))
+                harness.act(acts.AddLabel(by, WAZAA, number, "claimed"))
             case "pull":
-                opened = office.act(acts.OpenPull(by, WAZAA, "A fix", f"Closes #{number}"))
+                opened = harness.act(acts.OpenPull(by, WAZAA, "A fix", f"Closes #{number}"))
                 self.pulls[item] = opened.number or 0
             case "abandon":
-                office.act(acts.CloseIssue("anna", WAZAA, self.pulls.pop(item)))
+                harness.act(acts.CloseIssue("anna", WAZAA, self.pulls.pop(item)))
             case "merge":
-                office.act(acts.MergePull("anna", WAZAA, self.pulls.pop(item)))
+                harness.act(acts.MergePull("anna", WAZAA, self.pulls.pop(item)))
                 with suppress(Refusal):
-                    office.act(acts.CloseIssue("anna", WAZAA, number))
+                    harness.act(acts.CloseIssue("anna", WAZAA, number))
             case "reopen":
-                office.act(acts.ReopenIssue(by, WAZAA, number))
+                harness.act(acts.ReopenIssue(by, WAZAA, number))
             case _:
-                office.say(by, item, what)
+                harness.say(by, item, what)
         return Deed(what, by)
 
     def look(self, at: int) -> None:
-        office = self.office
-        office.wait(at - self.office.now)
-        rows = office.call("reno", tools.Ready())["taken"]
+        harness = self.harness
+        harness.wait(at - self.harness.now)
+        rows = harness.call("reno", tools.Ready())["taken"]
         holders = {one["item"]: one["holder"] or one["status"] for one in rows}
         for item in ITEMS:
-            holder = holders.get(item, "") if office.is_open(item) else "closed"
-            seen = holder, office.assignees(item), office.labels(item)
+            holder = holders.get(item, "") if harness.is_open(item) else "closed"
+            seen = holder, harness.assignees(item), harness.labels(item)
             self.story[item].append(seen)
             self.keep(item, {one for one in self.possible[item] if shown(one) == seen})
 

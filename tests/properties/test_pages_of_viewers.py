@@ -30,7 +30,7 @@ from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission
 from tests.conftest import LONG
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
-from tests.features.claims.harness import MINUTE, Office
+from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.properties.all_pages import (
     CHORE,
     OTHER,
@@ -83,56 +83,56 @@ class World:
         self.hidden = place(case.hidden)
         rules = policy(master_issues=[str(place(PLAN)), str(self.hidden)])
         team = Agent("ada", (WAZAA,)), Agent("insider", (self.hidden.repo,))
-        self.office = office = Office(replace(rules, agents=team), course=Course(seed))
-        office.says("anna", case.hidden, f"Part of {PLAN}\n\nNeeded-By: {CHORE}")
-        own = fill(office, "A title")
-        other = office.call("insider", session_tools.SessionCreate(case.hidden))["session"]
+        self.harness = harness = AgentHarness(replace(rules, agents=team), course=Course(seed))
+        harness.says("anna", case.hidden, f"Part of {PLAN}\n\nNeeded-By: {CHORE}")
+        own = fill(harness, "A title")
+        other = harness.call("insider", session_tools.SessionCreate(case.hidden))["session"]
         self.examples: list[Values] = [{"session": own}, {"session": other}]
         self.examples += map(of_item, (PLAN, case.hidden, f"Crypt#{self.hidden.number}"))
-        self.examples.append({"cause": [*office.history.read()][-1].entry.key})
+        self.examples.append({"cause": [*harness.history.read()][-1].entry.key})
         self.times: list[int] = []
         self.restart()
         self.round(early=True)
         for _, path in paths(self.examples):
             self.visitor.get(f"{path}?at={self.times[0]}")
-        office.wait(MINUTE - office.now % MINUTE)
+        harness.wait(MINUTE - harness.now % MINUTE)
         for change in case.changes:
-            office.act(change)
-        office.settle()
+            harness.act(change)
+        harness.settle()
 
     def restart(self) -> None:
         settings = replace(SETTINGS, operators=("tom",) * self.case.operator)
-        self.dashboard = Dashboard(settings, parts_of(self.office), b"key")
+        self.dashboard = Dashboard(settings, parts_of(self.harness), b"key")
 
     @property
     def visitor(self) -> Visitor:
-        return Visitor(self.office, self.case.login, self.dashboard)
+        return Visitor(self.harness, self.case.login, self.dashboard)
 
     def round(self, days: int = 0, *, early: bool = False) -> None:
         """``early``: the repository may still be public, where a pull request would end a claim."""
-        office, dice = self.office, self.dice
-        office.now = Instant(office.now + days * DAY)
-        end = (office.now // (10 * MINUTE) + 2) * 10 * MINUTE
-        office.settle()
-        office.open("anna", "WAZAA", "More work", f"{dice.choice(RELATIONS)} {self.case.hidden}")
-        office.say("anna", dice.choice((CHORE, OTHER)), f"{dice.choice(RELATIONS)} ECOYSTEM#236")
-        office.settle()
+        harness, dice = self.harness, self.dice
+        harness.now = Instant(harness.now + days * DAY)
+        end = (harness.now // (10 * MINUTE) + 2) * 10 * MINUTE
+        harness.settle()
+        harness.open("anna", "WAZAA", "More work", f"{dice.choice(RELATIONS)} {self.case.hidden}")
+        harness.say("anna", dice.choice((CHORE, OTHER)), f"{dice.choice(RELATIONS)} ECOYSTEM#236")
+        harness.settle()
         if self.busy:
             self.hide(acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Part of {PLAN}"))
         for _ in range(0 if early else self.busy):
             self.hide(self.secret.choice(self.choices()))
-        office.wait(end - 3 * MINUTE - office.now)
-        office.open("anna", "WAZAA", "Later work", "Part of #29")
-        office.wait(end - office.now)
+        harness.wait(end - 3 * MINUTE - harness.now)
+        harness.open("anna", "WAZAA", "Later work", "Part of #29")
+        harness.wait(end - harness.now)
         self.times.append((end - MINUTE) // 1000)
 
     def hide(self, act: acts.Act | tools.Arguments) -> None:
         with suppress(Refusal, UserMistake):
             if isinstance(act, tools.Arguments):
-                self.office.call("insider", act)
+                self.harness.call("insider", act)
             else:
-                self.office.act(act)
-        self.office.wait(self.secret.choice((0, 300, 3_000)))
+                self.harness.act(act)
+        self.harness.wait(self.secret.choice((0, 300, 3_000)))
 
     def choices(self) -> list[acts.Act | tools.Arguments]:
         dice, item, repo = self.secret, self.case.hidden, self.hidden.repo
@@ -174,7 +174,7 @@ class World:
         for address in closed:
             for link in re.findall('"url": "(/[^"]+)', self.read(visitor, twin(address)))[:9]:
                 self.read(visitor, twin(link))
-        self.office.wait(MINUTE - self.office.now % MINUTE)
+        self.harness.wait(MINUTE - self.harness.now % MINUTE)
 
     def read(self, visitor: Visitor, address: str) -> str:
         answer = visitor.get(address)

@@ -31,7 +31,7 @@ from bot.vocabulary import DAY, Permission, Visibility
 from bot.work.board import Board
 from bot.work.status import for_readers
 from tests.conftest import LONG
-from tests.features.claims.harness import MINUTE, OPEN, Office
+from tests.features.claims.harness import MINUTE, OPEN, AgentHarness
 from tests.replica.harness import place, policy
 from tests.replica.virtual import Course
 
@@ -91,63 +91,63 @@ class World:
         self.dice, self.secret = Random(seed), Random(f"{seed} {side}")
         self.hidden = place(case.hidden)
         agents = case.agent, Agent("insider", (self.hidden.repo,))
-        self.office = Office(replace(policy(), agents=agents), course=Course(seed))
+        self.harness = AgentHarness(replace(policy(), agents=agents), course=Course(seed))
         self.heard: list[str] = []
         self.tokens: dict[str, int] = {}
 
     def play(self, hidden_acts: int) -> list[str]:
-        office, dice = self.office, self.dice
+        harness, dice = self.harness, self.dice
         self.begin()
-        logged = len(office.payloads())
+        logged = len(harness.payloads())
         for nth in range(ROUNDS):
-            end = office.now + 10 * MINUTE
+            end = harness.now + 10 * MINUTE
             for _ in range(hidden_acts):
                 with suppress(Refusal, UserMistake):
                     self.in_hiding()
-                office.wait(self.secret.choice((0, 300, 3_000)))
-            office.wait(end - 8 * MINUTE - office.now)
+                harness.wait(self.secret.choice((0, 300, 3_000)))
+            harness.wait(end - 8 * MINUTE - harness.now)
             self.link(dice, dice.choice((CHORE, OTHER)), (PLAN, ECO, self.case.hidden))
             if dice.random() < 0.3:
-                office.die()
-            office.settle()
-            office.staff(ProfileChange("eve", capacity=str(2 + nth)) if nth else AssignTasks())
-            office.wait(end - 6 * MINUTE - office.now)
-            office.says(
+                harness.die()
+            harness.settle()
+            harness.staff(ProfileChange("eve", capacity=str(2 + nth)) if nth else AssignTasks())
+            harness.wait(end - 6 * MINUTE - harness.now)
+            harness.says(
                 "rita", PLAN, f"/ecos ready {dice.choice(('', '', PLAN, self.case.hidden))}"
             )
-            self.heard.append(office.said(PLAN)[-1])
+            self.heard.append(harness.said(PLAN)[-1])
             for tool in dice.sample(ASKED, len(ASKED)):
                 self.ask(self.request(tool))
-            office.wait(end - office.now)
-        for one in office.payloads()[logged:]:
+            harness.wait(end - harness.now)
+        for one in harness.payloads()[logged:]:
             match one:
                 case Received(WorkCalled(item, _, by) as call) if by.agent == "eve":
-                    self.check_allowed(office.written(item), call)
+                    self.check_allowed(harness.written(item), call)
         return self.heard
 
     def begin(self) -> None:
-        office, case = self.office, self.case
-        office.open("tom", "WAZAA", "Another chore", "Part of #29")
-        office.says(case.agent.user or "tom", PLAN, "/ecos agent eve")
+        harness, case = self.harness, self.case
+        harness.open("tom", "WAZAA", "Another chore", "Part of #29")
+        harness.says(case.agent.user or "tom", PLAN, "/ecos agent eve")
         for item in (case.hidden, ECO, CHORE):
             with suppress(UserMistake):
-                self.tokens[item] = office.call("eve", tools.Claim(item))["token"]
+                self.tokens[item] = harness.call("eve", tools.Claim(item))["token"]
         self.sessions = [
-            office.call("terminal", session_tools.SessionCreate(one))["session"]
+            harness.call("terminal", session_tools.SessionCreate(one))["session"]
             for one in (case.hidden, ECO, PLAN)
         ]
-        office.open("anna", self.hidden.repo.name, "On offer")
-        office.settle()
-        office.staff(ProfileChange("eve", ("keys",), "20"))
-        office.staff(AssignTasks(apply=True))
+        harness.open("anna", self.hidden.repo.name, "On offer")
+        harness.settle()
+        harness.staff(ProfileChange("eve", ("keys",), "20"))
+        harness.staff(AssignTasks(apply=True))
         self.link(self.dice, case.hidden, (PLAN, CHORE, OTHER))
-        office.settle()
+        harness.settle()
         for change in case.changes:
-            office.act(change)
-        office.settle()
+            harness.act(change)
+        harness.settle()
 
     def link(self, dice: Random, item: str, others: tuple[str, ...]) -> None:
-        self.office.say("anna", item, f"{dice.choice(RELATIONS)} {dice.choice(others)}")
+        self.harness.say("anna", item, f"{dice.choice(RELATIONS)} {dice.choice(others)}")
 
     def in_hiding(self) -> None:
         dice, item, repo = self.secret, self.case.hidden, self.hidden.repo
@@ -171,9 +171,9 @@ class World:
             session_tools.SessionNote(item, "A secret"),
         )
         if isinstance(act := dice.choice(choices), tools.Arguments):
-            self.office.call("terminal", act)
+            self.harness.call("terminal", act)
         else:
-            self.office.act(act)
+            self.harness.act(act)
 
     def request(self, tool: str) -> tools.Arguments:
         dice, name, number = self.dice, self.hidden.repo.name, self.hidden.number
@@ -181,7 +181,7 @@ class World:
         item = dice.choice((CHORE, CHORE, OTHER, OTHER, ECO, self.case.hidden, guess))
         token, plan = self.tokens.get(item), dice.choice((None, None, PLAN, item))
         repository = dice.choice((None, None, None, None, "WAZAA", name, "Crypt"))
-        session, now = dice.choice((item, *self.sessions)), timestamp(self.office.now)
+        session, now = dice.choice((item, *self.sessions)), timestamp(self.harness.now)
         return {
             "session_create": session_tools.SessionCreate(item, dice.choice((None, "strong"))),
             "session_join": session_tools.SessionJoin(session),
@@ -203,9 +203,9 @@ class World:
         }[tool]
 
     def ask(self, asked: tools.Arguments) -> None:
-        end = self.office.now + 7_000
+        end = self.harness.now + 7_000
         try:
-            answer = self.office.call("eve", asked)
+            answer = self.harness.call("eve", asked)
         except UserMistake as mistake:
             self.heard.append(ASIDE.sub("", str(mistake)))
         else:
@@ -216,7 +216,7 @@ class World:
                 self.check_allowed(answer["item"], asked)
             if "token" in answer:
                 self.tokens[answer["item"].removeprefix("gerivdb/")] = answer["token"]
-        self.office.wait(end - self.office.now)
+        self.harness.wait(end - self.harness.now)
 
     def check_allowed(self, item: str, what: object) -> None:
         if place(item).repo.name not in self.case.works:

@@ -16,7 +16,7 @@ from bot.record.action import Reply
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided
 from bot.vocabulary import CommentId, Instant
-from tests.replica.harness import VILLAGE, Village, village_store
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, seeded_store
 
 TARGETS = range(100, 106)
 MAY = {"anna", "tom"}
@@ -59,47 +59,47 @@ steps = st.lists(
 @cache
 def store() -> Store:
     issue = "- {number: 31, by: tom, title: A chore}"
-    assert issue in VILLAGE
+    assert issue in ECOSYSTEM
     more = f"- {{numbers: {TARGETS[0]}-{TARGETS[-1]}, by: tom, title: 'Tool {{number}}'}}"
-    return village_store(VILLAGE.replace(issue, f"{issue}\n        {more}"))
+    return seeded_store(ECOSYSTEM.replace(issue, f"{issue}\n        {more}"))
 
 
-def play(steps: list[Step], order: list[int]) -> tuple[Counter[tuple[str, int]], Village]:
+def play(steps: list[Step], order: list[int]) -> tuple[Counter[tuple[str, int]], ReplicaHarness]:
     """What was added by somebody who may have it done; the webhooks come in ``order``."""
-    village = Village(store=store())
-    village.flow()
+    harness = ReplicaHarness(store=store())
+    harness.flow()
     comments: list[tuple[CommentId, Step]] = []
     wanted: Counter[tuple[str, int]] = Counter()
     for step in steps:
-        village.now = Instant(village.now + 2_000)
+        harness.now = Instant(harness.now + 2_000)
         before: Step | None = None
         try:
             if step.nth is None or not comments:
-                comments.append((village.say(step.by, "WAZAA#29", step.text), step))
+                comments.append((harness.say(step.by, "WAZAA#29", step.text), step))
             else:
                 at = step.nth % len(comments)
                 comment, before = comments[at]
-                village.edit(step.by, comment, step.text)
+                harness.edit(step.by, comment, step.text)
                 comments[at] = (comment, step)
         except Refusal:
             continue  # GitHub lets nobody edit the comments of others without write rights
         if step.by in MAY and not step.fenced:
             stood = before.targets if before else ()
             wanted.update((step.by, target) for target in step.targets if target not in stood)
-    hooks = list(village.world.due_webhooks(village.now))
+    hooks = list(harness.world.due_webhooks(harness.now))
     for _, hook in sorted(zip(order, hooks, strict=False), key=lambda pair: pair[0]):
-        village._doorstep.append(hook)
-        village.flow()
-    return wanted, village
+        harness._doorstep.append(hook)
+        harness.flow()
+    return wanted, harness
 
 
-def ran(village: Village) -> Counter[tuple[str, int]]:
+def ran(harness: ReplicaHarness) -> Counter[tuple[str, int]]:
     """Whose webhook had which link confirmed."""
     found: Counter[tuple[str, int]] = Counter()
-    for decided in (one for one in village.payloads() if isinstance(one, Decided)):
+    for decided in (one for one in harness.payloads() if isinstance(one, Decided)):
         for action in decided.actions:
             if isinstance(action, Reply):
-                inbound = village.inbound(decided.cause)
+                inbound = harness.inbound(decided.cause)
                 assert isinstance(inbound, CommentWritten)
                 found.update(
                     (inbound.source.sender.login, message.link.target.number)
@@ -120,9 +120,9 @@ def ran(village: Village) -> Counter[tuple[str, int]]:
 def test_each_added_line_runs_once_with_the_right_of_who_added_it(
     steps: list[Step], order: list[int]
 ) -> None:
-    wanted, village = play(steps, order)
+    wanted, harness = play(steps, order)
 
-    assert ran(village) == wanted
+    assert ran(harness) == wanted
 
 
 def test_it_shows_when_an_edit_runs_what_stood_there(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -131,7 +131,7 @@ def test_it_shows_when_an_edit_runs_what_stood_there(monkeypatch: pytest.MonkeyP
         Step("stranger", None, (100,), fenced=False, words="Teh tool"),
         Step("anna", 0, (100,), fenced=False, words="The tool"),
     ]
-    wanted, village = play(steps, [0, 1])
+    wanted, harness = play(steps, [0, 1])
 
     assert wanted == Counter()
-    assert ran(village) == Counter({("anna", 100): 1})
+    assert ran(harness) == Counter({("anna", 100): 1})

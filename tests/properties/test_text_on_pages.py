@@ -16,7 +16,7 @@ from bot.record.session import NoteKind, SessionId
 from bot.state.feature_tables.claims import CLAIMS, Holder
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 from tests.properties.all_pages import (
     CHORE,
     PLAN,
@@ -60,28 +60,28 @@ class Markup(HTMLParser):
 
 
 def written(text: str) -> tuple[Visitor, list[Values]]:
-    office = Office()
-    session = SessionId(fill(office, "".join(filter(str.isprintable, text))))
+    harness = AgentHarness()
+    session = SessionId(fill(harness, "".join(filter(str.isprintable, text))))
 
     async def write() -> None:
         doc: Doc[Text] = Doc({"pad": Text(text)}, client_id=7)
-        office.sessions.write(session, text, decode(doc.get_update()))
-        office.sessions.saw(session, text)
-        await office.sessions.note(session, text, NoteKind.NOTE, text)
+        harness.sessions.write(session, text, decode(doc.get_update()))
+        harness.sessions.saw(session, text)
+        await harness.sessions.note(session, text, NoteKind.NOTE, text)
 
-    office.run(write())
-    office.says("anna", CHORE, "Depends on #32")
+    harness.run(write())
+    harness.says("anna", CHORE, "Depends on #32")
     for where in (PLAN, CHORE):
-        office.does(acts.EditIssue, "anna", where, f"{text}.")
+        harness.does(acts.EditIssue, "anna", where, f"{text}.")
     # GitHub allows no such login, but no page may rely on that.
-    item = office.id(CHORE)
+    item = harness.id(CHORE)
     CLAIMS.put(
-        office.state,
+        harness.state,
         item,
-        replace(CLAIMS.of(office.state)[item], holder=Holder(text)),
-        office.state.applied,
+        replace(CLAIMS.of(harness.state)[item], holder=Holder(text)),
+        harness.state.applied,
     )
-    anna = Visitor(office, "anna")
+    anna = Visitor(harness, "anna")
     edit = next(one for one in anna.json("/deliveries")["deliveries"] if "anna: " in one["what"])
     examples: list[Values] = [of_item(PLAN), {"session": session}, {"cause": edit["cause"]}]
     return anna, [*examples, *({**one, min(one): text} for one in examples)]
@@ -92,7 +92,7 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
     shown = set()
     asked = urlencode(dict.fromkeys(("at", "guid", "repository", "status", text), text))
     for page, path in paths(examples):
-        for query in ("", f"at={anna.office.now // 1000 - 1}&status=waiting", asked):
+        for query in ("", f"at={anna.harness.now // 1000 - 1}&status=waiting", asked):
             answer, data = anna.get(f"{path}?{query}"), anna.get(twin(f"{path}?{query}"))
             assert answer.status_code == data.status_code < 500, path
             assert data.headers["content-type"] == "application/json"

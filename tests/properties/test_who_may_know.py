@@ -21,7 +21,7 @@ from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.record.policy import Policy
 from bot.vocabulary import RepoName, Visibility
-from tests.replica.harness import Village, policy, village_store
+from tests.replica.harness import ReplicaHarness, policy, seeded_store
 from tests.replica.virtual import Course
 
 TURN = 60_000
@@ -70,7 +70,7 @@ def store_of(here: Visibility, there: Visibility, namesake: bool, secret: Secret
       roles: {anna: admin}
       issues: [{number: 7, by: anna, title: An open vault}]
 """
-    return village_store(f"""
+    return seeded_store(f"""
 name: two worlds
 ecosystem:
   app: ecos
@@ -111,83 +111,83 @@ def policy_of(opened: Open) -> Policy:
     )
 
 
-def played(opened: Open, secret: Secret) -> Village:
-    village = Village(
+def played(opened: Open, secret: Secret) -> ReplicaHarness:
+    harness = ReplicaHarness(
         policy=policy_of(opened), store=store_of(opened.here, opened.there, opened.namesake, secret)
     )
-    start = village.now
+    start = harness.now
     for turn in range(max(len(opened.said), len(secret.doings))):
-        village.wait(start + TURN * (turn + 1) - village.now)
+        harness.wait(start + TURN * (turn + 1) - harness.now)
         for by, number, text in opened.said[turn : turn + 1]:
-            say(village, by, number, text)
-        village.wait(TURN // 2)
+            say(harness, by, number, text)
+        harness.wait(TURN // 2)
         for doing in secret.doings[turn : turn + 1] if secret.exists else ():
-            do_in_hiding(village, doing)
-    village.flow()
-    return village
+            do_in_hiding(harness, doing)
+    harness.flow()
+    return harness
 
 
 def seen(opened: Open, secret: Secret) -> list[str]:
     return deeds(played(opened, secret))
 
 
-def deeds(village: Village) -> list[str]:
+def deeds(harness: ReplicaHarness) -> list[str]:
     """All that the App did in the open repository, in order, as its readers see it."""
-    here = village.id("WAZAA#29").repo
+    here = harness.id("WAZAA#29").repo
     return [
         f"{deed.kind} #{deed.number}: {re.sub('ecos:reply [0-9a-f]+', 'ecos:reply', deed.content)}"
-        for deed in village.deeds()
+        for deed in harness.deeds()
         if deed.repo == here and deed.by == "ecos[bot]"
     ]
 
 
-def asked(village: Village) -> list[str]:
+def asked(harness: ReplicaHarness) -> list[str]:
     """All calls that reached the open repository, in order: reads too, for they take their turn among the writes."""
     return [
         f"{entry.method} {re.sub('comments/[0-9]+', 'comments/N', entry.path)} {entry.status}"
-        for entry in village.world.journal
+        for entry in harness.world.journal
         if isinstance(entry, Requested) and entry.path.startswith("/repos/gerivdb/WAZAA/")
     ]
 
 
-def decided(village: Village) -> list[str]:
+def decided(harness: ReplicaHarness) -> list[str]:
     """All that was decided to be done in the open repository, kind and target, in order."""
-    here = village.id("WAZAA#29").repo
+    here = harness.id("WAZAA#29").repo
     return [
         row_of(action).target(action)
-        for one in village.payloads()
+        for one in harness.payloads()
         if isinstance(one, Decided)
         for action in one.actions
         if action.item.repo == here
     ]
 
 
-def say(village: Village, by: str, number: int, text: str) -> None:
+def say(harness: ReplicaHarness, by: str, number: int, text: str) -> None:
     """Comments; ``number`` 0 opens an issue, a negative one edits its body."""
     name = RepoName("gerivdb", "WAZAA")
     if number == 0:
-        village.act(acts.OpenIssue(by, name, "Another", text))
+        harness.act(acts.OpenIssue(by, name, "Another", text))
     elif number < 0:
-        village.act(acts.EditIssue("anna", name, -number, body=text))
+        harness.act(acts.EditIssue("anna", name, -number, body=text))
     else:
-        village.say(by, f"WAZAA#{number}", text)
+        harness.say(by, f"WAZAA#{number}", text)
 
 
-def do_in_hiding(village: Village, doing: str) -> None:
+def do_in_hiding(harness: ReplicaHarness, doing: str) -> None:
     try:
         match doing:
             case "close":
-                village.act(acts.CloseIssue("anna", HIDDEN, 7))
+                harness.act(acts.CloseIssue("anna", HIDDEN, 7))
             case "reopen":
-                village.act(acts.ReopenIssue("anna", HIDDEN, 7))
+                harness.act(acts.ReopenIssue("anna", HIDDEN, 7))
             case "delete":
-                village.act(acts.DeleteIssue("anna", HIDDEN, 7))
+                harness.act(acts.DeleteIssue("anna", HIDDEN, 7))
             case "rename":
-                village.act(acts.RenameRepository("anna", HIDDEN, "Crypt"))
+                harness.act(acts.RenameRepository("anna", HIDDEN, "Crypt"))
             case "title":
-                village.act(acts.EditIssue("anna", HIDDEN, 7, title="Other keys"))
+                harness.act(acts.EditIssue("anna", HIDDEN, 7, title="Other keys"))
             case text:
-                village.say("anna", "Vault#7", text)
+                harness.say("anna", "Vault#7", text)
     except Refusal:
         pass  # done to what is gone by now: nothing happens
 
@@ -321,130 +321,130 @@ def test_it_shows_when_what_is_hidden_makes_ecos_look(monkeypatch: pytest.Monkey
 
 
 def test_a_name_leaves_the_open_comment_when_its_repository_is_hidden() -> None:
-    village = Village()
-    village.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-    village.flow()
-    assert "Shop" in village.shown("WAZAA#29")[0]
+    harness = ReplicaHarness()
+    harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+    harness.flow()
+    assert "Shop" in harness.shown("WAZAA#29")[0]
 
-    village.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    village.flow()
+    harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
+    harness.flow()
 
-    assert "Shop" not in village.shown("WAZAA#29")[0]
-    assert "FLUENCE" in village.shown("WAZAA#29")[0]
+    assert "Shop" not in harness.shown("WAZAA#29")[0]
+    assert "FLUENCE" in harness.shown("WAZAA#29")[0]
 
 
 FLUENCE = RepoName("gerivdb", "FLUENCE")
 
 
-def kinds(village: Village, number: int, start: int) -> list[str]:
+def kinds(harness: ReplicaHarness, number: int, start: int) -> list[str]:
     """What the App did there since its ``start``-th deed."""
-    return [deed.kind for deed in [*village.deeds()][start:] if deed.number == number]
+    return [deed.kind for deed in [*harness.deeds()][start:] if deed.number == number]
 
 
 def test_a_comment_that_named_what_is_hidden_is_not_edited_but_goes() -> None:
-    village = Village(policy=policy(blocked_label=None))
-    village.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-    village.flow()
-    (before,) = village.own_comments("WAZAA#29")
-    start = len([*village.deeds()])
+    harness = ReplicaHarness(policy=policy(blocked_label=None))
+    harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+    harness.flow()
+    (before,) = harness.own_comments("WAZAA#29")
+    start = len([*harness.deeds()])
 
-    village.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    village.flow()
+    harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
+    harness.flow()
 
-    assert kinds(village, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
-    (after,) = village.own_comments("WAZAA#29")
+    assert kinds(harness, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
+    (after,) = harness.own_comments("WAZAA#29")
     assert after.id != before.id
 
-    village.act(acts.CloseIssue("anna", FLUENCE, 20))
-    village.flow()
-    assert [one.id for one in village.own_comments("WAZAA#29")] == [after.id], "edited as ever"
+    harness.act(acts.CloseIssue("anna", FLUENCE, 20))
+    harness.flow()
+    assert [one.id for one in harness.own_comments("WAZAA#29")] == [after.id], "edited as ever"
 
 
 def test_what_an_older_version_of_the_comment_named_counts_as_well() -> None:
-    village = Village(policy=policy(blocked_label=None))
-    said = village.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-    village.flow()
-    village.edit("anna", said, "Uses FLUENCE#20")
-    village.flow()
-    (before,) = village.own_comments("WAZAA#29")
+    harness = ReplicaHarness(policy=policy(blocked_label=None))
+    said = harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+    harness.flow()
+    harness.edit("anna", said, "Uses FLUENCE#20")
+    harness.flow()
+    (before,) = harness.own_comments("WAZAA#29")
     assert "Shop" not in before.body
-    start = len([*village.deeds()])
+    start = len([*harness.deeds()])
 
-    village.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    village.flow()
+    harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
+    harness.flow()
 
-    assert kinds(village, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
+    assert kinds(harness, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
 
 
 def test_a_reply_that_named_what_is_hidden_is_taken_back_and_others_stay() -> None:
-    village = Village(policy=policy(blocked_label=None))
-    village.say("anna", "WAZAA#31", "/ecos link partner/Shop#5")
-    village.say("anna", "WAZAA#31", "/ecos help")
-    village.flow()
-    village.say("anna", "WAZAA#31", "/ecos unlink partner/Shop#5")
-    village.flow()
-    linked, other, unlinked = village.own_comments("WAZAA#31")
+    harness = ReplicaHarness(policy=policy(blocked_label=None))
+    harness.say("anna", "WAZAA#31", "/ecos link partner/Shop#5")
+    harness.say("anna", "WAZAA#31", "/ecos help")
+    harness.flow()
+    harness.say("anna", "WAZAA#31", "/ecos unlink partner/Shop#5")
+    harness.flow()
+    linked, other, unlinked = harness.own_comments("WAZAA#31")
     assert "Shop" in linked.body
     assert "Shop" in unlinked.body
 
-    village.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    village.flow()
+    harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
+    harness.flow()
 
-    assert [one.id for one in village.own_comments("WAZAA#31")] == [other.id]
-    assert not village.state.spoken
+    assert [one.id for one in harness.own_comments("WAZAA#31")] == [other.id]
+    assert not harness.state.spoken
 
 
 def test_a_name_behind_two_corners_takes_the_comment_along() -> None:
-    village = Village(policy=policy(blocked_label=None))
-    village.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    village.say("anna", "FLUENCE#20", "Depends on partner/Shop#5")
-    village.flow()
-    assert "Shop" in village.shown("WAZAA#29")[0]
-    start = len([*village.deeds()])
+    harness = ReplicaHarness(policy=policy(blocked_label=None))
+    harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.say("anna", "FLUENCE#20", "Depends on partner/Shop#5")
+    harness.flow()
+    assert "Shop" in harness.shown("WAZAA#29")[0]
+    start = len([*harness.deeds()])
 
-    village.act(acts.Uninstall("anna", "partner"))
-    village.flow()
+    harness.act(acts.Uninstall("anna", "partner"))
+    harness.flow()
 
-    assert kinds(village, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
-    assert "Shop" not in village.shown("WAZAA#29")[0]
+    assert kinds(harness, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
+    assert "Shop" not in harness.shown("WAZAA#29")[0]
 
 
 def test_whenever_the_process_dies_one_comment_stands_anew_and_none_was_edited() -> None:
-    def life(course: Course) -> Village:
-        village = Village(course, policy=policy(blocked_label=None))
-        village.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-        village.flow()
-        return village
+    def life(course: Course) -> ReplicaHarness:
+        harness = ReplicaHarness(course, policy=policy(blocked_label=None))
+        harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
+        harness.flow()
+        return harness
 
-    def hidden(village: Village) -> Village:
-        village.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-        return village.flow()  # type: ignore[return-value]
+    def hidden(harness: ReplicaHarness) -> ReplicaHarness:
+        harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
+        return harness.flow()  # type: ignore[return-value]
 
     first, last = len(life(Course()).effects), len(hidden(life(Course())).effects)
     for moment in range(first, last):
         for kept in (0.0, 1.0):
-            village = hidden(life(Course(crashes=frozenset({moment}), kept=kept)))
-            assert village.crashes
-            deeds = [deed.kind for deed in village.deeds()]
+            harness = hidden(life(Course(crashes=frozenset({moment}), kept=kept)))
+            assert harness.crashes
+            deeds = [deed.kind for deed in harness.deeds()]
             assert "comment-edited" not in deeds
             assert deeds.count("comment-created") == 2
-            (comment,) = village.own_comments("WAZAA#29")
+            (comment,) = harness.own_comments("WAZAA#29")
             assert "Shop" not in comment.body
-            assert village.world.store.pinned_on(village.id("WAZAA#29")) == comment
+            assert harness.world.store.pinned_on(harness.id("WAZAA#29")) == comment
 
 
 def test_what_was_public_once_tells_nothing_after_it_was_hidden() -> None:
     def deeds(*, closed: bool) -> list[tuple[str, str]]:
-        village = Village()
-        village.say("tom", "WAZAA#30", "Depends on FLUENCE#20")
-        village.flow()
-        assert village.labels("WAZAA#30") == ["blocked"]
-        village.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))
-        village.flow()
+        harness = ReplicaHarness()
+        harness.say("tom", "WAZAA#30", "Depends on FLUENCE#20")
+        harness.flow()
+        assert harness.labels("WAZAA#30") == ["blocked"]
+        harness.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))
+        harness.flow()
         if closed:
-            village.act(acts.CloseIssue("anna", FLUENCE, 20))
-        village.flow()
-        return [(deed.kind, deed.content) for deed in village.deeds()]
+            harness.act(acts.CloseIssue("anna", FLUENCE, 20))
+        harness.flow()
+        return [(deed.kind, deed.content) for deed in harness.deeds()]
 
     shown = deeds(closed=False)
     assert shown[-1] == ("label-removed", "blocked")
@@ -452,13 +452,13 @@ def test_what_was_public_once_tells_nothing_after_it_was_hidden() -> None:
 
 
 def test_what_an_installation_took_along_is_shown_no_more() -> None:
-    village = Village()
-    village.say("tom", "WAZAA#29", "Depends on partner/Shop#5")
-    village.flow()
-    assert village.labels("WAZAA#29") == ["blocked"]
+    harness = ReplicaHarness()
+    harness.say("tom", "WAZAA#29", "Depends on partner/Shop#5")
+    harness.flow()
+    assert harness.labels("WAZAA#29") == ["blocked"]
 
-    village.act(acts.Uninstall("anna", "partner"))
-    village.flow()
+    harness.act(acts.Uninstall("anna", "partner"))
+    harness.flow()
 
-    assert village.shown("WAZAA#29") == []
-    assert village.labels("WAZAA#29") == []
+    assert harness.shown("WAZAA#29") == []
+    assert harness.labels("WAZAA#29") == []

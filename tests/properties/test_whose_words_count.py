@@ -30,7 +30,7 @@ from tests.properties.lattice import (
     store_of,
     text_of,
 )
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 GAP = 90_000
 """Between two steps: more than the second in which GitHub's times are equal, and the minute that a roll-up tells."""
@@ -39,18 +39,18 @@ GAP = 90_000
 class Play:
     """One world in which the steps are done; ``other``: whoever has no right writes something else."""
 
-    def __init__(self, ground: Ground, *, other: bool = False) -> None:
-        self.village = Village(policy=policy_of(ground), store=store_of(ground))
-        self.ledger = Ledger(ground)
+    def __init__(self, adapters: Ground, *, other: bool = False) -> None:
+        self.harness = ReplicaHarness(policy=policy_of(adapters), store=store_of(adapters))
+        self.ledger = Ledger(adapters)
         self.other = other
         self.comments: list[tuple[int, CommentId]] = []
         self.asked: dict[CommentId, list[str]] = {}
-        self.items = {self.village.id(name(nth)): nth for nth in range(len(ITEMS))}
+        self.items = {self.harness.id(name(nth)): nth for nth in range(len(ITEMS))}
         self.settle()
 
     def settle(self) -> None:
-        self.village.flow()
-        self.village.wait(GAP)
+        self.harness.flow()
+        self.harness.wait(GAP)
 
     def do(self, step: Step, nth: int) -> None:
         """Do it, and write into the ledger what was done, if GitHub let it be done."""
@@ -66,39 +66,41 @@ class Play:
         place, comment = self.comments[step.nth % len(self.comments)] if self.comments else (0, 0)
         at = place if step.what in ("edit", "delete") else item
         about_pull = PULL in (at, item, step.other)
-        own_pull = about_pull and by == ledger.ground.bodies[PULL][0]  # its author may make it wait
+        own_pull = (
+            about_pull and by == ledger.adapters.bodies[PULL][0]
+        )  # its author may make it wait
         claims = step.instead if self.other and not (ledger.may(by, at) or own_pull) else step.says
         match step.what:
             case "write":
-                made = self.village.say(by, name(item), text_of(item, claims, nth))
+                made = self.harness.say(by, name(item), text_of(item, claims, nth))
                 self.comments.append((item, made))
                 ledger.write(by, (item, made), claims, nth)
             case "body":
-                self.village.act(acts.EditIssue(by, repo, number, body=text_of(item, claims, nth)))
+                self.harness.act(acts.EditIssue(by, repo, number, body=text_of(item, claims, nth)))
                 ledger.write(by, (item, 0), claims, nth)
             case "title":
-                self.village.act(acts.EditIssue(by, repo, number, title=f"Title {nth}"))
+                self.harness.act(acts.EditIssue(by, repo, number, title=f"Title {nth}"))
             case "edit" if comment:
-                self.village.edit(by, CommentId(comment), text_of(place, claims, nth))
+                self.harness.edit(by, CommentId(comment), text_of(place, claims, nth))
                 ledger.write(by, (place, comment), claims, nth)
             case "delete" if comment:
-                self.village.act(acts.DeleteComment(by, CommentId(comment)))
+                self.harness.act(acts.DeleteComment(by, CommentId(comment)))
                 self.comments.remove((place, CommentId(comment)))
                 del ledger.texts[place, comment]
             case "confirm":
-                asked = self.village.say(by, name(item), f"/ecos confirm {name(step.other)}")
+                asked = self.harness.say(by, name(item), f"/ecos confirm {name(step.other)}")
                 done = ledger.confirm(by, item, step.other)
                 face = ["eyes", "rocket" if done else "confused"]
                 self.asked[asked] = [] if by == BOT else face
             case "role":
                 there = ITEMS[item][0]
-                self.village.act(acts.SetRole(repo.owner, repo, by, step.right))
+                self.harness.act(acts.SetRole(repo.owner, repo, by, step.right))
                 ledger.roles[by, there] = step.right
             case _:
                 pass  # there is no comment yet
 
     def links(self, *, confirmed: bool) -> set[Link]:
-        state = self.village.state
+        state = self.harness.state
         return {
             (self.items[link.source], link.relation.value, self.items[link.target])
             for link, record in state.links.items()
@@ -106,16 +108,16 @@ class Play:
         }
 
     def native(self) -> set[Link]:
-        known, at = self.village.world.store.relations, self.items
+        known, at = self.harness.world.store.relations, self.items
         parts = {(at[child], PART, at[parent]) for child, parent in known.parents.items()}
         waits = {(at[one], DEPENDS, at[on]) for one, ons in known.blockers.items() for on in ons}
         return parts | waits
 
     def labelled(self) -> set[int]:
-        return {nth for nth in range(len(ITEMS)) if self.village.labels(name(nth))}
+        return {nth for nth in range(len(ITEMS)) if self.harness.labels(name(nth))}
 
     def parts(self) -> list[str]:
-        shown = self.village.shown(name(0))
+        shown = self.harness.shown(name(0))
         return shown[0].split("\n\n") if shown else []
 
     def named(self, section: str) -> set[int]:
@@ -129,7 +131,7 @@ class Play:
             at
             for repo, number in NAME.findall("\n".join(found))
             for item, at in self.items.items()
-            if self.village.written(item) == f"{repo}#{number}"
+            if self.harness.written(item) == f"{repo}#{number}"
         }
 
     def heads(self, section: str) -> set[int]:
@@ -142,7 +144,7 @@ class Play:
             for row in rows
             for repo, number in NAME.findall(row)[:1]
             for item, at in self.items.items()
-            if self.village.written(item) == f"{repo}#{number}"
+            if self.harness.written(item) == f"{repo}#{number}"
         }
 
     def check(self) -> None:
@@ -160,7 +162,7 @@ class Play:
         linked = {
             end for a, said, b in ledger.confirmed() if said in (PART, DEPENDS) for end in (a, b)
         }
-        visible = {one for one in linked if ledger.ground.may_be_named(ITEMS[one][0], 0)}
+        visible = {one for one in linked if ledger.adapters.may_be_named(ITEMS[one][0], 0)}
         assert bool(self.parts()) is bool(counted or mentioned)
         assert self.heads(WAITING) & work == ledger.blocked(0) & work
         assert not self.heads("**Ready**") & ledger.blocked(0)
@@ -169,8 +171,8 @@ class Play:
         assert counted <= self.named(ALL) <= counted | visible | {0}
 
     def check_answers(self) -> None:
-        assert {one: self.village.reactions(one) for one in self.asked} == self.asked
-        replies = [one for nth in range(len(ITEMS)) for one in self.village.said(name(nth))]
+        assert {one: self.harness.reactions(one) for one in self.asked} == self.asked
+        replies = [one for nth in range(len(ITEMS)) for one in self.harness.said(name(nth))]
         assert len(replies) == sum(map(bool, self.asked.values()))
 
     def outside(self) -> tuple[list[str], list[str]]:
@@ -180,7 +182,7 @@ class Play:
         """
         deeds: list[str] = []
         roll_ups = [""]
-        for deed in self.village.deeds():
+        for deed in self.harness.deeds():
             if "<!-- ecos:links" in deed.content:
                 shown = "" if deed.kind == "comment-deleted" else counted(deed.content)
                 roll_ups += [shown] if shown != roll_ups[-1] else []
@@ -277,9 +279,9 @@ plays = (
     ],
 )
 def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
-    ground: Ground, steps: list[Step]
+    adapters: Ground, steps: list[Step]
 ) -> None:
-    play = Play(ground)
+    play = Play(adapters)
     play.check()
     for nth, step in enumerate(steps):
         play.do(step, nth)
@@ -296,9 +298,9 @@ def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
     OPEN, [Step("write", "rita", 2, says=((PART, 0),)), Step("edit", "wim", says=((PART, 0),))]
 )
 def test_who_has_no_right_changes_nothing_but_the_list_of_mentions(
-    ground: Ground, steps: list[Step]
+    adapters: Ground, steps: list[Step]
 ) -> None:
-    one, other = Play(ground), Play(ground, other=True)
+    one, other = Play(adapters), Play(adapters, other=True)
     for nth, step in enumerate(steps):
         for play in (one, other):
             # who confirms it makes it count

@@ -1,4 +1,4 @@
-"""The ecosystem that the village's tests play in, and the ways to look at what became of it."""
+"""The ecosystem that the harness's tests play in, and the ways to look at what became of it."""
 
 import json
 from collections.abc import Iterator
@@ -26,8 +26,8 @@ from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
 from tests.replica.virtual import Course, VirtualReplica
 from tests.webhooks.deliveries import sign
 
-VILLAGE = """
-name: village
+ECOSYSTEM = """
+name: harness
 ecosystem:
   app: ecos
   owners:
@@ -91,12 +91,12 @@ Place = str
 
 
 @cache
-def village_store(story: str = VILLAGE) -> Store:
-    return seed(parse_story(story, "village"), Identity(APP_ID, public_key(), SECRET))
+def seeded_store(story: str = ECOSYSTEM) -> Store:
+    return seed(parse_story(story, "harness"), Identity(APP_ID, public_key(), SECRET))
 
 
 def policy(**changes: Any) -> Policy:
-    return policy_in(Entry(POLICY | changes, "village"))
+    return policy_in(Entry(POLICY | changes, "harness"))
 
 
 def place(written: Place) -> IssueRef:
@@ -112,7 +112,7 @@ def saying(hook: Webhook, payload: object) -> Webhook:
     return replace(hook, body=body, headers={**hook.headers, **signature})
 
 
-class Village(VirtualReplica):
+class ReplicaHarness(VirtualReplica):
     """A replica with its GitHub, and what its people do, one line each."""
 
     def __init__(
@@ -124,7 +124,7 @@ class Village(VirtualReplica):
         policy: Policy | None = policy(),
         store: Store | None = None,
     ) -> None:
-        world = World(store or village_store(), plan, observer=observer)
+        world = World(store or seeded_store(), plan, observer=observer)
         super().__init__(world, policy, course or Course(), START)
 
     def act(self, act: acts.Act) -> Effect:

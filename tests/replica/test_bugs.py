@@ -12,7 +12,7 @@ from bot.features.rollup import wanted
 from bot.orchestrator.inputs import text_parsing
 from bot.record.payload import ParkedChoice, Unparked
 from bot.state.views import parked
-from tests.replica.harness import Village, policy
+from tests.replica.harness import ReplicaHarness, policy
 
 
 def plant(patch: pytest.MonkeyPatch, module: object, name: str, when: Callable[..., bool]) -> None:
@@ -26,84 +26,86 @@ def plant(patch: pytest.MonkeyPatch, module: object, name: str, when: Callable[.
     patch.setattr(module, name, planted)
 
 
-def reasons(village: Village) -> list[str | None]:
-    return [row.parked for row in parked(village.state)]
+def reasons(harness: ReplicaHarness) -> list[str | None]:
+    return [row.parked for row in parked(harness.state)]
 
 
-def measured(village: Village) -> float:
+def measured(harness: ReplicaHarness) -> float:
     """The metric of parked events."""
-    samples = (one for family in village.replica.meters().collect() for one in family.samples)
+    samples = (one for family in harness.replica.meters().collect() for one in family.samples)
     return next(one.value for one in samples if one.labels == {"what": "parked"})
 
 
-def retry(village: Village) -> None:
-    for row in parked(village.state):
-        village.propose(Unparked(row.cause, ParkedChoice.RETRY, "anna"), row.cause)
-    village.flow()
+def retry(harness: ReplicaHarness) -> None:
+    for row in parked(harness.state):
+        harness.propose(Unparked(row.cause, ParkedChoice.RETRY, "anna"), row.cause)
+    harness.flow()
 
 
 def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     with pytest.MonkeyPatch.context() as patch:
         plant(patch, text_parsing, "read_text", lambda text: "boom" in text)
-        village.say("tom", "WAZAA#31", "boom. Depends on #30")
-        village.say("tom", "WAZAA#31", "/ecos help")
-        village.flow()
-        village.die()
-        village.flow()
+        harness.say("tom", "WAZAA#31", "boom. Depends on #30")
+        harness.say("tom", "WAZAA#31", "/ecos help")
+        harness.flow()
+        harness.die()
+        harness.flow()
 
-    assert (reasons(village), measured(village)) == (["ZeroDivisionError while gathering"], 1)
-    assert len(village.said("WAZAA#31")) == 1
-    assert [one for one in village.warnings if "raised in planted" in one]
-    assert not [one for one in village.warnings if "somebody's words" in one]
-    retry(village)
-    assert village.links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
+    assert (reasons(harness), measured(harness)) == (["ZeroDivisionError while gathering"], 1)
+    assert len(harness.said("WAZAA#31")) == 1
+    assert [one for one in harness.warnings if "raised in planted" in one]
+    assert not [one for one in harness.warnings if "somebody's words" in one]
+    retry(harness)
+    assert harness.links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
 
 
 def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_retry() -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     with pytest.MonkeyPatch.context() as patch:
         plant(patch, wanted, "roll_up", lambda *_: True)
         for where in ("WAZAA#30", "WAZAA#31"):
-            village.say("tom", where, "Part of #29")
-            village.flow()
+            harness.say("tom", where, "Part of #29")
+            harness.flow()
 
-    assert reasons(village) == ["ZeroDivisionError while rendering a write"]
-    assert (measured(village), village.shown("WAZAA#29")) == (1, [])
-    retry(village)
-    assert "0 of 2 done" in village.shown("WAZAA#29")[0]
-    assert reasons(village) == []
+    assert reasons(harness) == ["ZeroDivisionError while rendering a write"]
+    assert (measured(harness), harness.shown("WAZAA#29")) == (1, [])
+    retry(harness)
+    assert "0 of 2 done" in harness.shown("WAZAA#29")[0]
+    assert reasons(harness) == []
 
 
 def test_a_master_issue_that_cannot_be_compared_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
     plant(monkeypatch, masters, "marks", lambda item, _: item.number == 29)
-    village = Village(policy=policy(master_issues=["gerivdb/WAZAA#29", "gerivdb/FLUENCE#20"]))
-    village.flow()
-    village.say("anna", "FLUENCE#20", "Uses WAZAA#29\n\n/ecos help")
-    village.flow().wait(120_000)
+    harness = ReplicaHarness(
+        policy=policy(master_issues=["gerivdb/WAZAA#29", "gerivdb/FLUENCE#20"])
+    )
+    harness.flow()
+    harness.say("anna", "FLUENCE#20", "Uses WAZAA#29\n\n/ecos help")
+    harness.flow().wait(120_000)
 
-    assert reasons(village) == ["ZeroDivisionError while comparing master issues"]
-    assert len(village.said("FLUENCE#20")) == 1
+    assert reasons(harness) == ["ZeroDivisionError while comparing master issues"]
+    assert len(harness.said("FLUENCE#20")) == 1
 
 
 def test_a_bug_in_a_hook_of_a_feature_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     plant(monkeypatch, again, "_further", lambda *_: True)
-    village.say("tom", "WAZAA#31", "/ecos help")
-    village.flow()
+    harness.say("tom", "WAZAA#31", "/ecos help")
+    harness.flow()
 
-    assert reasons(village) == ["ZeroDivisionError while FurtherChecks.decided ran"]
-    assert len(village.said("WAZAA#31")) == 1
+    assert reasons(harness) == ["ZeroDivisionError while FurtherChecks.decided ran"]
+    assert len(harness.said("WAZAA#31")) == 1
 
 
 def test_a_worker_with_a_bug_is_started_again(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = iter(range(1_000_000))
     plant(monkeypatch, FileWatcher, "_places", lambda _: next(calls) < 3)
-    village = Village()
-    village.flow().wait(60_000)
+    harness = ReplicaHarness()
+    harness.flow().wait(60_000)
 
-    assert reasons(village) == ["ZeroDivisionError while FileWatcher ran"]
-    assert [one for one in village.effects if "/contents/" in getattr(one, "path", "")]
+    assert reasons(harness) == ["ZeroDivisionError while FileWatcher ran"]
+    assert [one for one in harness.effects if "/contents/" in getattr(one, "path", "")]

@@ -12,7 +12,7 @@ from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR
 from tests.features.drafts.test_drafts import DOCS, planned
 from tests.orchestrator.sync.test_missed import lose
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 MINUTE = 60_000
@@ -20,116 +20,118 @@ PLAN = "WAZAA#29"
 RESTARTED = pytest.mark.parametrize("restarted", [True, False], ids=["restarted", "running"])
 
 
-def wrong(village: Village | None = None) -> Village:
+def wrong(harness: ReplicaHarness | None = None) -> ReplicaHarness:
     """Started with a clock that is 30 days ahead."""
-    village = village or Village()
-    village.flow()
-    village.ahead = 30 * DAY
-    village.die()
-    village.flow()
-    return village
+    harness = harness or ReplicaHarness()
+    harness.flow()
+    harness.ahead = 30 * DAY
+    harness.die()
+    harness.flow()
+    return harness
 
 
-def set_right(village: Village, *, restarted: bool) -> None:
-    village.ahead = 0
+def set_right(harness: ReplicaHarness, *, restarted: bool) -> None:
+    harness.ahead = 0
     if restarted:
-        village.die()
-    village.wait(MINUTE)
+        harness.die()
+    harness.wait(MINUTE)
 
 
-def answers(village: Village, text: str = "/ecos help", by: str = "tom", where: str = PLAN) -> bool:
+def answers(
+    harness: ReplicaHarness, text: str = "/ecos help", by: str = "tom", where: str = PLAN
+) -> bool:
     """Whether somebody who writes there is answered within a minute."""
-    before = len(village.said(where))
-    village.say(by, where, text)
-    village.wait(MINUTE)
-    return len(village.said(where)) > before
+    before = len(harness.said(where))
+    harness.say(by, where, text)
+    harness.wait(MINUTE)
+    return len(harness.said(where)) > before
 
 
 @RESTARTED
 def test_a_busy_thread_is_answered_in_every_hour(restarted: bool) -> None:
-    village = wrong()
-    assert all(answers(village) for _ in range(REPLY_BUDGET))
-    set_right(village, restarted=restarted)
+    harness = wrong()
+    assert all(answers(harness) for _ in range(REPLY_BUDGET))
+    set_right(harness, restarted=restarted)
 
-    assert all(answers(village) for _ in range(REPLY_BUDGET - 1))
-    village.wait(HOUR)
-    assert all(answers(village) for _ in range(REPLY_BUDGET - 1))
+    assert all(answers(harness) for _ in range(REPLY_BUDGET - 1))
+    harness.wait(HOUR)
+    assert all(answers(harness) for _ in range(REPLY_BUDGET - 1))
 
 
 @RESTARTED
 def test_a_mute_for_two_hours_ends_after_two_hours(restarted: bool) -> None:
-    village = wrong()
-    village.say("anna", PLAN, "/ecos mute for 2h")
-    village.wait(MINUTE)
-    set_right(village, restarted=restarted)
+    harness = wrong()
+    harness.say("anna", PLAN, "/ecos mute for 2h")
+    harness.wait(MINUTE)
+    set_right(harness, restarted=restarted)
 
-    assert not answers(village)
-    village.wait(2 * HOUR)
-    assert answers(village)
+    assert not answers(harness)
+    harness.wait(2 * HOUR)
+    assert answers(harness)
 
 
 @RESTARTED
 def test_an_answer_that_was_put_off_comes_within_the_longest_pause(restarted: bool) -> None:
-    village = wrong()
-    village.world.faults = FaultPlan(rules=(Rule(Status(503), path="/comments$", times=1_000),))
-    assert not answers(village)
-    village.wait(HOUR)
-    village.world.faults = NO_FAULTS
-    set_right(village, restarted=restarted)
-    village.wait(15 * MINUTE)
+    harness = wrong()
+    harness.world.faults = FaultPlan(rules=(Rule(Status(503), path="/comments$", times=1_000),))
+    assert not answers(harness)
+    harness.wait(HOUR)
+    harness.world.faults = NO_FAULTS
+    set_right(harness, restarted=restarted)
+    harness.wait(15 * MINUTE)
 
-    assert len(village.said(PLAN)) == 1
+    assert len(harness.said(PLAN)) == 1
 
 
 @RESTARTED
 def test_an_answer_whose_end_nobody_saw_is_looked_for_and_shows_once(restarted: bool) -> None:
-    village = wrong()
-    set_right(village, restarted=restarted)
-    village.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), path="/comments$"),))
-    village.say("tom", PLAN, "/ecos help")
-    while not village.said(PLAN):
-        village.step()
-    village.die()
-    village.wait(2 * MINUTE)
+    harness = wrong()
+    set_right(harness, restarted=restarted)
+    harness.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), path="/comments$"),))
+    harness.say("tom", PLAN, "/ecos help")
+    while not harness.said(PLAN):
+        harness.step()
+    harness.die()
+    harness.wait(2 * MINUTE)
 
-    assert len(village.said(PLAN)) == 1
-    assert not village.state.outbox
+    assert len(harness.said(PLAN)) == 1
+    assert not harness.state.outbox
 
 
 @RESTARTED
 def test_a_roll_up_follows_its_facts_within_minutes(restarted: bool) -> None:
-    village = wrong()
-    village.say("tom", PLAN, "Uses ECOYSTEM#236")
-    village.wait(MINUTE)
-    set_right(village, restarted=restarted)
+    harness = wrong()
+    harness.say("tom", PLAN, "Uses ECOYSTEM#236")
+    harness.wait(MINUTE)
+    set_right(harness, restarted=restarted)
     for said, shown in (("Uses FLUENCE#20", "FLUENCE"), ("Uses DevTools#162", "DevTools")):
-        village.say("tom", PLAN, said)
-        village.wait(2 * MINUTE)
-        assert shown in village.shown(PLAN)[0]
+        harness.say("tom", PLAN, said)
+        harness.wait(2 * MINUTE)
+        assert shown in harness.shown(PLAN)[0]
 
 
 def test_edits_of_a_roll_up_are_taken_together_again() -> None:
-    village = wrong()
-    set_right(village, restarted=True)
-    village.say("tom", PLAN, "Uses ECOYSTEM#236")
-    village.wait(MINUTE)
-    before = writes(village)
+    harness = wrong()
+    set_right(harness, restarted=True)
+    harness.say("tom", PLAN, "Uses ECOYSTEM#236")
+    harness.wait(MINUTE)
+    before = writes(harness)
     for where in ("FLUENCE#20", "DevTools#162", "Extension#1"):
-        village.say("tom", PLAN, f"Uses {where}")
-        village.wait(5_000)
-    village.wait(MINUTE)
+        harness.say("tom", PLAN, f"Uses {where}")
+        harness.wait(5_000)
+    harness.wait(MINUTE)
 
-    assert writes(village) - before <= 2
+    assert writes(harness) - before <= 2
 
 
-def writes(village: Village) -> int:
+def writes(harness: ReplicaHarness) -> int:
     """How often the roll-up was written."""
     return sum(
         isinstance(one, Done)
         and one.text is not None
         and one.comment is not None
         and not one.already
-        for one in village.payloads()
+        for one in harness.payloads()
     )
 
 
@@ -139,22 +141,22 @@ def test_each_day_has_its_own_budget_for_models() -> None:
     def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
         return (Step("research", "words", spent),), Finished(alike(job.brief), Engine.TEMPLATE)
 
-    village = wrong(planned(Course(crew=crew)))
-    set_right(village, restarted=True)
+    harness = wrong(planned(Course(crew=crew)))
+    set_right(harness, restarted=True)
     for _ in range(3):
-        village.say("anna", PLAN, DOCS)
-        village.wait(DAY)
+        harness.say("anna", PLAN, DOCS)
+        harness.wait(DAY)
 
-    assert len({job.allowance for job in village.jobs}) == 1
+    assert len({job.allowance for job in harness.jobs}) == 1
 
 
 @RESTARTED
 def test_a_webhook_that_was_lost_is_found_again(restarted: bool) -> None:
-    village = wrong()
-    village.wait(2 * HOUR)
-    set_right(village, restarted=restarted)
-    village.wait(2 * HOUR)
-    lose(village, "/ecos help")
-    village.wait(15 * MINUTE)
+    harness = wrong()
+    harness.wait(2 * HOUR)
+    set_right(harness, restarted=restarted)
+    harness.wait(2 * HOUR)
+    lose(harness, "/ecos help")
+    harness.wait(15 * MINUTE)
 
-    assert len(village.said(PLAN)) == 1
+    assert len(harness.said(PLAN)) == 1

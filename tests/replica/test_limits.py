@@ -22,71 +22,71 @@ from bot.record.payload import Decided, Done, Failed, Parked
 from bot.state.fold import evolve, outbox
 from bot.vocabulary import Duration, Instant
 from tests.orchestrator.decide.test_commit import in_flight
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 from tests.replica.virtual import Course
 
 
-def parked(village: Village) -> list[str]:
-    return [one.reason for one in village.payloads() if isinstance(one, Parked)]
+def parked(harness: ReplicaHarness) -> list[str]:
+    return [one.reason for one in harness.payloads() if isinstance(one, Parked)]
 
 
 def test_one_cause_gathered_for_at_a_time_is_slow_and_ends_the_same() -> None:
-    village = Village(Course(limits=Limits(gathering=1)))
-    village.flow()
+    harness = ReplicaHarness(Course(limits=Limits(gathering=1)))
+    harness.flow()
     for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236"):
-        village.say("tom", where, "Depends on DevTools#162\n\n/ecos help")
-    village.flow()
+        harness.say("tom", where, "Depends on DevTools#162\n\n/ecos help")
+    harness.flow()
 
-    assert len(village.links()) == 3
-    assert [len(village.said(one)) for one in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236")] == [1, 1, 1]
+    assert len(harness.links()) == 3
+    assert [len(harness.said(one)) for one in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236")] == [1, 1, 1]
 
 
 def test_what_is_superseded_again_and_again_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
-    village = Village(Course(limits=Limits(superseded=3)))
-    village.flow()
+    harness = ReplicaHarness(Course(limits=Limits(superseded=3)))
+    harness.flow()
     monkeypatch.setattr(evolve, "stand", lambda *_: False)
-    village.say("tom", "WAZAA#29", "/ecos help")
-    village.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.flow()
 
-    assert parked(village) == ["superseded 3 times"]
+    assert parked(harness) == ["superseded 3 times"]
 
 
 def test_receipts_and_decisions_of_one_hub_never_overtake_each_other_on_a_slow_disk() -> None:
     """Each frame is mirrored, and each receipt changes the hub that the news of the next ones is decided on."""
-    village = Village(Course(commit=400))
-    village.flow()
+    harness = ReplicaHarness(Course(commit=400))
+    harness.flow()
     for nth in range(40):
-        village.open("anna", "Extension", f"Frame {nth}", "Part of: FLUENCE#20")
-    village.flow()
+        harness.open("anna", "Extension", f"Frame {nth}", "Part of: FLUENCE#20")
+    harness.flow()
 
-    decided = Counter(one.cause for one in village.payloads() if isinstance(one, Decided))
+    decided = Counter(one.cause for one in harness.payloads() if isinstance(one, Decided))
     assert [cause for cause, times in decided.items() if times > 1] == []
-    mirrored = [one for one in village.payloads() if isinstance(one, Done) and one.details]
-    assert (len(mirrored), parked(village)) == (40, [])
+    mirrored = [one for one in harness.payloads() if isinstance(one, Done) and one.details]
+    assert (len(mirrored), parked(harness)) == (40, [])
 
 
 def test_a_decision_too_large_for_an_entry_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     monkeypatch.setattr(decision_worker, "ENTRY_LIMIT", 100)
-    village.say("tom", "WAZAA#29", "/ecos help")
-    village.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.flow()
 
-    assert parked(village) == ["its decision is too large for one entry"]
+    assert parked(harness) == ["its decision is too large for one entry"]
 
 
 def test_a_decision_that_cannot_be_folded_is_parked_and_never_in_the_log(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     monkeypatch.setattr(outbox, "enqueue", _breaks)
-    village.say("tom", "WAZAA#29", "/ecos help")
-    village.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.flow()
 
-    assert parked(village) == ["BrokenInvariant while deciding"]
-    (waiting,) = village.state.waiting
-    decided = [one.cause for one in village.payloads() if isinstance(one, Decided)]
+    assert parked(harness) == ["BrokenInvariant while deciding"]
+    (waiting,) = harness.state.waiting
+    decided = [one.cause for one in harness.payloads() if isinstance(one, Decided)]
     assert waiting not in decided
 
 
@@ -98,17 +98,17 @@ def test_a_text_that_cannot_be_made_is_given_up_and_nobody_waits_for_it(
             raise KeyError(29)
         return reply(messages, audience)
 
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     monkeypatch.setattr(replies, "reply", told)
-    village.say("tom", "WAZAA#29", "/ecos help")
-    village.say("tom", "WAZAA#31", "/ecos status")
-    village.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.say("tom", "WAZAA#31", "/ecos status")
+    harness.flow()
 
-    given_up = [one.reason for one in village.payloads() if isinstance(one, Failed)]
+    given_up = [one.reason for one in harness.payloads() if isinstance(one, Failed)]
     assert given_up == ["KeyError on the way to the write; that is a mistake in ecos"]
-    assert village.said("WAZAA#29") == []
-    assert len(village.said("WAZAA#31")) == 1
+    assert harness.said("WAZAA#29") == []
+    assert len(harness.said("WAZAA#31")) == 1
 
 
 def test_a_write_that_breaks_us_half_way_is_given_up_and_nobody_waits_for_it(
@@ -120,30 +120,30 @@ def test_a_write_that_breaks_us_half_way_is_given_up_and_nobody_waits_for_it(
             raise KeyError(29)
         return ended
 
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     monkeypatch.setattr(action_worker, "perform", performed)
-    village.say("tom", "WAZAA#29", "/ecos help")
-    village.say("tom", "WAZAA#31", "/ecos status")
-    village.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
+    harness.say("tom", "WAZAA#31", "/ecos status")
+    harness.flow()
 
-    (given_up,) = [one for one in village.payloads() if isinstance(one, Failed)]
+    (given_up,) = [one for one in harness.payloads() if isinstance(one, Failed)]
     assert given_up.uncertain, "it had written before it broke"
-    assert len(village.said("WAZAA#31")) == 1
+    assert len(harness.said("WAZAA#31")) == 1
 
 
 def test_an_entry_of_the_log_that_cannot_be_folded_stops_the_replica(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    village = Village(Course(commit=500))
-    village.flow()
-    village.say("tom", "WAZAA#29", "/ecos help")
-    while not in_flight(village):
-        village.step()
+    harness = ReplicaHarness(Course(commit=500))
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
+    while not in_flight(harness):
+        harness.step()
     monkeypatch.setattr(outbox, "enqueue", _breaks)
 
     with pytest.raises(BrokenInvariant):
-        village.flow()
+        harness.flow()
 
 
 def _breaks(*_: object) -> None:
@@ -151,34 +151,34 @@ def _breaks(*_: object) -> None:
 
 
 def test_what_waits_for_a_repository_that_goes_is_given_up_and_said() -> None:
-    village = Village()
-    village.flow()
-    village.say("tom", "partner/Shop#5", "/ecos help")
-    while not village.state.outbox:
-        village.step()
-    village.act(acts.Uninstall("anna", "partner"))
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.say("tom", "partner/Shop#5", "/ecos help")
+    while not harness.state.outbox:
+        harness.step()
+    harness.act(acts.Uninstall("anna", "partner"))
+    harness.flow()
 
     given_up = [
-        one for one in village.payloads() if isinstance(one, Failed) and one.retry_at is None
+        one for one in harness.payloads() if isinstance(one, Failed) and one.retry_at is None
     ]
     assert given_up
-    assert any("see `ecos why" in warning for warning in village.warnings)
-    assert village.said("partner/Shop#5") == []
+    assert any("see `ecos why" in warning for warning in harness.warnings)
+    assert harness.said("partner/Shop#5") == []
 
 
 def test_a_refresh_that_is_superseded_while_it_is_begun_leaves_one_right_comment() -> None:
     """The log is slower than the next decision: a newer refresh takes over before the older one wrote."""
     for pause in range(0, 1_200, 40):
-        village = Village(Course(commit=200))
-        village.flow()
-        village.say("tom", "WAZAA#29", "Depends on #31")
-        village.wait(pause)
-        village.act(acts.CloseIssue("tom", place("WAZAA#31").repo, 31))
-        village.flow(Duration(3_600_000))
-        (shown,) = village.shown("WAZAA#29")
+        harness = ReplicaHarness(Course(commit=200))
+        harness.flow()
+        harness.say("tom", "WAZAA#29", "Depends on #31")
+        harness.wait(pause)
+        harness.act(acts.CloseIssue("tom", place("WAZAA#31").repo, 31))
+        harness.flow(Duration(3_600_000))
+        (shown,) = harness.shown("WAZAA#29")
         assert "closed" in shown
-        assert village.labels("WAZAA#29") == []
+        assert harness.labels("WAZAA#29") == []
 
 
 def test_a_refresh_that_is_superseded_while_it_is_taken_up_is_left_to_the_newer_one(
@@ -189,23 +189,23 @@ def test_a_refresh_that_is_superseded_while_it_is_taken_up_is_left_to_the_newer_
 
     def take(self: ActionQueue, now: Instant) -> ActionId | None:
         found = taken(self, now)
-        if found is not None and isinstance(village.state.outbox[found].action, Refresh):
+        if found is not None and isinstance(harness.state.outbox[found].action, Refresh):
             late.append(found)
             return ActionId("superseded")
         return found
 
     late: list[ActionId] = []
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     monkeypatch.setattr(ActionQueue, "take", take)
-    village.say("tom", "WAZAA#29", "Depends on FLUENCE#20")
+    harness.say("tom", "WAZAA#29", "Depends on FLUENCE#20")
     while not late:
-        village.step()
+        harness.step()
     monkeypatch.setattr(ActionQueue, "take", taken)
-    village.die()
-    village.flow()
+    harness.die()
+    harness.flow()
 
-    assert "FLUENCE" in str(village.shown("WAZAA#29"))
+    assert "FLUENCE" in str(harness.shown("WAZAA#29"))
 
 
 def test_a_replica_that_stops_during_a_write_leaves_it_to_the_next(
@@ -214,14 +214,14 @@ def test_a_replica_that_stops_during_a_write_leaves_it_to_the_next(
     async def stopping(task: Task) -> Result:
         raise Stopped("killed")
 
-    village = Village()
-    village.flow()
-    village.say("tom", "WAZAA#29", "/ecos help")
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
     with monkeypatch.context() as patch:
         patch.setattr(action_worker, "perform", stopping)
         with pytest.raises(Stopped):
-            village.flow()
-    village.die()
-    village.flow()
+            harness.flow()
+    harness.die()
+    harness.flow()
 
-    assert len(village.said("WAZAA#29")) == 1
+    assert len(harness.said("WAZAA#29")) == 1

@@ -20,7 +20,7 @@ from bot.state.snapshot import state_hash
 from bot.text.section import without_sections
 from bot.vocabulary import CommentId, Duration, Visibility
 from tests.conftest import LONG
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 from tests.replica.virtual import Course
 
 PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")
@@ -60,7 +60,7 @@ def pick(seed: int, what: str, choices: tuple[str, ...]) -> str:
     return choices[within(len(choices) - 1, seed, what)]
 
 
-def troubled(seed: int) -> Village:
+def troubled(seed: int) -> ReplicaHarness:
     rates = Rates(0.05, 0.02, 0.02, 0.03, 0.03, 0.03)
     webhooks = WebhookRates(0.2, 0.2, 0.2, longest_delay=Duration(5_000))
     calm = seed % 4 == 0
@@ -68,16 +68,16 @@ def troubled(seed: int) -> Village:
         rates=Rates() if calm else rates, webhooks=webhooks, stale_lists=Duration(3_000), seed=seed
     )
     crashes = frozenset(within(400, seed, "crash", nth) for nth in range(seed % 5))
-    return Village(Course(seed=seed, crashes=crashes), plan)
+    return ReplicaHarness(Course(seed=seed, crashes=crashes), plan)
 
 
-def live(village: Village, seed: int) -> None:
+def live(harness: ReplicaHarness, seed: int) -> None:
     comments: list[tuple[str, CommentId]] = []
     people: tuple[str, ...] = PEOPLE
     texts: tuple[str, ...] = TEXTS
     places: tuple[str, ...] = PLACES
     if seed >= DRAFTING:
-        village.rewrite("anna", "WAZAA#29", PLAN)
+        harness.rewrite("anna", "WAZAA#29", PLAN)
         people, texts, places = ("anna", "anna", "tom"), (*TEXTS[:2], *DRAFTS), DRAFTED_AT
     for nth in range(ACTS):
         who, where = pick(seed, f"who{nth}", people), pick(seed, f"where{nth}", places)
@@ -86,53 +86,53 @@ def live(village: Village, seed: int) -> None:
         try:
             if comments and chance(seed, "edit", nth) < 0.25:
                 by, comment = comments[within(len(comments) - 1, seed, "which", nth)]
-                village.edit(by, comment, text)
+                harness.edit(by, comment, text)
             elif chance(seed, "close", nth) < 0.15:
-                village.act(acts.CloseIssue(who, ref.repo, ref.number))
+                harness.act(acts.CloseIssue(who, ref.repo, ref.number))
             elif chance(seed, "hide", nth) < 0.05:
                 to = Visibility.PRIVATE if nth % 2 else Visibility.PUBLIC
-                village.act(acts.ChangeVisibility("anna", FLUENCE, to))
+                harness.act(acts.ChangeVisibility("anna", FLUENCE, to))
             elif comments and chance(seed, "delete", nth) < 0.1:
-                village.act(acts.DeleteComment(*comments.pop()))
+                harness.act(acts.DeleteComment(*comments.pop()))
             else:
-                comments.append((who, village.say(who, where, text)))
+                comments.append((who, harness.say(who, where, text)))
         except Refusal:
             pass  # GitHub refuses what this person may not do
-        village.wait(within(4_000, seed, "pause", nth))
-    village.flow()
+        harness.wait(within(4_000, seed, "pause", nth))
+    harness.flow()
 
 
 @pytest.mark.parametrize("seed", SEEDS, ids=lambda seed: f"seed-{seed}")
 def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
-    village = troubled(seed)
-    live(village, seed)
+    harness = troubled(seed)
+    live(harness, seed)
 
-    assert undecided(village) == set()
-    assert not village.state.outbox
-    assert shown(village) == promised(village)
-    assert doubled(village) == []
-    outcomes = {one.outcome for one in replay(village.history.read(), village.words.get)}
-    assert outcomes <= {Outcome.SAME, *([Outcome.VOID] if village.crashes else [])}
-    assert not village.state.erasing
-    assert without_sections(village.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
-    assert state_hash(refolded(village)) == state_hash(village.state)
+    assert undecided(harness) == set()
+    assert not harness.state.outbox
+    assert shown(harness) == promised(harness)
+    assert doubled(harness) == []
+    outcomes = {one.outcome for one in replay(harness.history.read(), harness.words.get)}
+    assert outcomes <= {Outcome.SAME, *([Outcome.VOID] if harness.crashes else [])}
+    assert not harness.state.erasing
+    assert without_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
+    assert state_hash(refolded(harness)) == state_hash(harness.state)
 
 
-def undecided(village: Village) -> set[str]:
-    entries = [one for one in village.history.read() if one.first]
+def undecided(harness: ReplicaHarness) -> set[str]:
+    entries = [one for one in harness.history.read() if one.first]
     received = {one.entry.key for one in entries if one.entry.kind == codec.kind_of(Received)}
-    decided = {one.cause for one in village.payloads() if isinstance(one, Decided)}
+    decided = {one.cause for one in harness.payloads() if isinstance(one, Decided)}
     return received - decided
 
 
-def promised(village: Village) -> list[str]:
+def promised(harness: ReplicaHarness) -> list[str]:
     """The replies of all decisions that hold, but those that were taken back."""
     held = {
         one.index
-        for one in replay(village.history.read(), village.history.text)
+        for one in replay(harness.history.read(), harness.history.text)
         if one.outcome is not Outcome.VOID
     }
-    entries = (codec.decode(one.entry) for one in village.history.read() if one.entry.index in held)
+    entries = (codec.decode(one.entry) for one in harness.history.read() if one.entry.index in held)
     decisions = [one for one in entries if isinstance(one, Decided)]
     taken_back = {
         action.comment
@@ -140,7 +140,7 @@ def promised(village: Village) -> list[str]:
         for action in decided.actions
         if isinstance(action, Withdraw)
     }
-    receipts = (one for one in village.payloads() if isinstance(one, Done))
+    receipts = (one for one in harness.payloads() if isinstance(one, Done))
     gone = {reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}}
     replies = {
         reply_marker(action_id(decided.cause, nth))
@@ -151,26 +151,26 @@ def promised(village: Village) -> list[str]:
     return sorted(replies - gone)
 
 
-def shown(village: Village) -> list[str]:
+def shown(harness: ReplicaHarness) -> list[str]:
     """The markers of all replies that stand on GitHub."""
     return sorted(
-        mark for mark in (marker_of(one.body) for one in own(village)) if mark and "reply" in mark
+        mark for mark in (marker_of(one.body) for one in own(harness)) if mark and "reply" in mark
     )
 
 
-def doubled(village: Village) -> list[str]:
+def doubled(harness: ReplicaHarness) -> list[str]:
     """The items that bear more than one roll-up."""
-    links = [str(one.on) for one in own(village) if marks_roll_up(marker_of(one.body))]
+    links = [str(one.on) for one in own(harness) if marks_roll_up(marker_of(one.body))]
     return [one for one in set(links) if links.count(one) > 1]
 
 
-def own(village: Village) -> list[Comment]:
-    store = village.world.store
+def own(harness: ReplicaHarness) -> list[Comment]:
+    store = harness.world.store
     return [one for one in store.comments.values() if one.author == store.app.user]
 
 
-def refolded(village: Village) -> State:
+def refolded(harness: ReplicaHarness) -> State:
     state = State()
-    for committed in village.history.read():
+    for committed in harness.history.read():
         state = evolve.evolve(state, committed)
     return state

@@ -12,40 +12,40 @@ from bot.orchestrator.inputs import situation
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided, Parked, Received
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 HOUR = 3_600_000
 
 
 def test_an_item_keeps_its_order_when_news_comes_as_the_clock_is_set_back() -> None:
-    village = Village()
-    village.flow()
-    village.ahead = HOUR
-    village.say("tom", "WAZAA#30", "hello")
-    village.flow()
-    village.say("tom", "WAZAA#29", "/ecos help")
-    while not village.state.waiting:
-        village.step()
-    (first,) = village.state.waiting
-    second = codec.encode(Received(village.inbound(first)), "second")
-    life = village._life
-    village.ahead = 0
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.ahead = HOUR
+    harness.say("tom", "WAZAA#30", "hello")
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "/ecos help")
+    while not harness.state.waiting:
+        harness.step()
+    (first,) = harness.state.waiting
+    second = codec.encode(Received(harness.inbound(first)), "second")
+    life = harness._life
+    harness.ahead = 0
     with life._events.running():
         assert life.replica._context.now  # somebody looks at the clock
         life._commit(life._write(second))
     life._events.turn()
-    village.flow()
+    harness.flow()
 
-    decided = [one.cause for one in village.payloads() if isinstance(one, Decided)]
+    decided = [one.cause for one in harness.payloads() if isinstance(one, Decided)]
     assert [cause for cause in decided if cause in (first, "second")] == [first, "second"]
 
 
 def test_whoever_hears_nothing_of_a_proposal_goes_on_once_the_log_tells_it(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    village = Village()
-    village.flow()
-    life, done = village._life, list[int]()
+    harness = ReplicaHarness()
+    harness.flow()
+    life, done = harness._life, list[int]()
     proposed: list[Proposal] = []
 
     async def append(batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
@@ -84,13 +84,13 @@ def test_what_is_trusted_of_gathering_is_what_would_be_found_anew(
         return found
 
     monkeypatch.setattr(decision_worker, "situation_of", compared)
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     for nth, where in enumerate(("WAZAA#29", "WAZAA#30", "ECOYSTEM#236") * 4):
-        village.say(
+        harness.say(
             "tom", where, f"Depends on DevTools#162\n\n/ecos link WAZAA#{30 + nth % 3} as uses"
         )
-        village.say("anna", where, "/ecos mute for 8h" if nth % 3 else "/ecos unmute")
-    village.flow()
+        harness.say("anna", where, "/ecos mute for 8h" if nth % 3 else "/ecos unmute")
+    harness.flow()
 
     assert trusted > 20

@@ -41,7 +41,7 @@ from bot.record.text import Text
 from bot.replica import ONCE_KINDS, App, Replica
 from bot.state.model import State
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
-from bot.webhooks.endpoint import Hook
+from bot.webhooks.endpoint import WebhookSettings
 from tests.lab.sandbox.client import app_jwt
 
 REPLICA = ReplicaId("replica")
@@ -82,7 +82,7 @@ Effect = Proposal | Call | Job
 
 
 class VirtualReplica:
-    """One replica, its log, and GitHub. ``village.act(...)``, ``village.flow()``, then look at both ends.
+    """One replica, its log, and GitHub. ``harness.act(...)``, ``harness.flow()``, then look at both ends.
 
     ``words``: every text that was ever proposed, for who wants to know what was erased. ``ahead``: by how many ms the
     replica's clock is ahead of GitHub's.
@@ -211,22 +211,24 @@ class VirtualReplica:
 class Life:
     """One process: from its start until it dies. It is the time, the log, GitHub and the crew of its replica."""
 
-    def __init__(self, village: VirtualReplica) -> None:
+    def __init__(self, harness: VirtualReplica) -> None:
         self.unanswered: list[Webhook] = []
-        self._river = village
-        self._history = village.history
-        self._port = Port(village.world, _signed)
+        self._river = harness
+        self._history = harness.history
+        self._port = Port(harness.world, _signed)
         self._events = virtual_loop(self)
         self._committing = 0
         with self._events.running():
-            self._tail = Tail(village.history)
-            app = village.world.store.app
-            ports = Ports(self._clock, village.history, self, self, self, village.warnings.append)
-            ports = replace(ports, session=village.course.session, library=village.course.library)
-            pacer = Pacer(village.course.allowance)
-            self.replica = Replica(App(app.id), ports, village.salt, pacer, village.course.limits)
+            self._tail = Tail(harness.history)
+            app = harness.world.store.app
+            ports = Ports(self._clock, harness.history, self, self, self, harness.warnings.append)
+            ports = replace(ports, session=harness.course.session, library=harness.course.library)
+            pacer = Pacer(harness.course.allowance)
+            self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
             self.replica.recover()
-            self._door = self.replica.door(Hook(app.id, (app.webhook_secret.encode(),)))
+            self._endpoint = self.replica.endpoint(
+                WebhookSettings(app.id, (app.webhook_secret.encode(),))
+            )
 
     @property
     def busy(self) -> bool:
@@ -307,15 +309,15 @@ class Life:
         self._river.told[cause] = await self.replica.shell.answer(cause)
 
     async def _receive(self, webhook: Webhook) -> None:
-        status = await delivered(self._door, webhook)
+        status = await delivered(self._endpoint, webhook)
         self.unanswered.remove(webhook)
         self._river.world.delivered(webhook, status, self._river.now)
 
     async def _effect(self, effect: Effect) -> None:
-        village, nth = self._river, len(self._river.effects)
-        village.effects.append(effect)
-        if nth in village.course.crashes:
-            village.die()
+        harness, nth = self._river, len(self._river.effects)
+        harness.effects.append(effect)
+        if nth in harness.course.crashes:
+            harness.die()
             await self._events.create_future()
 
     async def _committed(self, index: Index) -> Receipt:
@@ -338,12 +340,12 @@ class Life:
             self._tail.add(self._history.write(Change(commit_to=index)))
 
     def _arrive(self, call: Call, heard: "asyncio.Future[Outcome]") -> None:
-        village = self._river
-        outcome = self._port.send(call, village.now)
-        village.calls -= 1
+        harness = self._river
+        outcome = self._port.send(call, harness.now)
+        harness.calls -= 1
         back = self._takes(call, "back")
         if isinstance(outcome, NoAnswer):
-            back = village.course.limits.patience.client_timeout
+            back = harness.course.limits.timeouts.client_timeout
         self.after(back / 1_000, partial(_answer, heard, outcome))
 
     def _takes(self, call: Call, way: str) -> int:

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from bot.features.native.facts import NativeObserved
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state.cycles import all_circles, circles, closes_circle, onward
+from bot.state.cycles import all_cycles, circles, closes_cycle, onward
 from bot.state.views import overview
 from bot.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
 from tests.state.logs import ITEMS, Writer
@@ -33,7 +33,7 @@ def reachable(starts: Iterable[IssueId], edges: Edges) -> set[IssueId]:
     return seen
 
 
-def on_a_circle(edges: Edges) -> set[IssueId]:
+def on_a_cycle(edges: Edges) -> set[IssueId]:
     return {node for node in NODES if node in reachable(edges[node], edges)}
 
 
@@ -46,7 +46,7 @@ def test_there_is_a_path_for_each_knot_and_none_where_there_is_none(edges: Edges
         assert len(set(path)) == len(path) - 1
         assert all(to in edges[at] for at, to in pairwise(path))
     shown = {node for path in found for node in path}
-    assert shown == on_a_circle(edges)
+    assert shown == on_a_cycle(edges)
 
 
 @given(graphs(), st.sampled_from(NODES))
@@ -69,9 +69,9 @@ def test_words_and_githubs_own_relations_close_one_circle() -> None:
     waits, part = Relation.DEPENDS_ON, Relation.PART_OF
     log = written((0, waits, 1), (1, waits, 2), (2, part, 3), native=(2, waits, 0))
 
-    assert list(all_circles(log.state)) == [(waits, (ITEMS[0], ITEMS[1], ITEMS[2], ITEMS[0]))]
+    assert list(all_cycles(log.state)) == [(waits, (ITEMS[0], ITEMS[1], ITEMS[2], ITEMS[0]))]
     assert [one.path[0] for one in overview(log.state).circles] == [ITEMS[0]]
     back = onward(log.state, waits)
-    assert closes_circle(Link(ITEMS[1], waits, ITEMS[0]), back)
-    assert not closes_circle(Link(ITEMS[0], waits, ITEMS[3]), back)
-    assert not closes_circle(Link(ITEMS[3], part, ITEMS[2]), onward(log.state, waits))
+    assert closes_cycle(Link(ITEMS[1], waits, ITEMS[0]), back)
+    assert not closes_cycle(Link(ITEMS[0], waits, ITEMS[3]), back)
+    assert not closes_cycle(Link(ITEMS[3], part, ITEMS[2]), onward(log.state, waits))

@@ -18,20 +18,20 @@ def deleted() -> Decider:
 
 def test_a_deleted_comment_is_doomed_until_it_is_erased() -> None:
     decider = deleted()
-    doom = decider.state.erasing[COMMENT]
+    erasure = decider.state.erasing[COMMENT]
 
-    decider.write(Erased((), doom.why, COMMENT, rest=True), doom.cause)
+    decider.write(Erased((), erasure.why, COMMENT, rest=True), erasure.cause)
     assert COMMENT in decider.state.erasing
-    decider.write(Erased((), doom.why, COMMENT), "of another cause")
+    decider.write(Erased((), erasure.why, COMMENT), "of another cause")
     assert COMMENT in decider.state.erasing
-    decider.write(Erased((), doom.why, COMMENT), doom.cause)
+    decider.write(Erased((), erasure.why, COMMENT), erasure.cause)
     assert COMMENT not in decider.state.erasing
 
 
 def test_what_comes_late_of_a_deleted_comment_is_doomed_as_well() -> None:
     decider = deleted()
-    doom = decider.state.erasing[COMMENT]
-    decider.write(Erased((), doom.why, COMMENT), doom.cause)
+    erasure = decider.state.erasing[COMMENT]
+    decider.write(Erased((), erasure.why, COMMENT), erasure.cause)
 
     decider.comment(PLAN, 5, "words")
 

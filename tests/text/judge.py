@@ -11,7 +11,7 @@ import yaml
 
 from bot.config.document import fault
 from bot.config.plain_text import NotText, read_text
-from bot.text.links import Claim, in_pull_request, read_links
+from bot.text.links import LinkStatement, in_pull_request, read_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 from bot.vocabulary import Relation
@@ -68,7 +68,7 @@ def score(texts: list[Labelled]) -> tuple[int, int, int]:
     )
 
 
-def _spelt(claim: Claim) -> str:
+def _spelt(claim: LinkStatement) -> str:
     mention = claim.mention
     name = _name(f"{mention.repo or ''}#{mention.number}")
     word = claim.guess or claim

@@ -1,6 +1,6 @@
 """What a text says, in a form that a test can state in one line."""
 
-from bot.text.links import Claim, Unread, read_links
+from bot.text.links import LinkStatement, Unread, read_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 
@@ -21,7 +21,7 @@ def said(text: str, *, description: bool = False) -> str:
     return ", ".join((*claims, *(_unread(one, text) for one in found.unread)))
 
 
-def _claim(claim: Claim) -> str:
+def _claim(claim: LinkStatement) -> str:
     name, word = f"{claim.mention.repo or ''}#{claim.mention.number}", claim.guess or claim
     if word.relation == "relates":
         return name

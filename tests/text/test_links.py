@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from bot.commands.parser import parse
-from bot.text.links import EVIDENCE_LIMIT, Claim, find_links
+from bot.text.links import EVIDENCE_LIMIT, LinkStatement, find_links
 from bot.text.markdown.reader import read
 from bot.text.mentions import read_reference
 from bot.text.relations import grammar
@@ -23,7 +23,7 @@ def ecosystem() -> Path:
     return folder
 
 
-def others(claims: tuple[Claim, ...]) -> list[tuple[Relation, str]]:
+def others(claims: tuple[LinkStatement, ...]) -> list[tuple[Relation, str]]:
     """The claims about other items than gerivdb/WAZAA#29, where the text stands."""
     return [
         (claim.relation, f"{claim.mention.repo}#{claim.mention.number}")

@@ -10,12 +10,12 @@ from starlette.applications import Starlette
 
 from bot.api.health import Check, Health
 from bot.api.operator import Operator
-from bot.api.routes import Front, routes
+from bot.api.routes import Router, routes
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
 from bot.vocabulary import DAY, Duration
-from bot.webhooks.client_limits import Share
-from bot.webhooks.endpoint import BODY_LIMIT, MEMORY, Door, Hook
+from bot.webhooks.client_limits import Quota
+from bot.webhooks.endpoint import BODY_LIMIT, MEMORY, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import Meters
 from bot.webhooks.request_body import Memory
 from bot.webhooks.translate import Texts
@@ -35,10 +35,10 @@ class House:
     hang: bool = False
     listed: bool = True
     body_limit: int = BODY_LIMIT
-    body_patience: Duration = DAY
-    commit_patience: Duration = DAY
-    rest_patience: Duration = Duration(20)
-    memory: Share = MEMORY
+    body_timeout: Duration = DAY
+    commit_timeout: Duration = DAY
+    rest_timeout: Duration = Duration(20)
+    memory: Quota = MEMORY
     registry: CollectorRegistry = field(default_factory=CollectorRegistry)
 
     async def propose(self, proposal: Proposal) -> None:
@@ -54,17 +54,19 @@ class House:
         self.spoken.append(act)
         return {"cause": "operator:1"}
 
-    def door(self, propose: Callable[[Proposal], Awaitable[object]] | None = None) -> Door:
-        hook = Hook(
+    def endpoint(
+        self, propose: Callable[[Proposal], Awaitable[object]] | None = None
+    ) -> WebhookEndpoint:
+        hook = WebhookSettings(
             42,
             (SECRET, OLD_SECRET),
             self.body_limit,
-            self.body_patience,
-            self.commit_patience,
-            self.rest_patience,
+            self.body_timeout,
+            self.commit_timeout,
+            self.rest_timeout,
         )
         meters = Meters(self.registry)
-        return Door(
+        return WebhookEndpoint(
             hook,
             propose or self.propose,
             self.admits,
@@ -76,9 +78,9 @@ class House:
     def admits(self, inbound: Inbound) -> bool:
         return self.listed
 
-    def front(self) -> Front:
+    def front(self) -> Router:
         health, operator = Health(self.checks, self.registry), Operator(TOKEN, self.speak)
-        return Front(self.door(), Starlette(routes=routes(health, operator)))
+        return Router(self.endpoint(), Starlette(routes=routes(health, operator)))
 
     def counted(self, event: str, outcome: str) -> float | None:
         labels = {"event": event, "outcome": outcome}

@@ -88,7 +88,7 @@ def test_nothing_is_answered_before_the_commit(house: House) -> None:
 
     raw = [(name.encode(), value.encode()) for name, value in headers(BODY).items()]
     scope = {"type": "http", "method": "POST", "headers": raw}
-    asyncio.run(house.door(propose)(scope, receive, send))
+    asyncio.run(house.endpoint(propose)(scope, receive, send))
 
     assert [len(house.committed), sent[0]["status"]] == [1, 202]
 
@@ -159,7 +159,7 @@ def test_an_outage_asks_to_deliver_again(client: httpx.Client, house: House) -> 
 
 
 def test_what_is_not_committed_in_time_is_not_claimed() -> None:
-    house = House(hang=True, commit_patience=Duration(1))
+    house = House(hang=True, commit_timeout=Duration(1))
     with serving(house.front()) as url, httpx.Client(base_url=url) as client:
         assert deliver(client).status_code == 503
 
@@ -202,7 +202,7 @@ def test_a_body_that_grows_too_large_is_cut_off() -> None:
 
 
 def test_a_body_that_drips_is_cut_off() -> None:
-    house = House(body_patience=Duration(20))
+    house = House(body_timeout=Duration(20))
     head = HEAD + b"content-length: 100\r\n\r\n"
 
     assert b" 408 " in exchange(house, head + b"x")
@@ -226,7 +226,7 @@ def test_a_sender_that_hangs_up_gets_no_answer(house: House) -> None:
             sent.append(message)
 
         signed = [(b"x-hub-signature-256", sign(b"").encode())]
-        await house.door()({"type": "http", "method": "POST", "headers": signed}, receive, send)
+        await house.endpoint()({"type": "http", "method": "POST", "headers": signed}, receive, send)
         return sent
 
     assert asyncio.run(hang_up()) == []
@@ -268,7 +268,7 @@ def test_no_answer_and_no_log_line_repeats_a_secret_or_a_strangers_words(
 
 
 def test_a_hook_does_not_show_its_secrets() -> None:
-    assert SECRET.decode() not in repr(House().door())
+    assert SECRET.decode() not in repr(House().endpoint())
 
 
 async def in_process(
@@ -288,7 +288,7 @@ async def in_process(
 
     raw = [(name.encode(), value.encode()) for name, value in headers(body, event).items()]
     scope = {"type": "http", "method": "POST", "headers": raw + ([extra] if extra else [])}
-    await house.door()(scope, receive, send)
+    await house.endpoint()(scope, receive, send)
     return sent
 
 

@@ -1,4 +1,4 @@
-"""The village with gates, and with repositories of an owner who has no ecos."""
+"""The harness with gates, and with repositories of an owner who has no ecos."""
 
 from dataclasses import replace
 from typing import Any
@@ -6,10 +6,10 @@ from typing import Any
 from bot.github.writes.check_run import DEPENDENCIES
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
-from tests.features.claims.harness import AGENTS, Office
-from tests.replica.harness import VILLAGE, policy, village_store
+from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.replica.harness import ECOSYSTEM, policy, seeded_store
 
-STORY = VILLAGE.replace(
+STORY = ECOSYSTEM.replace(
     "    partner: {}\n", "    partner: {}\n    far: {installed: false}\n"
 ).replace(
     "acts:\n",
@@ -28,10 +28,10 @@ acts:
 )
 
 
-class Gate(Office):
+class Gate(AgentHarness):
     def __init__(self, **keys: Any) -> None:
         settings = replace(policy(checks="gate", **keys), agents=AGENTS[:1])
-        super().__init__(settings, store=village_store(STORY))
+        super().__init__(settings, store=seeded_store(STORY))
 
     def pull(self, body: str = "", by: str = "anna", repo: str = "WAZAA", **more: Any) -> str:
         opened = self.act(acts.OpenPull(by, RepoName("gerivdb", repo), "A change", body, **more))

@@ -111,7 +111,7 @@ def verdict_of_ecos_check(gate: Gate, pull: str) -> bool:
         return Answer(said.status, said.headers, json.loads(said.body or "null"))
 
     settings = replace(read_settings({}, complete=False), policy=gate.state.policy)
-    (run,), _ = check._checked(place(pull), None, settings, check._patient(ask))
+    (run,), _ = check._checked(place(pull), None, settings, check._retrying(ask))
     return run.conclusion is Conclusion.SUCCESS
 
 

@@ -22,7 +22,7 @@ from bot.work.order import open_items, sort_out
 from bot.work.status import Status, Work, for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 from tests.messaging.heard import as_user, heard
 from tests.replica.harness import place, policy
 
@@ -38,14 +38,14 @@ class Play:
 
     def __init__(self, seed: int) -> None:
         self.dice = dice = random.Random(seed)
-        self.office = Office(replace(policy(checks="gate"), agents=(AGENT,)))
+        self.harness = AgentHarness(replace(policy(checks="gate"), agents=(AGENT,)))
         homes = dice.choices(("WAZAA", "FLUENCE", "Vault"), (5, 3, 1), k=ITEMS)
         self.items = [
-            self.office.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)
+            self.harness.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)
         ]
         self.pulls: list[str] = []
         self.statuses = set[Status]()
-        self.office.settle()
+        self.harness.settle()
         self.list_in(PLAN, 5)
 
     def one(self) -> str:
@@ -60,47 +60,47 @@ class Play:
             "- [ ] Ask",
         )
         chosen = self.dice.choices(forms, (5, 2, 2, 1, 1), k=count)
-        self.office.rewrite(
+        self.harness.rewrite(
             "anna", plan, "\n".join(one.format(self.one(), self.one()) for one in chosen)
         )
 
     def step(self) -> None:
-        office, dice, item = self.office, self.dice, self.dice.choice(self.items)
+        harness, dice, item = self.harness, self.dice, self.dice.choice(self.items)
         at = place(item).repo, place(item).number
         match dice.choice("PPPDDDUILCCXXOHHRKFFM"):
             case "P":
-                office.say("anna", item, f"Part of {dice.choice((self.one(), 'gerivdb/' + PLAN))}")
+                harness.say("anna", item, f"Part of {dice.choice((self.one(), 'gerivdb/' + PLAN))}")
             case "D":
-                office.say("anna", item, f"Depends on {self.one()}")
+                harness.say("anna", item, f"Depends on {self.one()}")
             case "U":
-                office.say("anna", item, f"Duplicate of {self.one()}")
+                harness.say("anna", item, f"Duplicate of {self.one()}")
             case "I":
-                office.say(
+                harness.say(
                     "anna", item, f"{dice.choice(('Implements', 'Coordinates'))} {self.one()}"
                 )
             case "L":
                 self.list_in(dice.choice((item, item, PLAN)), dice.randrange(4))
             case "C" | "X" as how:
-                office.act(acts.CloseIssue("anna", *at, how == "C"))
+                harness.act(acts.CloseIssue("anna", *at, how == "C"))
             case "O":
-                office.act(acts.ReopenIssue("anna", *at))
+                harness.act(acts.ReopenIssue("anna", *at))
             case "H" | "R" as how:
-                office.act(acts.AddLabel("anna", *at, "on hold" if how == "H" else "P0"))
+                harness.act(acts.AddLabel("anna", *at, "on hold" if how == "H" else "P0"))
             case "K":
-                office.say("anna", item, "/ecos claim")
+                harness.say("anna", item, "/ecos claim")
             case "F":
                 by, home = dice.choice(("anna", "stranger")), place(PLAN).repo
                 opened = acts.OpenPull(by, home, "Fix", f"Fixes gerivdb/{item}", fork=True)
-                self.pulls.append(f"WAZAA#{office.act(opened).number}")
+                self.pulls.append(f"WAZAA#{harness.act(opened).number}")
             case _:
                 for pull in map(place, self.pulls[-1:]):
-                    office.act(acts.MergePull("anna", pull.repo, pull.number))
+                    harness.act(acts.MergePull("anna", pull.repo, pull.number))
 
     def work(self) -> Work:
-        return for_readers(self.office.state, self.office.id(PLAN).repo, self.office.now)
+        return for_readers(self.harness.state, self.harness.id(PLAN).repo, self.harness.now)
 
     def named(self, items: Any) -> list[str]:
-        return [self.office.written(one) for one in items]
+        return [self.harness.written(one) for one in items]
 
 
 def in_text(text: str, head: str, row: str) -> list[str]:
@@ -114,58 +114,58 @@ def numbers(line: str, *words: str) -> list[int]:
 
 def check_what_is_kept(play: Play) -> None:
     """The roll-up and the labels on GitHub, and the agents' board, against a model that is computed anew."""
-    office, work = play.office, play.work()
-    found = sort_out(open_items(work, office.id(PLAN)), work)
-    (text,) = office.shown(PLAN) or ("",)
+    harness, work = play.harness, play.work()
+    found = sort_out(open_items(work, harness.id(PLAN)), work)
+    (text,) = harness.shown(PLAN) or ("",)
     assert in_text(text, "**Ready**", "-") == play.named(one.item for one in found.ready), "roll-up"
     shown = numbers(text.partition("\n")[0], "in progress", "waiting", "on hold")
     assert shown == [found.counts().get(one, 0) for one in ("taken", "blocked", "on_hold")], (
         "roll-up"
     )
-    every = sort_out((one for one in open_items(work) if "Shop" not in office.written(one)), work)
-    answer = office.call("ada", tools.Ready(limit=100))
-    assert office.ready(limit=100) == play.named(one.item for one in every.ready), "board"
+    every = sort_out((one for one in open_items(work) if "Shop" not in harness.written(one)), work)
+    answer = harness.call("ada", tools.Ready(limit=100))
+    assert harness.ready(limit=100) == play.named(one.item for one in every.ready), "board"
     assert answer["counts"] == every.counts(), "board"
     for name in (one for one in play.items + play.pulls if not one.startswith("Vault")):
-        play.statuses.add(work.status(office.id(name)))
-        assert ("blocked" in office.labels(name)) == bool(work.blockers(office.id(name))), "label"
+        play.statuses.add(work.status(harness.id(name)))
+        assert ("blocked" in harness.labels(name)) == bool(work.blockers(harness.id(name))), "label"
 
 
 def check_what_is_asked(play: Play) -> None:
-    office, plan = play.office, f"gerivdb/{PLAN}"
-    (text,) = office.shown(PLAN) or ("",)
+    harness, plan = play.harness, f"gerivdb/{PLAN}"
+    (text,) = harness.shown(PLAN) or ("",)
     head, ready = text.partition("\n")[0], in_text(text, "**Ready**", "-")
     counts = numbers(head, "ready", "in progress", "waiting", "on hold")
     progress = numbers(head, "of", "done")
 
-    office.says("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
-    reply = office.said("ECOYSTEM#236")[-1]
+    harness.says("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
+    reply = harness.said("ECOYSTEM#236")[-1]
     assert numbers(reply.partition("\n")[0], "ready", "taken", "blocked", "on hold") == counts, (
         "reply"
     )
     assert in_text(reply, "\n", r"\d+\.") == ready, "reply"
 
-    told = office.call("ada", tools.Ready(plan))["counts"]
+    told = harness.call("ada", tools.Ready(plan))["counts"]
     assert [told.get(one, 0) for one in ("ready", "taken", "blocked", "on_hold")] == counts, "tool"
-    assert office.ready(plan=plan) == ready, "tool"
+    assert harness.ready(plan=plan) == ready, "tool"
 
-    page = Visitor(office).json(PAGE)
+    page = Visitor(harness).json(PAGE)
     keys = ("ready", "in_progress", "waiting", "on_hold", "done", "total")
     assert [page["summary"][one] for one in keys] == counts + progress, "dashboard"
     assert [one["item"]["name"] for one in page["ready"]["rows"]] == ready, "dashboard"
     assert [*page["summary"]["trend"][-1].values()] == progress, "forecast"
 
-    office.says("anna", "ECOYSTEM#236", f"/ecos status {plan}")
-    said = office.said("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
+    harness.says("anna", "ECOYSTEM#236", f"/ecos status {plan}")
+    said = harness.said("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
     assert numbers(said, "of", "done") == progress, "status"
 
-    events = heard(office, as_user(office, "rita"), "type=plan.progressed") or ["done=0 total=0"]
+    events = heard(harness, as_user(harness, "rita"), "type=plan.progressed") or ["done=0 total=0"]
     assert events[-1].endswith("done={} total={}".format(*progress)), "event"
 
-    anywhere = office.ready(limit=100)
+    anywhere = harness.ready(limit=100)
     assert [one for one in anywhere if one in ready] == ready, "order"
     for name in (one for one in play.items if not one.startswith("Vault")):
-        claimed = office.call("ada", tools.Claim(f"gerivdb/{name}"))
+        claimed = harness.call("ada", tools.Claim(f"gerivdb/{name}"))
         assert claimed["ok"] == (name in anywhere), "claim"
 
 
@@ -174,7 +174,7 @@ def compare(seed: int) -> Play:
     for _ in range(STEPS):
         with suppress(Refusal):
             play.step()
-        play.office.settle()
+        play.harness.settle()
         check_what_is_kept(play)
     check_what_is_asked(play)
     return play

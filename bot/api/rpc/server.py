@@ -20,7 +20,7 @@ from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
-from bot.webhooks.request_body import Hung, Refused, read_body
+from bot.webhooks.request_body import Disconnected, Refused, read_body
 
 SMALL = 256_000
 """Bytes of a request by others than workers."""
@@ -28,14 +28,14 @@ LATE = "the deadline passed before ecos had an answer; it may still do what was 
 
 
 @dataclass(frozen=True, slots=True)
-class Who:
+class Right:
     """Who may call a method. ``words``: for those who may not."""
 
     allows: Callable[[Grant], bool]
     words: str
 
 
-TERMINAL = Who(lambda grant: grant == OPERATOR, "the terminal on the machine of ecos")
+TERMINAL = Right(lambda grant: grant == OPERATOR, "the terminal on the machine of ecos")
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +44,7 @@ class Handler(Generic[Params, Result]):
 
     method: Method[Params, Result]
     run: Callable[[Grant, Params], Awaitable[Result]]
-    who: Who = TERMINAL
+    who: Right = TERMINAL
 
 
 class Endpoint:
@@ -65,8 +65,8 @@ class Endpoint:
         try:
             seconds = _deadline(request) / 1000
             async with asyncio.timeout(seconds):
-                patience = seconds / 2  # so that the caller hears why
-                grant = await sender(self._group, request, self._caller, patience)
+                timeout = seconds / 2  # so that the caller hears why
+                grant = await sender(self._group, request, self._caller, timeout)
                 sent = await _document(
                     request, upload, jsonrpc.BODY_LIMIT if grant.queues else SMALL
                 )
@@ -74,7 +74,7 @@ class Endpoint:
                 if handler and handler.method.local:
                     await self._group.try_catch_up()
                 else:
-                    await catch_up(self._group, request, patience)
+                    await catch_up(self._group, request, timeout)
                 self._caller(request)
                 outcome = await while_connected(request.receive, self._outcome(grant, sent))
             self._caller(request)  # the token may have been revoked meanwhile
@@ -85,7 +85,7 @@ class Endpoint:
             status, outcome = refused.status, _error(jsonrpc.code_of(refused.status), str(refused))
         except TimeoutError:
             outcome = _error(jsonrpc.UNAVAILABLE, LATE)
-        except Hung:
+        except Disconnected:
             return Response(status_code=400)
         if status == 200 and _is_request(sent) and "id" not in (sent or ()):
             return Response(status_code=204)

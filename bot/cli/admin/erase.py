@@ -70,7 +70,7 @@ AT_ONCE = 500
 
 
 @dataclass(frozen=True, slots=True)
-class Meant:
+class Selection:
     """``name``: how the question calls it. ``texts``: the oldest first."""
 
     name: str
@@ -113,7 +113,7 @@ def texts_at(place: Place, state: State, history: Reading) -> tuple[TextId, ...]
     return tuple({text for one in places for text in history.texts_at(one, upto, sys.maxsize)})
 
 
-def _preview(meant: Meant, history: Reading) -> Iterator[str]:
+def _preview(meant: Selection, history: Reading) -> Iterator[str]:
     """Texts that are the same are shown once."""
     words = dict.fromkeys(quoted(history.text(text) or "") for text in meant.texts)
     different = f", {len(words)} of them different" if len(words) < len(meant.texts) else ""
@@ -123,19 +123,21 @@ def _preview(meant: Meant, history: Reading) -> Iterator[str]:
         yield f"    and {len(words) - SHOWN} others"
 
 
-def _meant(subject: str, history: LedgerReader) -> Meant:
+def _meant(subject: str, history: LedgerReader) -> Selection:
     """Raises UserMistake if ecos does not know ``subject``."""
     found = Opened(history, recover(history))
     audience = found.audience()
     say = Sentences(audience)
 
-    def at(name: str, place: Place) -> Meant:
+    def at(name: str, place: Place) -> Selection:
         sessions = sorted(
             session
             for session, one in SESSIONS.of(found.state).items()
             if place in (Place(one.item.repo), Place(one.item.repo, one.item.number))
         )
-        return Meant(name, tuple(sorted(texts_at(place, found.state, history))), tuple(sessions))
+        return Selection(
+            name, tuple(sorted(texts_at(place, found.state, history))), tuple(sessions)
+        )
 
     for kind, anchor in (*ANCHORS.items(), (CommentKind.REVIEW_COMMENT, _AMONG_CHANGES)):
         words, _, number = subject.partition(anchor)
@@ -160,9 +162,9 @@ def _meant(subject: str, history: LedgerReader) -> Meant:
     return at(f"the whole repository {say.repository(repo)}", Place(repo))
 
 
-def _brought(cause: str, say: Sentences, history: LedgerReader) -> Meant:
+def _brought(cause: str, say: Sentences, history: LedgerReader) -> Selection:
     """The texts that were stored with the entries of ``cause``."""
     life = life_of(cause, history)
     told = (say.received(one.payload.inbound) for one in life if isinstance(one.payload, Received))
     texts = sorted(text for one in life for text in history.texts_from(one.entry.index))
-    return Meant(f"{cause} ({next(told, 'nothing received')})", tuple(texts))
+    return Selection(f"{cause} ({next(told, 'nothing received')})", tuple(texts))

@@ -9,7 +9,7 @@ import click
 
 from bot.api.event_client import Follower
 from bot.cli.client import remote
-from bot.cli.client.service import told_by_the_bot
+from bot.cli.client.service import bot_report
 from bot.cli.output.formatting import show
 from bot.cli.terminal import pass_settings
 from bot.config.folder import bus_in, local_group_in
@@ -73,7 +73,7 @@ async def _as_group(environment: Mapping[str, str], follower: Follower, group: s
         raise Misconfigured(
             f"--group finds no bus in {folder}: set ECOS_REDIS_URL or ECOS_DATA_DIR as for `ecos serve`"
         )
-    if url is None and told_by_the_bot(environment).get("messaging", {}).get("bus") == "Redis":
+    if url is None and bot_report(environment).get("messaging", {}).get("bus") == "Redis":
         raise Misconfigured("the bot publishes in Redis: set ECOS_REDIS_URL here, too")
     bus = await open_bus(url, folder)
     try:

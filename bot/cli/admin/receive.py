@@ -14,7 +14,7 @@ from typing import Any
 import click
 
 from bot.cli.client import local_bot, loopback
-from bot.cli.client.dry_run import Ask, Rehearsal, Unasked, asking, says
+from bot.cli.client.dry_run import Ask, DryRun, OfflineGitHub, asking, says
 from bot.cli.client.ledger import Opened, app_of, opened_or_empty
 from bot.cli.output.formatting import show, show_json
 from bot.cli.terminal import pass_settings
@@ -119,7 +119,7 @@ def _rehearse(environment: Environment, options: Options, delivery: DeliveryId, 
         rehearsal = _rehearsal(found, settings, ask)
         cause = cause_of(settings.app_id, delivery)
         notes = list(_notes(found, rehearsal.state, cause, meaning.inbound))
-        if not isinstance(ask, Unasked):
+        if not isinstance(ask, OfflineGitHub):
             rehearsal.survey(meaning.inbound)
         decided = rehearsal.decide(cause, meaning.inbound, meaning.texts)
         audience = Audience(rehearsal.state, rehearsal.text, settings.pages)
@@ -159,9 +159,9 @@ def _settings(environment: Environment, offline: bool) -> Settings:
 
 @contextmanager
 def _asking(settings: Settings) -> Iterator[Ask]:
-    """Asks the real GitHub if there is a key; otherwise :class:`Unasked`."""
+    """Asks the real GitHub if there is a key; otherwise :class:`OfflineGitHub`."""
     if not settings.private_key:
-        yield Unasked()
+        yield OfflineGitHub()
         return
     auth = AppAuth(
         str(settings.app_id), load_key(settings.private_key, settings.key_variable), wall_clock
@@ -170,12 +170,12 @@ def _asking(settings: Settings) -> Iterator[Ask]:
         yield ask
 
 
-def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> Rehearsal:
+def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
     state = found.state.branch()
     if settings.policy is not None:
         state.policy, state.policy_hash = settings.policy, policy_hash(settings.policy)
-    app = app_of(state) if isinstance(ask, Unasked) else state.app
-    return Rehearsal(state, found.history.text, ask, wall_clock(), settings.github_host, app)
+    app = app_of(state) if isinstance(ask, OfflineGitHub) else state.app
+    return DryRun(state, found.history.text, ask, wall_clock(), settings.github_host, app)
 
 
 def _notes(found: Opened, state: State, cause: str, inbound: Inbound) -> Iterator[str]:
@@ -197,7 +197,7 @@ def _document(decided: Decided, audience: Audience, notes: list[str], ask: Ask) 
 def _lines(inbound: Inbound, decided: Decided, audience: Audience, ask: Ask) -> Iterator[str]:
     say, texts = Sentences(audience), dict(says(decided, audience))
     yield f"received: {say.received(inbound)}"
-    if not isinstance(ask, Unasked):
+    if not isinstance(ask, OfflineGitHub):
         yield from (f"GitHub said: {line}" for line in say.asked(decided.observed, inbound))
     yield from (f"found: {say.fact(fact)}" for fact in decided.facts)
     for place, action in enumerate(decided.actions):
@@ -207,10 +207,14 @@ def _lines(inbound: Inbound, decided: Decided, audience: Audience, ask: Ask) -> 
     if not decided.facts and not decided.actions:
         yield "nothing would happen"
     yield "\nNothing was written, neither here nor on GitHub."
-    if isinstance(ask, Unasked):
+    if isinstance(ask, OfflineGitHub):
         yield "GitHub was not asked: ecos assumed that nobody has any rights and that unknown items do not exist."
         yield from (f"    not asked: {call}" for call in _unasked(ask))
 
 
 def _unasked(ask: Ask) -> list[str]:
-    return [f"{call.method} {call.path}" for call in ask.calls] if isinstance(ask, Unasked) else []
+    return (
+        [f"{call.method} {call.path}" for call in ask.calls]
+        if isinstance(ask, OfflineGitHub)
+        else []
+    )

@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 import structlog
 
-from bot.app import Ground
+from bot.app import Adapters
 from bot.cli.admin.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
 from bot.cluster.group.local import Shared
@@ -73,9 +73,9 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
     stop = asyncio.Event()
     for sign in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(sign, stop.set)
-    started, ground = False, Ground(dashboard=shared.dashboard if shared else None)
+    started, adapters = False, Adapters(dashboard=shared.dashboard if shared else None)
     try:
-        async with running(settings, ground=ground, shared=shared) as replica:
+        async with running(settings, adapters=adapters, shared=shared) as replica:
             started = True
             calm_collector()
             click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")

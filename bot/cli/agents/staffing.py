@@ -10,7 +10,7 @@ import click
 from bot.agents.staffing import ASSIGN, FORM, AssignTasks, FormTeam
 from bot.agents.tools import Result
 from bot.cli.agents.team import NOBODY, skill_words
-from bot.cli.client.remote import as_operator, patient
+from bot.cli.client.remote import as_operator, with_long_deadline
 from bot.cli.output.formatting import columns, counted, minute, one_line, show, show_json
 from bot.cli.output.markdown import show_table
 from bot.features.claims.teams.model import Algorithm, Mix, Reason, Wanted, Weights
@@ -85,12 +85,12 @@ ASSIGN_OPTIONS = (
 
 def form_team(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> None:
     asked = FormTeam(Wanted(Mix(given["skills"]), given["size"], given["weights"]), given["issue"])
-    _print(as_operator(patient(environment), FORM, asked), _team, as_json)
+    _print(as_operator(with_long_deadline(environment), FORM, asked), _team, as_json)
 
 
 def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> None:
     asked = AssignTasks(Algorithm(given["algorithm"]), given["issue"], given["apply"])
-    _print(as_operator(patient(environment), ASSIGN, asked), _assignment, as_json)
+    _print(as_operator(with_long_deadline(environment), ASSIGN, asked), _assignment, as_json)
 
 
 def _print(result: Result, parts: Callable[[Result, str], Iterator[Part]], as_json: bool) -> None:

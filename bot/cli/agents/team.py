@@ -6,7 +6,7 @@ import click
 
 from bot.agents.roster import LIST, RESET, SET, ProfileChange
 from bot.api.admin import Named
-from bot.cli.client.remote import as_operator, patient
+from bot.cli.client.remote import as_operator, with_long_deadline
 from bot.cli.output.formatting import show, show_json
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import pass_settings
@@ -57,7 +57,7 @@ def reset_command(environment: Mapping[str, str], name: str) -> None:
 @pass_settings
 def list_command(environment: Mapping[str, str], as_json: bool) -> None:
     """List agents and people, with how much they have to do."""
-    found = as_operator(patient(environment), LIST, Nothing())
+    found = as_operator(with_long_deadline(environment), LIST, Nothing())
     head = ("name", "capacity", "holds", "offers", "repositories", "source")
     rows = [(*(str(one[key]) for key in head), skill_words(one["skills"])) for one in found]
     notes = (f"{one['name']} gets no work: {one['trouble']}" for one in found if one["trouble"])

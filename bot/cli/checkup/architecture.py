@@ -15,7 +15,7 @@ from bot.cli.checkup.design.plans import divergent
 from bot.cli.client.ledger import opened_or_empty
 from bot.cli.client.remote import as_operator
 from bot.cli.client.running_demo import is_demo
-from bot.cli.client.service import told_by_the_bot
+from bot.cli.client.service import bot_report
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.group.roster import Roster
 from bot.cluster.group.status import UP, GroupStatus
@@ -61,7 +61,7 @@ class Described:
 def describe(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> Described:
     """``folder``: with the files of a group. Raises Misconfigured."""
     environment = {**environment, **_UNUSED}
-    text, data, told = texts_of(environment), data_dir(environment), told_by_the_bot(environment)
+    text, data, told = texts_of(environment), data_dir(environment), bot_report(environment)
     policy = text["ECOS_ECOSYSTEM"]
     with opened_or_empty(environment) as found:
         state, ledger = found.state, found.state.applied > 0

@@ -16,7 +16,7 @@ from bot.vocabulary import Instant
 
 OLDEST, TOO_NEW = (1, 15, 30), (1, 16)
 """Versions of CrewAI that crews work with: from the first, and below the second; as in ``pyproject.toml``."""
-PATIENCE = 30.0
+TIMEOUT = 30.0
 """Seconds for an interpreter to start and to report what is installed."""
 _ASK = "from importlib.metadata import version; print(version('crewai'))"
 _INSTEAD = (
@@ -50,7 +50,7 @@ def _interpreter(python: Path) -> Finding:
             [python, "-I", "-c", _ASK],
             capture_output=True,
             text=True,
-            timeout=PATIENCE,
+            timeout=TIMEOUT,
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:

@@ -21,7 +21,7 @@ from bot.cli.checkup.registration import Ask, Registered, registered
 from bot.cli.checkup.runtime import runtime
 from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
 from bot.cli.client.loopback import speak
-from bot.cli.client.service import served, told_by_the_bot, unserved
+from bot.cli.client.service import bot_report, served, unserved
 from bot.cli.output.formatting import counted, show
 from bot.cli.terminal import Terminal
 from bot.config.folder import ledger_in
@@ -33,7 +33,7 @@ from bot.log.history import Reading
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
-from bot.state.backlog import What
+from bot.state.backlog import WaitKind
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
@@ -106,7 +106,7 @@ def _findings(
     try:
         with opened_ledger(environment) as history:
             state, grouped = recover(history), history.meta("group") is not None and not member
-            told = told_by_the_bot(environment)
+            told = bot_report(environment)
             yield from machine.ledger(history, state)
             yield from _service(state, told, app)
             yield from _report(state, history, told, running=running)
@@ -199,7 +199,7 @@ def _report(
     for what, problem in told.get("missing", {}).items():
         yield warn("GitHub", without(what, problem))
     for wait in waits(state, history, told):
-        if wait.what is not What.PARKED:  # they have a line of their own
+        if wait.what is not WaitKind.PARKED:  # they have a line of their own
             yield _wait(wait, wall_clock())
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from bot.cli.checkup.finding import Finding, warn, wrong
 from bot.cli.client.ledger import opened_ledger
-from bot.cli.client.service import told_by_the_bot
+from bot.cli.client.service import bot_report
 from bot.config.folder import ledger_to_read
 from bot.config.programs import refuse_tracked
 from bot.config.variables import data_dir
@@ -21,7 +21,7 @@ from bot.vocabulary import Instant
 
 def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
     """Only problems. That all tasks run is one of the bot's own checks, which have their lines."""
-    told = told_by_the_bot(environment)
+    told = bot_report(environment)
     yield from tasks(told)
     yield from clock(told)
     with suppress(Misconfigured, Outage):  # the check of the ledger says why it cannot be read

@@ -27,7 +27,7 @@ _CHECKS = (
         work.single_points,
         "Agents, issues and crews do not all depend on one person or token.",
     ),
-    ("circles", plans.master_circles, "No master issue waits for itself."),
+    ("circles", plans.master_cycles, "No master issue waits for itself."),
     ("queues", work.queues, "Each queue has a worker, and no reader of events is far behind."),
     ("sessions", plans.sessions, "No open session contradicts its strategy."),
 )

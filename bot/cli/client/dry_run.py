@@ -16,7 +16,7 @@ from bot.github.port import Answer, Call, Outcome
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.decide.gather import GatherDependencies, gather
 from bot.orchestrator.inputs.incoming_text import source_of
-from bot.orchestrator.inputs.situation import Look, Looked, freeze
+from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest, freeze
 from bot.orchestrator.inputs.text_parsing import read
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.orchestrator.say.audience import Audience
@@ -39,7 +39,7 @@ Result = TypeVar("Result")
 
 
 @dataclass(slots=True)
-class Unasked:
+class OfflineGitHub:
     """Replaces GitHub: answers 404 to every call, and records the calls."""
 
     calls: list[Call] = field(default_factory=list)
@@ -67,7 +67,7 @@ def asking(client: GithubkitClient) -> Iterator[Ask]:
 
 
 @dataclass(slots=True)
-class Rehearsal:
+class DryRun:
     """What a decision needs. ``words``: reads a text of the ledger; ``app``: the App's own account, if known."""
 
     state: State
@@ -131,7 +131,7 @@ class Rehearsal:
     async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         return tuple(self.outcome(call) for call in calls)
 
-    async def look(self, look: Look) -> Looked:
+    async def look(self, look: TextRequest) -> ParsedTexts:
         return read(look, self.text)
 
 

@@ -11,12 +11,12 @@ import httpx
 from bot.cli.client.local_bot import address, token
 from bot.errors import Outage, UserMistake
 
-PATIENCE = 40.0
+TIMEOUT = 40.0
 """Seconds; longer than the bot itself waits for a decision."""
 
 
 def post(
-    url: str, body: bytes, headers: Mapping[str, str], patience: float = PATIENCE
+    url: str, body: bytes, headers: Mapping[str, str], timeout: float = TIMEOUT
 ) -> httpx.Response:
     """Send one request to the running bot. Raises Outage if it does not answer."""
     try:
@@ -24,7 +24,7 @@ def post(
             url,
             content=body,
             headers=dict(headers),
-            timeout=patience,
+            timeout=timeout,
             trust_env=False,
             verify=_is_tls(url),
         )
@@ -36,7 +36,7 @@ def ready(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
     """The running bot's own checks, by name. Raises Outage if it does not run."""
     url = f"{address(environment)}/readyz"
     try:
-        answer = httpx.get(url, timeout=PATIENCE, trust_env=False, verify=_is_tls(url))
+        answer = httpx.get(url, timeout=TIMEOUT, trust_env=False, verify=_is_tls(url))
     except httpx.TransportError as error:
         raise _silent(url, error) from None
     with suppress(ValueError):
@@ -49,13 +49,13 @@ def ready(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
 
 
 def speak(
-    environment: Mapping[str, str], act: Mapping[str, Any], patience: float = PATIENCE
+    environment: Mapping[str, str], act: Mapping[str, Any], timeout: float = TIMEOUT
 ) -> Mapping[str, Any]:
     """Have the bot carry out ``act`` in this user's name, and return its answer."""
     url = f"{address(environment)}/operator"
     signed = {"authorization": f"Bearer {token(environment)}", "content-type": "application/json"}
     body = httpx.Request("POST", url, json={**act, "operator": _operator()}).content
-    answer = post(url, body, signed, patience)
+    answer = post(url, body, signed, timeout)
     told: Mapping[str, Any] = answer.json() if _is_json(answer) else {}
     match answer.status_code:
         case 202:

@@ -48,7 +48,7 @@ def _refuse_replica(environment: Mapping[str, str]) -> None:
         raise UserMistake(f"{name} is a replica of a PBFT group: run this at the executor")
 
 
-def patient(environment: Mapping[str, str]) -> Mapping[str, str]:
+def with_long_deadline(environment: Mapping[str, str]) -> Mapping[str, str]:
     """For requests that may take a minute."""
     return {"ECOS_REQUEST_DEADLINE": "60", **environment}
 

@@ -9,14 +9,14 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.why.waits import STOPPED, SURVEY
 from bot.state.model import State
 
-PATIENCE = 5.0
+TIMEOUT = 5.0
 """Seconds that these commands wait for the running bot: what the log says is shown without it, too."""
 
 
-def told_by_the_bot(environment: Mapping[str, str]) -> Mapping[str, Any]:
+def bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
     """What only the running bot knows: delays, limits, what GitHub refused. :data:`STOPPED` if it does not run."""
     try:
-        return speak(environment, {"report": True}, PATIENCE)
+        return speak(environment, {"report": True}, TIMEOUT)
     except UserMistake:  # an older one, which has no report
         return {}
     except (Outage, Misconfigured):

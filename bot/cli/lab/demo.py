@@ -31,7 +31,7 @@ from bot.lab.demo.demo_report import projection_of, reckon
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
-from bot.lab.demo.theatre import Theatre, Variant, journal_of, ledger_of, theatre
+from bot.lab.demo.theatre import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
 
@@ -43,7 +43,7 @@ INTERRUPTED = 130
 
 
 @dataclass(frozen=True, slots=True)
-class Programme:
+class DemoOptions:
     """The options. ``keep``: the folder for ledger and journal; without it they are deleted at the end."""
 
     story: Path
@@ -90,7 +90,7 @@ def demo_command(**chosen: Any) -> int:
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
     plain = calm and not (chosen["once"] or chosen["as_json"] or chosen["sabotage"])
     story = story_path(chosen["story"] or (SHOWCASE if plain else AUDITED))
-    programme = Programme(**(chosen | {"story": story}))
+    programme = DemoOptions(**(chosen | {"story": story}))
     if programme.has_team and programme.chaos is not None:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
@@ -111,11 +111,11 @@ def demo_command(**chosen: Any) -> int:
         raise wrong_story(programme.story, mistake) from mistake
 
 
-async def _show(programme: Programme) -> int:
+async def _show(programme: DemoOptions) -> int:
     """Print the addresses, load the showcase, and serve it until Ctrl-C."""
     stop, story = _on_ctrl_c(), read_story(programme.story)
     with _folder(programme.keep) as folder:
-        async with theatre(story, folder, programme.port, Variant(dashboard=True)) as audience:
+        async with demo_run(story, folder, programme.port, Variant(dashboard=True)) as audience:
 
             async def serve() -> None:
                 with _announced(programme, folder, audience) as ready:
@@ -129,7 +129,7 @@ async def _show(programme: Programme) -> int:
     return 0
 
 
-async def _give(programme: Programme) -> int:
+async def _give(programme: DemoOptions) -> int:
     """Play and audit a story, and return the exit code. Raises UserMistake if the story is wrong."""
     stop, story, began = _on_ctrl_c(), read_story(programme.story), time.monotonic()
     with _folder(programme.keep) as folder:
@@ -143,7 +143,7 @@ async def _give(programme: Programme) -> int:
             scenes = tuple(in_haste(story))
             chaos = Chaos(programme.chaos, len(scenes))
         variant = Variant(sabotage, chaos, programme.replicas, not programme.once, programme.pbft)
-        async with theatre(story, folder, programme.port, variant) as audience:
+        async with demo_run(story, folder, programme.port, variant) as audience:
             doubted = sabotage is not None or chaos is not None
             team = Team(audience, _tell, not programme.once) if programme.has_team else None
             failures = await _unless(stop, _play(audience, scenes, team, doubted=doubted))
@@ -166,25 +166,25 @@ async def _give(programme: Programme) -> int:
 
 
 def _announced(
-    programme: Programme, folder: Path, audience: Theatre
+    programme: DemoOptions, folder: Path, audience: DemoRun
 ) -> AbstractContextManager[Callable[[], object]]:
     demo = Demo(str(folder.absolute()), audience.box.url, str(programme.story.absolute()))
     return announced(click.get_current_context().obj.environment, demo)
 
 
 async def _calm(
-    programme: Programme, story: Story, folder: Path
+    programme: DemoOptions, story: Story, folder: Path
 ) -> tuple[Projection | None, tuple[str, ...]]:
     """The result of the story without faults, and its failures, if there is anything to compare."""
     if not programme.compares:
         return None, ()
-    async with theatre(story, folder, programme.port) as audience:
+    async with demo_run(story, folder, programme.port) as audience:
         failures = await _play(audience, tuple(as_written(story)))
         return projection_of(audience, folder), tuple(f"the calm play: {one}" for one in failures)
 
 
 async def _play(
-    audience: Theatre, scenes: tuple[Scene, ...], team: Team | None = None, *, doubted: bool = False
+    audience: DemoRun, scenes: tuple[Scene, ...], team: Team | None = None, *, doubted: bool = False
 ) -> tuple[str, ...]:
     """Play all acts, and wait after each scene until nothing is left to do. Returns what failed.
 
@@ -220,12 +220,12 @@ async def _play(
     return ()
 
 
-async def _arm(audience: Theatre) -> None:
+async def _arm(audience: DemoRun) -> None:
     if audience.group is not None:
         await audience.group.arm()
 
 
-async def _finish(audience: Theatre) -> None:
+async def _finish(audience: DemoRun) -> None:
     if audience.group is not None:
         await audience.group.finish()
         await audience.rest()

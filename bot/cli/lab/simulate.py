@@ -8,7 +8,7 @@ import click
 import structlog
 
 from bot.consensus.pbft import committee
-from bot.lab.simulation.ecos.run import Whole
+from bot.lab.simulation.ecos.run import EcosSimulation
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import LARGEST, SMALLEST, drawn
 from bot.lab.simulation.pbft import setup
@@ -40,8 +40,8 @@ class Replicas(click.IntRange):
 
 
 PBFT = "pbft"
-ABOVE: dict[str, type[Whole | Run | GossipRun]] = {
-    "ecos": Whole,
+ABOVE: dict[str, type[EcosSimulation | Run | GossipRun]] = {
+    "ecos": EcosSimulation,
     "registers": Run,
     "gossip": GossipRun,
 }

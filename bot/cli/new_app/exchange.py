@@ -8,12 +8,12 @@ import httpx
 from bot.errors import Outage, UserMistake
 from bot.github.fields import Fields
 
-PATIENCE = 30.0
+TIMEOUT = 30.0
 """Seconds."""
 
 
 @dataclass(frozen=True, slots=True)
-class Made:
+class RegisteredApp:
     """The App as GitHub registered it. GitHub gives the key this one time."""
 
     number: int
@@ -41,11 +41,11 @@ def visitor(api: str, timeout: float) -> httpx.AsyncClient:
     return httpx.AsyncClient(timeout=timeout, trust_env=not here, headers=headers)
 
 
-async def exchange(api: str, code: str) -> Made:
+async def exchange(api: str, code: str) -> RegisteredApp:
     """Raises UserMistake if the code is not valid, and Outage if it may be tried again."""
     host = urlsplit(api).hostname
     try:
-        async with visitor(api, PATIENCE) as client:
+        async with visitor(api, TIMEOUT) as client:
             answer = await client.post(f"{api}/app-manifests/{quote(code, safe='')}/conversions")
     except httpx.TransportError as error:
         reason = str(error) or type(error).__name__
@@ -60,7 +60,7 @@ async def exchange(api: str, code: str) -> Made:
     return _read(answer)
 
 
-def _read(answer: httpx.Response) -> Made:
+def _read(answer: httpx.Response) -> RegisteredApp:
     try:
         body = answer.json()
     except ValueError:
@@ -70,7 +70,7 @@ def _read(answer: httpx.Response) -> Made:
     page = app.text("html_url")
     if urlsplit(page).scheme not in ("http", "https"):
         raise Outage("GitHub gave the new App no page")
-    return Made(
+    return RegisteredApp(
         app.number("id"),
         app.text("name"),
         owner.text("login") if owner.has("login") else owner.text("slug"),

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from errno import EEXIST
 from pathlib import Path
 
-from bot.cli.new_app.exchange import Made
+from bot.cli.new_app.exchange import RegisteredApp
 from bot.config.folder import key_in, make_folder, settings_in
 from bot.config.saved import renewed_text, saved_text
 from bot.errors import Misconfigured
@@ -22,7 +22,7 @@ def present(folder: Path) -> list[Path]:
     return [file for file in (key_in(folder), settings_in(folder)) if os.path.lexists(file)]
 
 
-def write(folder: Path, made: Made, more: Mapping[str, str], *, replace: bool) -> None:
+def write(folder: Path, made: RegisteredApp, more: Mapping[str, str], *, replace: bool) -> None:
     """Write the key and the settings. ``more`` are further settings.
 
     No file changes before the contents of both are on disk. Raises OSError, also if a file with other contents exists

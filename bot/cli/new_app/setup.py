@@ -21,7 +21,7 @@ import click
 from bot.api.server import Server, url_of
 from bot.cli.new_app import files
 from bot.cli.new_app.account import Account, account_kind
-from bot.cli.new_app.exchange import Made
+from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.manifest import LONGEST_NAME, NewApp, api_at, hook_at, why_public
 from bot.cli.new_app.site import Site
 from bot.cli.output.formatting import show
@@ -161,7 +161,7 @@ async def _register(
     settings: Settings,
     environment: Mapping[str, str],
     more: Mapping[str, str],
-) -> Made:
+) -> RegisteredApp:
     """Serve the page until the App is made and stored."""
     more = {**_further(new, environment), **more}
     keep = partial(_keep, settings.data_dir, more, replace=options.replace)
@@ -192,7 +192,7 @@ def _further(new: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
     return {"ECOS_GITHUB_API_URL": new.api, **named}
 
 
-def _keep(folder: Path, more: Mapping[str, str], made: Made, *, replace: bool) -> None:
+def _keep(folder: Path, more: Mapping[str, str], made: RegisteredApp, *, replace: bool) -> None:
     try:
         files.write(folder, made, more, replace=replace)
     except (OSError, Misconfigured) as error:
@@ -274,7 +274,9 @@ async def _paste(site: Site, line: str) -> None:
         show(f"{wrong}.")
 
 
-def _tell_next(made: Made, new: NewApp, settings: Settings, exported: Mapping[str, str]) -> None:
+def _tell_next(
+    made: RegisteredApp, new: NewApp, settings: Settings, exported: Mapping[str, str]
+) -> None:
     folder = settings.data_dir
     first = _exported_otherwise(exported, folder)
     steps = [*filter(None, [new.out_of_reach(made.owner, made.slug)])]

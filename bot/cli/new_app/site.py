@@ -17,7 +17,7 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 from starlette.routing import Route
 
-from bot.cli.new_app.exchange import Made, exchange
+from bot.cli.new_app.exchange import RegisteredApp, exchange
 from bot.cli.new_app.manifest import NewApp
 from bot.errors import Outage, UserMistake
 
@@ -36,12 +36,12 @@ class Site:
     new: NewApp
     url: str
     folder: Path
-    keep: Callable[[Made], None]
+    keep: Callable[[RegisteredApp], None]
     tell: Callable[[str], None]
     path: str = field(default_factory=lambda: f"/{token_urlsafe(12)}")
     state: str = field(default_factory=token_urlsafe)
-    made: "asyncio.Future[Made]" = field(default_factory=asyncio.Future)
-    unstored: Made | None = None
+    made: "asyncio.Future[RegisteredApp]" = field(default_factory=asyncio.Future)
+    unstored: RegisteredApp | None = None
     """GitHub gives the key only once, so it is kept until it is stored."""
 
     def app(self) -> Starlette:
@@ -65,7 +65,7 @@ class Site:
             return self._page("This did not work", 502, wrong=str(wrong), again=again)
         return self._page(f"{made.name} is registered", made=made)
 
-    async def returned(self, code: str, state: str) -> Made:
+    async def returned(self, code: str, state: str) -> RegisteredApp:
         """The same as :meth:`take` for a code that came with a ``state``, which is accepted once."""
         expected, self.state = self.state, token_urlsafe()
         if not compare_digest(state.encode(), expected.encode()):
@@ -73,7 +73,7 @@ class Site:
             raise UserMistake("This answer does not belong to this set-up, or it was used before")
         return await self.take(code)
 
-    async def take(self, code: str) -> Made:
+    async def take(self, code: str) -> RegisteredApp:
         """Get and store the App. Raises UserMistake, or Outage if the same code may be tried again."""
         made = self.unstored = self.unstored or await exchange(self.new.api, code)
         self.keep(made)

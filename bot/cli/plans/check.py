@@ -7,7 +7,7 @@ from time import sleep
 
 import click
 
-from bot.cli.client.dry_run import Ask, Rehearsal, asking
+from bot.cli.client.dry_run import Ask, DryRun, asking
 from bot.cli.output.formatting import bare, show, unmarked
 from bot.cli.plans.thread_reader import ThreadReader
 from bot.cli.plans.workflow import annotate, pull_of, summarize
@@ -71,7 +71,7 @@ def check_command(
     token = given_token(environment.get("GITHUB_TOKEN", ""), "GITHUB_TOKEN")
     ref = _meant(pull, settings) if pull else pull_of(environment)
     with asking(GithubkitClient(settings.github_api_url, token)) as ask:
-        runs, notes = _checked(ref, level, settings, _patient(ask))
+        runs, notes = _checked(ref, level, settings, _retrying(ask))
     if github or environment.get("GITHUB_ACTIONS") == "true":
         _tell_workflow(runs, notes, environment)
     else:
@@ -95,7 +95,7 @@ def _meant(words: str, settings: Settings) -> IssueRef:
     return IssueRef(RepoName(mention.owner, mention.repo), mention.number)
 
 
-def _patient(ask: Ask) -> Ask:
+def _retrying(ask: Ask) -> Ask:
     """Asks for everything once, or again after a failure of GitHub's.
 
     Who may do what elsewhere is often hidden from a token; then nobody has rights there. What only an App may ask
@@ -134,7 +134,7 @@ def _checked(
     policy = replace(policy, adopted=(*policy.adopted, ref.repo.owner))
     state = State(policy=policy, policy_hash=policy_hash(policy))
     app = AppSeen("ecos", UserId(0), settings.github_host)
-    rehearsal = Rehearsal(state, lambda _: None, ask, wall_clock(), settings.github_host, app)
+    rehearsal = DryRun(state, lambda _: None, ask, wall_clock(), settings.github_host, app)
     threads = ThreadReader(rehearsal)
     home = threads.repository(ref.repo)
     wrong = threads.settings(home, level) if home else []

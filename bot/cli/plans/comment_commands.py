@@ -22,7 +22,7 @@ from bot.commands.arguments import Slot
 from bot.commands.catalogue import catalogue
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_line
-from bot.commands.row import Place, Row
+from bot.commands.row import CommandSpec, Place
 from bot.errors import UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
@@ -49,11 +49,11 @@ def catalogue_command(name: str) -> click.Command | None:
     """The click command for the row with this name, if there is one."""
     for row in catalogue():
         if row.name == name:
-            return _command(row) if Place.TERMINAL in row.said_in else _elsewhere(row)
+            return _command(row) if Place.TERMINAL in row.places else _elsewhere(row)
     return None
 
 
-def _elsewhere(row: Row[Any]) -> click.Command:
+def _elsewhere(row: CommandSpec[Any]) -> click.Command:
     """Says where a command belongs that means the thread it is written in."""
     where = f"`{row.name}` is for comments: write {row.examples[0]} in the issue or pull request that it is about"
 
@@ -66,7 +66,7 @@ def _elsewhere(row: Row[Any]) -> click.Command:
     )
 
 
-def _command(row: Row[Any]) -> click.Command:
+def _command(row: CommandSpec[Any]) -> click.Command:
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         say = _act if row.acting else _answer
         if not _ITEMS & {*row.slots}:

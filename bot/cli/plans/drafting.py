@@ -9,7 +9,7 @@ from bot.cli.client.default_issue import chosen, first_master
 from bot.cli.client.ledger import app_of, opened, opened_ledger, opened_or_empty
 from bot.cli.client.local_bot import address
 from bot.cli.client.loopback import ready, speak
-from bot.cli.client.remote import as_operator, patient
+from bot.cli.client.remote import as_operator, with_long_deadline
 from bot.cli.output.formatting import show, unmarked
 from bot.cli.output.markdown import on_terminal, show_markdown
 from bot.commands.parser import parse_line
@@ -93,7 +93,7 @@ def _report(environment: Mapping[str, str], draft: str) -> tuple[Inbound, Decide
 
 def _is_taken_up(environment: Mapping[str, str], draft: str) -> bool:
     """False if jobs for crews wait and none runs: a script may start its worker only after this command."""
-    own, idle = patient({**environment, "ECOS_TOKEN": ""}), 0.0
+    own, idle = with_long_deadline({**environment, "ECOS_TOKEN": ""}), 0.0
     for _ in range(round(TIMEOUT / POLL)):
         states = {one.state for one in as_operator(own, LIST_JOBS, Nothing()) if one.queue == CREWS}
         if JobState.RUNNING in states or _report(environment, draft):

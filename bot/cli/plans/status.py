@@ -7,7 +7,7 @@ import click
 
 from bot.cli.checkup.policy import mistaken_files
 from bot.cli.client.ledger import Opened, opened
-from bot.cli.client.service import served, told_by_the_bot, unserved
+from bot.cli.client.service import bot_report, served, unserved
 from bot.cli.output.formatting import plain, read_time, show, show_json
 from bot.cli.output.markdown import on_terminal, show_markdown
 from bot.cli.scan.report import Report
@@ -59,7 +59,7 @@ def status_command(
             else:
                 _show_item(found, found.meant(item), whole)
             return
-        told = None if at else told_by_the_bot(environment)
+        told = None if at else bot_report(environment)
         if as_json:
             show_json(_document(found, told) | {"plans": plain(_report(found).plans())})
             return

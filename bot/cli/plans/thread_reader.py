@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from bot.cli.client.dry_run import Rehearsal, at_once
+from bot.cli.client.dry_run import DryRun, at_once
 from bot.config.repository_file import config_file
 from bot.github import listing, reader
 from bot.github.contents import contents_call, read_contents
@@ -66,7 +66,7 @@ _BARE = re.compile(r":[ \t]*()([\w.-]{1,100})[ \t]+[1-9][0-9]*[ \t]*\r?$", re.MU
 class ThreadReader:
     """Each thread that is read changes the state of the ``rehearsal``."""
 
-    rehearsal: Rehearsal
+    rehearsal: DryRun
     asked: set[RepoName] = field(default_factory=set)
 
     def repository(self, name: RepoName) -> RepositorySnapshot | None:

@@ -60,8 +60,8 @@ class _Deciding:
     def blocks(self, installation: InstallationId | None) -> bool:
         return False
 
-    def begin(self, *, lasting: bool) -> None:
-        self._context.begin(lasting=lasting)
+    def begin(self, *, persistent: bool) -> None:
+        self._context.begin(persistent=persistent)
         self._deciding = DecisionWorker(self._context, self._around, self)
         self._context.scheduler.start(EraseWorker(self._context).run())
         self.begun.set()

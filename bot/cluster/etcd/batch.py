@@ -78,7 +78,7 @@ class Batch:
             parts[-1].append(key)
         return parts
 
-    async def stage(self, gateway: Gateway, patience: float = math.inf) -> None:
+    async def stage(self, gateway: Gateway, timeout: float = math.inf) -> None:
         """Send the texts ahead, if they need it."""
         if self.size + self.text_size <= REQUEST and len(self.pieces) <= OPERATIONS:
             return
@@ -86,7 +86,7 @@ class Batch:
             listing = f"{STAGED}{self.id}/{n}"
             puts = [gateway.keys.put(key, self.pieces[key]) for key in part]
             puts.append(gateway.keys.put(listing, layout.encode(part)))
-            self.staged[listing] = revision_of(await gateway.call(TXN, transaction(puts), patience))
+            self.staged[listing] = revision_of(await gateway.call(TXN, transaction(puts), timeout))
 
     def conditions(self, keys: Keys, seen: Position) -> list[Json]:
         """Once one is false it stays false, so a late copy of a refused transaction is refused too."""

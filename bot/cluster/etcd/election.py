@@ -28,12 +28,12 @@ RESIGN = 2.0
 
 @dataclass(frozen=True, slots=True)
 class Pace:
-    """Seconds. ``patience``: until a call gives up, and a leader without etcd steps down. ``fresh``: the age of an
+    """Seconds. ``timeout``: until a call gives up, and a leader without etcd steps down. ``fresh``: the age of an
     answer that still confirms the lead. ``abandoned``: until texts that were sent without their batch are deleted.
     """
 
     lease: int = 3
-    patience: float = 4.0
+    timeout: float = 4.0
     fresh: float = 0.5
     abandoned: float = 60.0
 
@@ -98,7 +98,7 @@ class Election:
 
         The machine's own clock is read too: the others stand still while it sleeps.
         """
-        deadline = monotonic() + self._pace.patience
+        deadline = monotonic() + self._pace.timeout
         read = transaction([self._keys.get(LEADER)])
         while fence == self.fence:
             began, asked_at = monotonic(), time()
@@ -127,7 +127,7 @@ class Election:
 
     @property
     def _out_of_date(self) -> bool:
-        return monotonic() - self._mirror.current_at > self._pace.patience
+        return monotonic() - self._mirror.current_at > self._pace.timeout
 
     @property
     def _may_campaign(self) -> bool:
@@ -159,14 +159,14 @@ class Election:
             await self.resign()
 
     async def _keep(self) -> None:
-        patience = self._pace.patience
+        timeout = self._pace.timeout
         if successor := self._successor:
             own = self._keys.written_at(LEADER, self._mirror.opened)
             offer = self._keys.put(LEADER, successor.encode(), self.step_down())
-            await self._gateway.call(TXN, transaction([offer], [own]), patience)
+            await self._gateway.call(TXN, transaction([offer], [own]), timeout)
         elif self._out_of_date:  # for example, its disk hangs
             await self.resign()
         else:
-            left = await self._gateway.call("lease/keepalive", {"ID": str(self._lease)}, patience)
+            left = await self._gateway.call("lease/keepalive", {"ID": str(self._lease)}, timeout)
             if int(left.get("TTL", 0)) <= 0:
                 self.step_down()

@@ -43,7 +43,7 @@ class Etcd:
         self._gateway = Gateway(address)
         self._mirror = Mirror(history, self._gateway)
         self._tail = self._mirror.tail
-        self._sender = Sender(self._gateway, self._mirror, pace.patience)
+        self._sender = Sender(self._gateway, self._mirror, pace.timeout)
         self._election = Election(self._gateway, self._mirror, replica, now, pace)
         self._sweeper = Sweeper(self._gateway, self._mirror, history, pace.abandoned)
         self._drained = asyncio.Event()
@@ -87,7 +87,7 @@ class Etcd:
 
     async def barrier(self) -> Index:
         self._refuse_when_stopped()
-        await self._while_running(self._mirror.catch_up(), self._pace.patience)
+        await self._while_running(self._mirror.catch_up(), self._pace.timeout)
         return self._tail.head
 
     async def confirm(self, fence: Fence) -> None:
@@ -148,12 +148,12 @@ class Etcd:
         await self._mirror.run()
 
     async def _while_running(
-        self, work: Coroutine[Any, Any, _Result], patience: float | None
+        self, work: Coroutine[Any, Any, _Result], timeout: float | None
     ) -> _Result:
         task = asyncio.create_task(work)
         try:
             either = (task, self._running)
-            await asyncio.wait(either, timeout=patience, return_when=asyncio.FIRST_COMPLETED)
+            await asyncio.wait(either, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
             if task.done():
                 return task.result()
         finally:

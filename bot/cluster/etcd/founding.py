@@ -14,8 +14,8 @@ from bot.errors import Misconfigured, Outage
 from bot.log.history import PAGE, History
 from bot.vocabulary import Index
 
-CHECK_PATIENCE = 5.0
-UPLOAD_PATIENCE = 30.0
+CHECK_TIMEOUT = 5.0
+UPLOAD_TIMEOUT = 30.0
 """Seconds for each transaction."""
 BATCH_BYTES = 128 * 1024
 """Replicas read many batches at once."""
@@ -44,7 +44,7 @@ async def upload(history: History, address: EtcdAddress) -> None:
     taken = Misconfigured(f"etcd has another log under {address.prefix}: found a new group")
     try:
         for batch in _batches(history, head.hash.hex()[:16]):
-            await batch.stage(gateway, UPLOAD_PATIENCE)
+            await batch.stage(gateway, UPLOAD_TIMEOUT)
             read = keys.get(layout.log_key(position.batches, batch.id), keys_only=True)
             when = [
                 keys.written_at(FOUNDED, 0),
@@ -52,14 +52,14 @@ async def upload(history: History, address: EtcdAddress) -> None:
                 keys.version_below(HEAD, position.batches + 1),
             ]
             body = transaction([*batch.writes(keys, position), read], when, [read])
-            (stored,) = map(only, keys.found(await gateway.call(TXN, body, UPLOAD_PATIENCE)))
+            (stored,) = map(only, keys.found(await gateway.call(TXN, body, UPLOAD_TIMEOUT)))
             if stored is ABSENT:
                 raise taken
             position = Position(position.batches + 1, stored.key, stored.revision)
         founded, read = Founded(head.index, head.hash, position), keys.get(FOUNDED)
         put = keys.put(FOUNDED, layout.encode(founded))
         body = transaction([put, read], [keys.written_at(FOUNDED, 0)], [read])
-        (stored,) = map(only, keys.found(await gateway.call(TXN, body, UPLOAD_PATIENCE)))
+        (stored,) = map(only, keys.found(await gateway.call(TXN, body, UPLOAD_TIMEOUT)))
         if layout.decode(stored.value, Founded) != founded:
             raise taken
     except Outage as error:
@@ -84,7 +84,7 @@ def _batches(history: History, name: str) -> Iterator[Batch]:
 async def _probe(gateway: Gateway, endpoint: str) -> Json:
     read = transaction([gateway.keys.get(FOUNDED)])
     try:
-        return await gateway.ask(endpoint, TXN, read, CHECK_PATIENCE)
+        return await gateway.ask(endpoint, TXN, read, CHECK_TIMEOUT)
     except NoEtcd as error:
         raise Misconfigured(
             f"{error}: name a client URL of etcd 3.4 or later, with --enable-grpc-gateway"

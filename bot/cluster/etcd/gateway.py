@@ -88,9 +88,9 @@ class Gateway:
         """Why calls are being repeated at present."""
         return next(iter(self._troubles.values()), "etcd or this replica's disk is too slow")
 
-    async def call(self, path: str, body: Json, patience: float = math.inf) -> Json:
-        """Repeat until etcd answers. Raises NoLeader after ``patience`` seconds, LeaseGone and Misconfigured."""
-        deadline, wait, failures, me = monotonic() + patience, FIRST_WAIT, 0, object()
+    async def call(self, path: str, body: Json, timeout: float = math.inf) -> Json:
+        """Repeat until etcd answers. Raises NoLeader after ``timeout`` seconds, LeaseGone and Misconfigured."""
+        deadline, wait, failures, me = monotonic() + timeout, FIRST_WAIT, 0, object()
         try:
             while (left := deadline - monotonic()) > 0 and not self._http.is_closed:
                 turn = self._turn

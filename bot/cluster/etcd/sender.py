@@ -31,11 +31,11 @@ class _Call:
 class Sender:
     """``waiting``: proposals whose callers have no answer yet."""
 
-    def __init__(self, gateway: Gateway, mirror: Mirror, patience: float) -> None:
+    def __init__(self, gateway: Gateway, mirror: Mirror, timeout: float) -> None:
         self.waiting = 0
         self._gateway = gateway
         self._mirror = mirror
-        self._patience = patience
+        self._timeout = timeout
         self._queued: OrderedDict[_Call, None] = OrderedDict()
         self._sent: list[_Call] = []
         self._due = asyncio.Event()
@@ -46,7 +46,7 @@ class Sender:
         loop = asyncio.get_running_loop()
         call = _Call(batch, term, loop.create_future())
         timer = loop.call_later(
-            self._patience, lambda: self._give_up(call, NoLeader(self._gateway.trouble))
+            self._timeout, lambda: self._give_up(call, NoLeader(self._gateway.trouble))
         )
         self._queued[call] = None
         self.waiting += len(batch.rows)

@@ -26,7 +26,7 @@ from bot.vocabulary import Index, ReplicaId
 
 ROUND = 0.2
 """Seconds between two reports, and between two steps of the leader."""
-PATIENCE = 4.0
+TIMEOUT = 4.0
 """Seconds that a request waits for this member to catch up."""
 
 log = structlog.get_logger()
@@ -86,7 +86,7 @@ class Member:
 
     async def catch_up(self) -> None:
         try:
-            async with asyncio.timeout(PATIENCE):
+            async with asyncio.timeout(TIMEOUT):
                 await self._until(lambda: not self.starting)
                 await self._reach(await self.engine.barrier())
         except TimeoutError:

@@ -11,7 +11,7 @@ from bot.api.health import Check
 from bot.api.operator import Act
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.group.changes import Changes
-from bot.cluster.group.member import PATIENCE, Member, refuse_older
+from bot.cluster.group.member import TIMEOUT, Member, refuse_older
 from bot.cluster.group.ownership import enrolled
 from bot.cluster.group.reports import Setup
 from bot.cluster.group.roster import Roster
@@ -115,7 +115,7 @@ class GroupService:
         """What waits and why, which only the leader knows. Empty if that is this member, or does not answer."""
         if (leader := self.member.leader) is not None:
             with suppress(Outage, TimeoutError):
-                async with asyncio.timeout(PATIENCE / 4):
+                async with asyncio.timeout(TIMEOUT / 4):
                     return dict(json.loads(await self.mesh.ask(leader, _WORK, b"")))
         return {}
 

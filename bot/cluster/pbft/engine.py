@@ -74,7 +74,7 @@ class Pbft:
         admit(batch)
         if not batch:
             return ()
-        return await self._runner.ask(batch, patient=term_of(batch) is not None)
+        return await self._runner.ask(batch, no_deadline=term_of(batch) is not None)
 
     def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         return self._tail.follow(after)
@@ -83,7 +83,7 @@ class Pbft:
         """An empty request is ordered after all that were answered before."""
         self._refuse_when_stopped()
         try:
-            await self._runner.ask((), patient=False)
+            await self._runner.ask((), no_deadline=False)
         except OutcomeUnknown as error:
             raise NotCommitted(str(error)) from error
         return self._tail.head

@@ -36,13 +36,13 @@ async def anything(origin: NodeId, batch: Sequence[Proposal]) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Pace:
-    """``tick`` and ``patience`` are in seconds. After ``patience``, the outcome of a call is unknown.
+    """``tick`` and ``timeout`` are in seconds. After ``timeout``, the outcome of a call is unknown.
 
     ``write``: as in ``Turns``. ``observe`` is called at the start and after each step.
     """
 
     tick: float = 0.05
-    patience: float = 20.0
+    timeout: float = 20.0
     options: Options = field(default_factory=Options)
     write: Write | None = None
     observe: Callable[[Member], None] = lambda _: None
@@ -83,17 +83,17 @@ class Runner(Turns):
         peers.on_lost(self._lost)
 
     def ask(
-        self, batch: Sequence[Proposal], *, patient: bool
+        self, batch: Sequence[Proposal], *, no_deadline: bool
     ) -> "asyncio.Future[tuple[Receipt, ...]]":
-        """``patient``: wait however long it takes. Raises ``NotCommitted``."""
-        until = None if patient else self._loop.time() + self._pace.patience
+        """``no_deadline``: wait however long it takes. Raises ``NotCommitted``."""
+        until = None if no_deadline else self._loop.time() + self._pace.timeout
         asked = _Asked(batch, self._loop.create_future(), until)
         self._submit(asked)
         self._stirred.set()
         return asked.answer
 
     def claim(self) -> "asyncio.Future[tuple[Receipt, ...]]":
-        return self.ask(self._claim, patient=True)
+        return self.ask(self._claim, no_deadline=True)
 
     def _submit(self, asked: _Asked) -> None:
         member = self.member

@@ -26,7 +26,7 @@ Ticket = int
 
 
 @dataclass(frozen=True, slots=True)
-class Patience:
+class RetryTicks:
     """In ticks. An unanswered proposal is sent again every ``again`` ticks and given up after ``give_up``."""
 
     again: int = 50
@@ -84,10 +84,10 @@ class _Barrier:
 class Driver:
     """``incarnation`` is the number of this start, as returned by :meth:`Journal.start`."""
 
-    def __init__(self, node: Node, incarnation: int, patience: Patience = Patience()) -> None:
+    def __init__(self, node: Node, incarnation: int, retry: RetryTicks = RetryTicks()) -> None:
         self.node = node
         self._incarnation = incarnation
-        self._patience = patience
+        self._retry = retry
         self._appends: dict[Ticket, _Append] = {}
         self._barriers: dict[Ticket, _Barrier] = {}
         self._waits: dict[CommandId, Ticket] = {}
@@ -170,12 +170,12 @@ class Driver:
         self.node.tick()
         self.node.remind_successor()
         for ticket, append in list(self._appends.items()):
-            if self._now - append.since >= self._patience.give_up:
+            if self._now - append.since >= self._retry.give_up:
                 self._give_up(ticket, append)
             elif self._now >= append.again_at:
                 self._unsent[ticket] = None
         for ticket, barrier in list(self._barriers.items()):
-            if self._now - barrier.since >= self._patience.give_up:
+            if self._now - barrier.since >= self._retry.give_up:
                 del self._barriers[ticket]
                 refusal = NoLeader("no majority confirms who leads; ask again")
                 self._answers.append(Answer(ticket, error=refusal))
@@ -225,7 +225,7 @@ class Driver:
                 together.append(append)
                 size += append.size
             elif (barrier := self._barriers.get(ticket)) and barrier.index is None:
-                barrier.again_at = self._now + self._patience.again
+                barrier.again_at = self._now + self._retry.again
                 self.node.read_index(barrier.read)
                 self._collect()
         if together:
@@ -238,7 +238,7 @@ class Driver:
         dropped = any(isinstance(one, Dropped) for one in self.node.member.responses)
         for append in appends:
             append.tried = append.tried or not dropped
-            append.again_at = self._now + (1 if dropped else self._patience.again)
+            append.again_at = self._now + (1 if dropped else self._retry.again)
         self._collect()
 
     def _collect(self) -> None:

@@ -147,7 +147,7 @@ class Raft:
             return all(one.done() for one in runner.asked.values())
 
         try:
-            await runner.until(answered, pace.tick * pace.patience.give_up)
+            await runner.until(answered, pace.tick * pace.retry.give_up)
             await self._resign()
         finally:
             await runner.stop()

@@ -41,7 +41,7 @@ class Runner(Turns):
         self._journal = Journal(history, member.founders, member.founded)
         incarnation = self._journal.start(member.me, fresh=member.fresh)
         node = Node(member.me, self._journal, pace.options, pace.seed)
-        self.driver = Driver(node, incarnation, pace.patience)
+        self.driver = Driver(node, incarnation, pace.retry)
         while self.driver.turn() is not None:  # apply what was committed after the checkpoint
             self.driver.written(())
         super().__init__(history, pace.write)

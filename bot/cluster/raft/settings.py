@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from bot.cluster.raft.driver import Patience
+from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.journal import node_of, replica_of
 from bot.cluster.turns import Write
 from bot.consensus.quorum import Joint, Majority, NodeId
@@ -61,7 +61,7 @@ class Pace:
 
     tick: float = 0.05
     options: Options = OPTIONS
-    patience: Patience = Patience(again=10, give_up=80)
+    retry: RetryTicks = RetryTicks(again=10, give_up=80)
     seed: int = 0
     checkpoint: int = 1_000
     write: Write | None = None

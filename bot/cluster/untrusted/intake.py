@@ -22,7 +22,7 @@ from bot.record.entry import Proposal
 from bot.record.payload import cause_of
 from bot.replica import Replica
 from bot.vocabulary import Instant
-from bot.webhooks.endpoint import Door
+from bot.webhooks.endpoint import WebhookEndpoint
 from bot.webhooks.translate.table import handles
 
 WAITING = 1_000
@@ -60,15 +60,20 @@ class Intake:
 
 
 class Sweeper:
-    """The executor's part. It passes to ``door`` each delivery that GitHub lists and the log lacks.
+    """The executor's part. It passes to ``endpoint`` each delivery that GitHub lists and the log lacks.
 
-    ``door`` must have an ``Intake`` of its own: forged webhooks can fill that of the public one.
+    ``endpoint`` must have an ``Intake`` of its own: forged webhooks can fill that of the public one.
     """
 
     def __init__(
-        self, replica: Replica, github: GitHub, door: Door, now: Callable[[], Instant], times: Times
+        self,
+        replica: Replica,
+        github: GitHub,
+        endpoint: WebhookEndpoint,
+        now: Callable[[], Instant],
+        times: Times,
     ) -> None:
-        self._replica, self._door, self._times = replica, door, times
+        self._replica, self._endpoint, self._times = replica, endpoint, times
         self.deliveries = Deliveries(github, self._appeared, times.listed)
         replica.fetched = self.deliveries.learn
         state = replica.state
@@ -101,7 +106,7 @@ class Sweeper:
         try:
             payload = await self.deliveries.payload(attempt)
             return (
-                await self._door.receive(attempt.event, attempt.delivery, payload)
+                await self._endpoint.receive(attempt.event, attempt.delivery, payload)
             ).status == 202
         except Outage as outage:
             log.warning("webhook not committed", key=cause, why=str(outage))

@@ -25,7 +25,7 @@ from bot.record.entry import Entry, Proposal
 from bot.record.payload import Decided, Parked, Payload, Received
 from bot.replica import Replica
 from bot.vocabulary import DeliveryId, Index, Instant, Term
-from bot.webhooks.endpoint import Door
+from bot.webhooks.endpoint import WebhookEndpoint
 from bot.webhooks.translate import Malformed, Translated, translate
 
 AT_ONCE = 64
@@ -44,9 +44,14 @@ class Review:
     """``refused``: for each origin, how many of its requests were refused, and why the last one was."""
 
     def __init__(
-        self, replica: Replica, github: GitHub, door: Door, relay: Relay, times: Times
+        self,
+        replica: Replica,
+        github: GitHub,
+        endpoint: WebhookEndpoint,
+        relay: Relay,
+        times: Times,
     ) -> None:
-        self._replica, self._github, self._door, self._relay = replica, github, door, relay
+        self._replica, self._github, self._endpoint, self._relay = replica, github, endpoint, relay
         self._times = times
         self._recheck = replica.recheck(self._send)
         self._webhook = re.compile(rf"{replica.app_id}:([0-9A-Za-z-]{{1,100}})")
@@ -113,14 +118,14 @@ class Review:
             return NOT_SENT
         if self._replica.received(proposal.key):
             return REPEATED
-        texts = replace(self._door.texts, salt=salts_of(proposal))
+        texts = replace(self._endpoint.texts, salt=salts_of(proposal))
         try:
             sent = translate(found[0], delivery, found[1], texts)
         except Malformed:
             return ALTERED
         if not isinstance(sent, Translated):
             return ALTERED
-        if not self._door.admits(sent.inbound):
+        if not self._endpoint.admits(sent.inbound):
             return "the policy does not list the owner of this webhook"
         expected = codec.encode(Received(sent.inbound), proposal.key, sent.texts)
         return None if proposal == expected else ALTERED

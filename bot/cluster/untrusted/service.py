@@ -43,7 +43,7 @@ from bot.record.plain import to_plain
 from bot.replica import Duty, Replica
 from bot.state.model import State
 from bot.vocabulary import Index, Instant
-from bot.webhooks.endpoint import Door
+from bot.webhooks.endpoint import WebhookEndpoint
 
 log = structlog.get_logger()
 
@@ -105,11 +105,13 @@ class PbftService:
         """The log that this member's ``Replica`` may append to."""
         return agreement if self._file.executes else _DecisionsOnly(agreement)
 
-    def connect(self, replica: Replica, agreement: Log, github: GitHub, door: Door) -> Door:
+    def connect(
+        self, replica: Replica, agreement: Log, github: GitHub, endpoint: WebhookEndpoint
+    ) -> WebhookEndpoint:
         """Call it before :meth:`run`. Returns the door to use."""
-        public, own = (replace(door, propose=Intake(agreement, replica).take) for _ in range(2))
+        public, own = (replace(endpoint, propose=Intake(agreement, replica).take) for _ in range(2))
         self._replica = replica
-        self._review = Review(replica, github, door, self._relay, self._times)
+        self._review = Review(replica, github, endpoint, self._relay, self._times)
         self._sweeper = Sweeper(replica, github, own, self._now, self._times)
         if self._file.executes:
             Gateway(self.mesh, replica, github, self._progress, self._sweeper.deliveries.find)

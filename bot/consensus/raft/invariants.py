@@ -27,8 +27,8 @@ FORMULAS: dict[str, Callable[[Member], bool]] = {
         or all(p.match < p.next <= m.log.last + 1 for p in m.progress.values())
     ),
     "only a leader has a successor": lambda m: m.successor is None or m.role is Role.LEADER,
-    "a leader's patience lies between one and two timeouts": lambda m: (
-        m.options.election_ticks <= m.patience < 2 * m.options.election_ticks
+    "the randomized election timeout lies between one and two timeouts": lambda m: (
+        m.options.election_ticks <= m.election_timeout < 2 * m.options.election_ticks
     ),
 }
 

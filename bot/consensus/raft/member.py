@@ -37,8 +37,8 @@ class Member:
         self.sessions = Sessions(snapshot.sessions, self.log.entries(self.log.applied, 2**62))
         self.elapsed = 0  # ticks since the last message of the leader, or the last election
         self.beat = 0  # ticks since this leader's last heartbeat
-        self.patience = (
-            0  # elapsed that starts an election: election_ticks ≤ patience < 2 · election_ticks
+        self.election_timeout = (
+            0  # elapsed that starts an election: election_ticks ≤ it < 2 · election_ticks
         )
         self.clock = 0  # the driver's clock, stored with entries; the protocol never reads it
         self.early: list[Peer] = []
@@ -85,7 +85,9 @@ class Member:
             self.term, self.vote = term, None
         self.leader = self.successor = None
         self.elapsed = self.beat = 0
-        self.patience = self.options.election_ticks + self._roll(self.options.election_ticks)
+        self.election_timeout = self.options.election_ticks + self._roll(
+            self.options.election_ticks
+        )
         self.votes, self.last_change, self.uncommitted = {}, Index(0), 0
         self.reads = Reads()
         following = Index(self.log.last + 1)

@@ -48,7 +48,7 @@ class Node:
         member, options = self.member, self.member.options
         member.elapsed += 1
         if member.role is not Role.LEADER:
-            if member.promotable and member.elapsed >= member.patience:
+            if member.promotable and member.elapsed >= member.election_timeout:
                 member.elapsed = 0
                 election.timed_out(member)
         else:

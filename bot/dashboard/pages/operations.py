@@ -23,7 +23,7 @@ from bot.state.pending import Refusal
 from bot.state.views import WaitingRow, parked
 from bot.vocabulary import IssueId
 
-PATIENCE = 2.0
+TIMEOUT = 2.0
 """Seconds to wait for the list of jobs."""
 
 
@@ -52,7 +52,7 @@ async def _queues(viewer: Viewer, request: Request) -> Data:
 async def _jobs(parts: Parts) -> list[JobRow] | None:
     """``None`` during an outage, when the rest of the page is needed most."""
     try:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT):
             return await parts.messaging.board.jobs(Nothing()) if parts.messaging else []
     except (Outage, TimeoutError):
         return None

@@ -16,7 +16,7 @@ from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, Relation
 
 SHOWN = 20
-PATIENCE = 20.0
+TIMEOUT = 20.0
 """Seconds that a form waits for the decision."""
 _RELATIONS = {
     "related": Relation.RELATES,
@@ -94,7 +94,7 @@ async def _answer(viewer: Viewer, request: Request) -> None:
     link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
     said = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
     try:
-        _, refusals = await wait_for(request.parts.calls.answered(said, ()), PATIENCE)
+        _, refusals = await wait_for(request.parts.calls.answered(said, ()), TIMEOUT)
     except TimeoutError:
         raise Outage("Your answer is not decided yet. Load the suggestions again later.") from None
     if refusals:

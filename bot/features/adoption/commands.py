@@ -4,12 +4,12 @@ from collections.abc import Iterator
 
 from bot.commands.arguments import Slot
 from bot.commands.command import Command
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.features.adoption.facts import ADOPTED_IN, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.adoption import adopted_by, listed
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.inbound import RepositorySnapshot
@@ -25,7 +25,7 @@ class Adopt(Command):
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Adopt,
         group=Group.WRITING,
         permission=Permission.MAINTAIN,
@@ -87,7 +87,7 @@ def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
     return _stop(state.repositories[act.item.repo].snapshot, speaker, state)
 
 
-MEANINGS = (Meaning(Adopt, _adopt),)
+MEANINGS = (CommandHandler(Adopt, _adopt),)
 REVERSAL = Reversal(
     _adopted_at,
     _take_back,

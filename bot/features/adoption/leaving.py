@@ -42,7 +42,7 @@ async def delete_replies(task: Task) -> Result:
     return Performed(
         200,
         already=not removed.count,
-        settle_at=Instant(found.at + 2 * task.patience.quiet) if missing else None,
+        settle_at=Instant(found.at + 2 * task.timeouts.quiet) if missing else None,
         details=Details(RepliesKept(kept)) if kept else Details(),
     )
 

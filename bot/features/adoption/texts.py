@@ -4,8 +4,8 @@ from typing import ClassVar
 
 from bot.features.adoption.facts import Adopted, AdoptionStopped
 from bot.frozen import dataclass
-from bot.orchestrator.say.audience import Wording
-from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import kind
 from bot.record.leaving import RepliesKept, ThreadLeft
 from bot.record.message import Message
@@ -40,14 +40,14 @@ class StopRefused(Message):
 TEXTS = Texts(__file__)
 
 WORDINGS = (
-    Wording(
+    MessageRenderer(
         AdoptionEnded,
         lambda said, to: TEXTS[to.language].adoption_ended(
             news=said.news, everywhere=said.everywhere
         ),
     ),
-    Wording(StopRefused, lambda _, to: TEXTS[to.language].stop_refused()),
-    Wording(
+    MessageRenderer(StopRefused, lambda _, to: TEXTS[to.language].stop_refused()),
+    MessageRenderer(
         AdoptionConfirmed,
         lambda said, audience: TEXTS[audience.language].adoption_confirmed(
             news=said.news, everywhere=audience.where is None
@@ -65,8 +65,12 @@ def _stopped(fact: AdoptionStopped, log: LogText) -> str:
 
 
 SENTENCES = (
-    Sentence(Adopted, _adopted),
-    Sentence(AdoptionStopped, _stopped),
-    Sentence(ThreadLeft, lambda one, log: f"the operator had ecos leave {log.item(one.item)}"),
-    Sentence(RepliesKept, lambda one, _: f"replies that a person edited stay: {len(one.replies)}"),
+    LogDescription(Adopted, _adopted),
+    LogDescription(AdoptionStopped, _stopped),
+    LogDescription(
+        ThreadLeft, lambda one, log: f"the operator had ecos leave {log.item(one.item)}"
+    ),
+    LogDescription(
+        RepliesKept, lambda one, _: f"replies that a person edited stay: {len(one.replies)}"
+    ),
 )

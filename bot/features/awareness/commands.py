@@ -3,10 +3,10 @@
 from collections.abc import Iterable
 
 from bot.commands.arguments import Arguments, Filling, Refusal, Slot, likeness
-from bot.commands.canonical import item, lasting_for
+from bot.commands.canonical import duration_words, item
 from bot.commands.catalogue import row_of
 from bot.commands.command import Command, Mistake
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.features.awareness.digest import next_digest
 from bot.features.awareness.facts import DigestPlanned, RuleSilenced
 from bot.features.awareness.signal import QUIET, Concern
@@ -14,7 +14,7 @@ from bot.features.awareness.texts import DigestConfirmed, SilenceConfirmed, Sile
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     Answer,
-    Meaning,
+    CommandHandler,
     Speaker,
     item_meant,
     other_repository,
@@ -31,11 +31,11 @@ from bot.vocabulary import FOREVER, Duration, Instant, IssueId, Permission, Repo
 
 @dataclass(frozen=True, slots=True)
 class Silence(Command):
-    """``target`` None: the thread's item. ``lasting`` None: for good."""
+    """``target`` None: the thread's item. ``duration`` None: for good."""
 
     rule: Concern
     target: Mention | None = None
-    lasting: Duration | None = None
+    duration: Duration | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,7 @@ def _with_rule(filling: Filling) -> Arguments:
 
 
 def _silence_of(filled: Arguments) -> Silence:
-    return Silence(Concern(str(filled.what)), filled.target, filled.lasting)
+    return Silence(Concern(str(filled.what)), filled.target, filled.duration)
 
 
 def _unsilence_of(filled: Arguments) -> Unsilence:
@@ -79,19 +79,19 @@ def _unsilence_of(filled: Arguments) -> Unsilence:
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Silence,
         group=Group.WRITING,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.WHAT, Slot.TARGET, Slot.LASTING),
+        slots=(Slot.WHAT, Slot.TARGET, Slot.DURATION),
         build=_silence_of,
         read=lambda filling: _silence_of(_with_rule(filling)),
-        words=lambda said: (said.rule.value, *item(said.target), *lasting_for(said.lasting)),
+        words=lambda said: (said.rule.value, *item(said.target), *duration_words(said.duration)),
         usage="/ecos silence <rule> [<item>] [for <hours>h|<days>d]",
         examples=("/ecos silence stale #31", "/ecos silence scope #29 for 30d"),
     ),
-    Row(
+    CommandSpec(
         value=Unsilence,
         group=Group.WRITING,
         permission=Permission.TRIAGE,
@@ -103,7 +103,7 @@ ROWS = (
         usage="/ecos unsilence <rule> [<item>]",
         examples=("/ecos unsilence stale #31",),
     ),
-    Row(
+    CommandSpec(
         value=Silenced,
         group=Group.WRITING,
         permission=Permission.READ,
@@ -112,7 +112,7 @@ ROWS = (
         usage="/ecos silenced",
         examples=("/ecos silenced",),
     ),
-    Row(
+    CommandSpec(
         value=Digest,
         group=Group.WRITING,
         permission=Permission.MAINTAIN,
@@ -141,7 +141,7 @@ def _target(said: Acting, speaker: Speaker, situation: Situation) -> IssueId | M
 def _silence(said: Silence, speaker: Speaker, situation: Situation) -> Answer:
     if isinstance(at := _target(said, speaker, situation), MistakeNoted):
         return Answer(at)
-    until = FOREVER if said.lasting is None else Instant(speaker.at + said.lasting)
+    until = FOREVER if said.duration is None else Instant(speaker.at + said.duration)
     fact = RuleSilenced(at, said.rule, until, speaker.provenance)
     return Answer(SilenceConfirmed(at, said.rule, until), (fact,))
 
@@ -167,8 +167,8 @@ def _elsewhere(said: Acting, where: RepositorySnapshot | None, state: State) -> 
 
 
 MEANINGS = (
-    Meaning(Silence, _silence, elsewhere=_elsewhere, in_order=True),
-    Meaning(Unsilence, _unsilence, elsewhere=_elsewhere, in_order=True),
-    Meaning(Silenced, lambda said, speaker, situation: Answer(SilencesShown())),
-    Meaning(Digest, _digest, elsewhere=_elsewhere),
+    CommandHandler(Silence, _silence, elsewhere=_elsewhere, in_order=True),
+    CommandHandler(Unsilence, _unsilence, elsewhere=_elsewhere, in_order=True),
+    CommandHandler(Silenced, lambda said, speaker, situation: Answer(SilencesShown())),
+    CommandHandler(Digest, _digest, elsewhere=_elsewhere),
 )

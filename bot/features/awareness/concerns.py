@@ -10,7 +10,7 @@ from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
-from bot.state.cycles import circle_through, components
+from bot.state.cycles import components, cycle_through
 from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, marked
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
 from bot.work.plan import can_be_closed, progress
@@ -33,9 +33,7 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
             continue
         members, first = {*group}, min(group, key=lambda one: (one.repo not in work.watched, one))
         within = {item: [one for one in steps(item) if one in members] for item in group}
-        path = circle_through(
-            Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__
-        )
+        path = cycle_through(Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__)
         assert path is not None, "all members reach one another"
         links = [work.link(one, other) for one, other in pairwise(path)]
         since = max(work.state.links[link].since for link in links)

@@ -17,7 +17,7 @@ HABIT_DAYS, HABIT_ITEMS, HABIT_SHARE = 365, 10, 85
 
 
 @dataclass(frozen=True, slots=True)
-class Around:
+class Neighbors:
     """The neighbours of an item. ``dependents`` and ``parts`` are open; ``ended``: its dependencies that are done.
 
     ``parents``: what it is part of, open or not. ``parts`` includes what implements or closes it.
@@ -44,19 +44,19 @@ class OpenWork:
             if repo in self.seen and known.installation is not None and not known.snapshot.archived
         }
         self.masters = self.model.masters
-        self._around: dict[IssueId, Around] = {}
+        self._around: dict[IssueId, Neighbors] = {}
         self._work: dict[IssueId, set[IssueId]] = {}
         self._chains: dict[IssueId, tuple[int, int, IssueId]] = {}
         self._numbered: dict[IssueId, int] = {}
         self._habits: dict[tuple[RepoId, ItemKind], int] | None = None
 
-    def around(self, item: IssueId) -> Around:
+    def around(self, item: IssueId) -> Neighbors:
         if (known := self._around.get(item)) is None:
             model, known_items = self.model, self.state.items
             closers = [*filter(known_items.__contains__, model.near(item).closed_by)]
             below = (one for one in (*model.work_of(item), *closers) if one in known_items)
             needed = (one.item for one in model.dependencies(item))
-            known = self._around[item] = Around(
+            known = self._around[item] = Neighbors(
                 blockers=tuple(one.item for one in model.blockers(item)),
                 dependents=tuple(model.dependents(item)),
                 ended=tuple(one for one in needed if is_done(one, self.state)),

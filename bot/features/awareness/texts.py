@@ -5,8 +5,8 @@ from bot.features.awareness.ranking import sentence, silenced, silencing
 from bot.features.awareness.signal import Concern, Line
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.adoption import adopted
-from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import LogText, Sentence, when, who
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
 from bot.orchestrator.say.wording import day, end_of, listed, minute
 from bot.record.fact import IdleObserved
 from bot.record.kind import kind
@@ -96,10 +96,10 @@ def _digest(said: DigestShown, audience: Audience) -> str:
 
 
 WORDINGS = (
-    Wording(SilenceConfirmed, _silence),
-    Wording(SilencesShown, _silences),
-    Wording(DigestConfirmed, _confirmed),
-    Wording(DigestShown, _digest),
+    MessageRenderer(SilenceConfirmed, _silence),
+    MessageRenderer(SilencesShown, _silences),
+    MessageRenderer(DigestConfirmed, _confirmed),
+    MessageRenderer(DigestShown, _digest),
 )
 
 
@@ -115,10 +115,10 @@ def _planned(fact: DigestPlanned, log: LogText) -> str:
 
 
 SENTENCES = (
-    Sentence(
+    LogDescription(
         IdleObserved, lambda one, log: f"a bot's update of {log.item(one.item)} is no progress"
     ),
-    Sentence(RuleSilenced, _silenced),
-    Sentence(DigestPlanned, _planned),
-    Sentence(DigestDue, lambda due, log: f"the weekly digest in {log.item(due.item)} is due"),
+    LogDescription(RuleSilenced, _silenced),
+    LogDescription(DigestPlanned, _planned),
+    LogDescription(DigestDue, lambda due, log: f"the weekly digest in {log.item(due.item)} is due"),
 )

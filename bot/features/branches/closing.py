@@ -17,8 +17,8 @@ from bot.orchestrator.inputs import adoption, name_lookup, needs, reply_limit
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.inputs.situation import SILENT, Look, Situation
-from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.inputs.situation import SILENT, Situation, TextRequest
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.action import Action, Reply
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
@@ -167,7 +167,7 @@ async def _left_by_github(merge: ItemWritten, asked: Asked, asking: Asking) -> l
         return []
     grammar = name_lookup.grammar_of(state, asked.app, where)
     mute = (body,) if is_mute(merge.item.author, merge.item.id.repo, state) else ()
-    look = Look((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
+    look = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
     reading = (await asking.look(look)).readings.get(body, SILENT)
     named, known = set[IssueId](), set[IssueId]()
     for claim in in_pull_request(reading.claims):
@@ -182,7 +182,7 @@ def _worded(task: Task, action: CloseMerged, audience: Audience) -> Task:
     return replace(task, plan=closing_call(task))
 
 
-WORDING = Wording(
+WORDING = MessageRenderer(
     ClosedByMerge,
     lambda said, audience: TEXTS[audience.language].closed(
         name=audience.name(said.pull) if said.pull else ""

@@ -12,7 +12,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
 from bot.record.kind import kind
@@ -141,5 +141,5 @@ def _sentence(fact: BranchesObserved, log: LogText) -> str:
 
 
 FOLD = Fold(BranchesObserved, _fold)
-SENTENCE = Sentence(BranchesObserved, _sentence)
+SENTENCE = LogDescription(BranchesObserved, _sentence)
 NEEDS = Needs(lambda inbound, state: map(item_key, carried_by(inbound, state)), ask=_ask)

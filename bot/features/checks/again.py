@@ -7,7 +7,7 @@ check again expects that all is looked at again.
 from collections.abc import Iterator
 from functools import partial
 
-from bot.features.checks.facts import CHECK, CheckWanted, CircleShown
+from bot.features.checks.facts import CHECK, CheckWanted, CycleShown
 from bot.orchestrator.inputs.texts_to_reread import text_at
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
@@ -52,7 +52,7 @@ def _further(decided: Decided, state: State) -> Iterator[Inbound]:
         if isinstance(action, Refresh) and action.aspect == CHECK
     }
     moved = {one.item.repo for one in decided.facts if isinstance(one, BranchesObserved)}
-    others = {*(_in_circles(items, state) if items else ()), *_stacked(moved, state)} - items
+    others = {*(_in_cycles(items, state) if items else ()), *_stacked(moved, state)} - items
     if others:
         yield SweepDue(tuple(sorted(others)))
 
@@ -85,12 +85,12 @@ def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
             yield item
 
 
-def _in_circles(items: set[IssueId], state: State) -> Iterator[IssueId]:
+def _in_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
     """The members of circles that are shown at ``items`` and are gone, or are there and not shown."""
     there = {one: path for path in circles(items, partial(_steps, state)) for one in path}
     for item in items:
         own = state.own.get((item, CHECK))
-        shown = own.details.get(CircleShown) if own else None
+        shown = own.details.get(CycleShown) if own else None
         before, now = {*(shown.path if shown else ())}, {*there.get(item, ())}
         if before != now:
             yield from before | now

@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from bot.commands.arguments import Slot
 from bot.commands.canonical import remark
 from bot.commands.command import Command, Remark
-from bot.commands.row import IN_THREADS, Group, Row
+from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.findings import needs
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Provenance
@@ -40,7 +40,7 @@ class Unwaive(Command):
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Waive,
         group=Group.CHECKS,
         permission=RIGHT,
@@ -50,9 +50,9 @@ ROWS = (
         words=lambda said: remark(said.reason),
         usage="/ecos waive [<reason>]",
         examples=("/ecos waive", "/ecos waive the library stays compatible"),
-        said_in=IN_THREADS,
+        places=IN_THREADS,
     ),
-    Row(
+    CommandSpec(
         value=Unwaive,
         group=Group.CHECKS,
         permission=RIGHT,
@@ -60,7 +60,7 @@ ROWS = (
         build=lambda _: Unwaive(),
         usage="/ecos unwaive",
         examples=("/ecos unwaive",),
-        said_in=IN_THREADS,
+        places=IN_THREADS,
     ),
 )
 
@@ -117,6 +117,6 @@ def _pull(speaker: Speaker, situation: Situation) -> IssueId | Answer:
 
 
 MEANINGS = (
-    Meaning(Waive, _waive, reads=lambda _, here, state: reads(here, state) if here else ()),
-    Meaning(Unwaive, _unwaive),
+    CommandHandler(Waive, _waive, reads=lambda _, here, state: reads(here, state) if here else ()),
+    CommandHandler(Unwaive, _unwaive),
 )

@@ -33,7 +33,7 @@ class Group:
 
 @kind("circle-shown")
 @dataclass(frozen=True, slots=True)
-class CircleShown(Ended):
+class CycleShown(Ended):
     """The circle that a check shows: its path, or nothing."""
 
     path: tuple[IssueId, ...] = ()

@@ -7,7 +7,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.unresolved import Unresolved, unresolved
 from bot.record.link import Link
-from bot.state.cycles import Path, circle_through
+from bot.state.cycles import Path, cycle_through
 from bot.state.feature_tables.branches import based_on
 from bot.state.feature_tables.waivers import WAIVED, Waiver
 from bot.state.model import Proof, State
@@ -99,7 +99,7 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
         based_on=tuple(one for one in based_on(item, state) if one not in stated),
         left_open=tuple(one for one in closers if not one[1].closes),
         closed=tuple(issue for issue, by in closers if by is Closer.ECOS),
-        circle=_circle(item, left, audience),
+        circle=_cycle(item, left, audience),
         waiver=waiver,
     )
 
@@ -129,12 +129,12 @@ def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> I
         )
 
 
-def _circle(item: IssueId, left: list[Dependency], audience: Audience) -> Path | None:
+def _cycle(item: IssueId, left: list[Dependency], audience: Audience) -> Path | None:
     def onward(step: IssueId) -> Iterator[IssueId]:
         return filter(audience.open, (one.item for one in audience.work.dependencies(step)))
 
     for one in left:
-        path = circle_through(Link(item, Relation.DEPENDS_ON, one.item), onward)
+        path = cycle_through(Link(item, Relation.DEPENDS_ON, one.item), onward)
         if path is not None:
             return path
     return None

@@ -2,7 +2,7 @@
 
 from bot.features.checks.facts import (
     CheckWanted,
-    CircleShown,
+    CycleShown,
     DependenciesWaived,
     QueueChanged,
     ResultShown,
@@ -10,8 +10,8 @@ from bot.features.checks.facts import (
 )
 from bot.features.checks.report import TEXTS
 from bot.frozen import dataclass
-from bot.orchestrator.say.audience import Wording
-from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import kind
 from bot.record.message import Message
 
@@ -39,13 +39,13 @@ class NotAPull(Message):
 
 
 WORDINGS = (
-    Wording(
+    MessageRenderer(
         WaiveConfirmed, lambda said, audience: TEXTS[audience.language].waived(count=said.count)
     ),
-    Wording(
+    MessageRenderer(
         UnwaiveConfirmed, lambda said, audience: TEXTS[audience.language].unwaived(news=said.news)
     ),
-    Wording(NotAPull, lambda _, audience: TEXTS[audience.language].no_pull()),
+    MessageRenderer(NotAPull, lambda _, audience: TEXTS[audience.language].no_pull()),
 )
 
 
@@ -61,16 +61,18 @@ def _queued(fact: QueueChanged, log: LogText) -> str:
 
 
 SENTENCES = (
-    Sentence(DependenciesWaived, _waived),
-    Sentence(
+    LogDescription(DependenciesWaived, _waived),
+    LogDescription(
         WaiverWithdrawn,
         lambda fact, log: f"{who(fact.provenance)} lets {log.item(fact.item)} wait again",
     ),
-    Sentence(CheckWanted, lambda fact, log: f"the check of {log.item(fact.item)} is written again"),
-    Sentence(QueueChanged, _queued),
-    Sentence(ResultShown, lambda ended, log: f"with the result {ended.conclusion}"),
-    Sentence(
-        CircleShown,
+    LogDescription(
+        CheckWanted, lambda fact, log: f"the check of {log.item(fact.item)} is written again"
+    ),
+    LogDescription(QueueChanged, _queued),
+    LogDescription(ResultShown, lambda ended, log: f"with the result {ended.conclusion}"),
+    LogDescription(
+        CycleShown,
         lambda ended, log: (
             f"with {len(ended.path) - 1} items in a cycle" if ended.path else "without a cycle"
         ),

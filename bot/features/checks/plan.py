@@ -3,14 +3,14 @@
 from bot.commands.arguments import Slot
 from bot.commands.canonical import item
 from bot.commands.command import Command
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.features.checks.facts import CHECK
 from bot.features.checks.plan_order import Step, is_pull, merge_order
 from bot.features.checks.report import NAMES, TEXTS, state_words
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import listed
 from bot.record.detail import CheckKept
 from bot.record.kind import kind
@@ -37,7 +37,7 @@ class PlanShown(Message):
     item: IssueId
 
 
-PLAN = Row(
+PLAN = CommandSpec(
     value=Plan,
     group=Group.CHECKS,
     permission=Permission.READ,
@@ -55,7 +55,7 @@ def _plan(command: Plan, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(found if isinstance(found, MistakeNoted) else PlanShown(found))
 
 
-PLAN_MEANING = Meaning(Plan, _plan)
+PLAN_MEANING = CommandHandler(Plan, _plan)
 
 
 def _shown(said: PlanShown, audience: Audience) -> str:
@@ -121,4 +121,4 @@ def _half(path: Path, audience: Audience) -> Markdown:
     )
 
 
-PLAN_WORDING = Wording(PlanShown, _shown)
+PLAN_WORDING = MessageRenderer(PlanShown, _shown)

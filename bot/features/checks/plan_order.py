@@ -15,7 +15,7 @@ from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import reached
 from bot.work.status import Work
 
-CIRCLES = 10
+CYCLES = 10
 """Circles that are looked for, at most: each takes a search, and the next ones show once these are gone."""
 
 
@@ -64,7 +64,7 @@ def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
     return MergeOrder(
         tuple(steps[one] for one in done if is_pull(one, audience)),
         tuple(sorted(stopped, key=lambda step: _only_behind(step, audience))),
-        tuple(islice(circles(left, lambda one: left.intersection(steps[one].first)), CIRCLES)),
+        tuple(islice(circles(left, lambda one: left.intersection(steps[one].first)), CYCLES)),
         tuple(_halves(filter(lambda one: is_pull(one, audience), steps), audience)),
     )
 
@@ -138,7 +138,7 @@ def _halves(pulls: Iterable[IssueId], audience: Audience) -> Iterator[Path]:
     onward = audience.onward(Relation.DEPENDS_ON)
     both = {ItemState.OPEN, ItemState.MERGED}
     paths = circles(pulls, lambda one: (to for to in onward(one) if audience.state_of(to) in both))
-    for path in islice(paths, CIRCLES):
+    for path in islice(paths, CYCLES):
         states = [audience.state_of(one) for one in path]
         if both == {*states}:
             start = states.index(ItemState.MERGED)

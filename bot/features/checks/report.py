@@ -99,7 +99,7 @@ def _about(one: Findings, audience: Audience) -> str:
     say = TEXTS[audience.language]
     parts = (
         _list(say.open_head(), one.open, lambda row: _dependency(row, audience), say),
-        _circle(one, audience),
+        _cycle(one, audience),
         _list(say.unread_head(), one.unread, lambda row: _unread(row, audience), say),
         _list(say.waived_head(), one.waived, lambda row: _dependency(row, audience), say),
         _waiver(one, audience),
@@ -155,7 +155,7 @@ def state_words(one: Dependency, audience: Audience) -> str:
     return one.state.value if one.state else ""
 
 
-def _circle(one: Findings, audience: Audience) -> str:
+def _cycle(one: Findings, audience: Audience) -> str:
     if one.circle is None:
         return ""
     names = Markdown(" → ").join(audience.name(item) for item in one.circle[:NAMES])

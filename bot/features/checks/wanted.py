@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.features.checks.asked import beside, closing, merging, on_commit
-from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, CircleShown, ResultShown
+from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, CycleShown, ResultShown
 from bot.features.checks.findings import findings
 from bot.features.checks.report import TEXTS, report
 from bot.github.fields import Fields
@@ -80,7 +80,7 @@ def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
         known=kept,
         cleared=cleared,
         hidden=hidden,
-        details=Details(CircleShown(circle), result),
+        details=Details(CycleShown(circle), result),
     )
 
 

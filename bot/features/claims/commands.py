@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from bot.commands.arguments import Slot
+from bot.commands.canonical import duration_words, labels
 from bot.commands.canonical import item as item_words
-from bot.commands.canonical import labels, lasting_for
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, Group, Row
+from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.claims.acts import LONGEST, act, forbidden, hindrances
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
@@ -15,7 +15,7 @@ from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown,
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     Answer,
-    Meaning,
+    CommandHandler,
     Speaker,
     holder_of,
     item_meant,
@@ -46,7 +46,7 @@ class Ready(Command):
 @dataclass(frozen=True, slots=True)
 class Claim(Command):
     target: Mention | None = None
-    lasting: Duration | None = None
+    duration: Duration | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,9 +68,9 @@ class Agent(Command):
 OnIssue = Claim | Release | Done
 
 
-def _row(value: Any, *aliases: str) -> Row[Any]:
+def _row(value: Any, *aliases: str) -> CommandSpec[Any]:
     typed = f"/ecos {value.__name__.lower()}"
-    return Row(
+    return CommandSpec(
         value=value,
         group=Group.WORK,
         permission=Permission.TRIAGE,
@@ -87,7 +87,7 @@ def _row(value: Any, *aliases: str) -> Row[Any]:
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Ready,
         common=True,
         group=Group.WORK,
@@ -105,15 +105,15 @@ ROWS = (
         aliases=("next",),
         natural=("/ecos next",),
     ),
-    Row(
+    CommandSpec(
         value=Claim,
         common=True,
         group=Group.WORK,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.TARGET, Slot.LASTING),
-        build=lambda filled: Claim(filled.target, filled.lasting),
-        words=lambda said: (*item_words(said.target), *lasting_for(said.lasting)),
+        slots=(Slot.TARGET, Slot.DURATION),
+        build=lambda filled: Claim(filled.target, filled.duration),
+        words=lambda said: (*item_words(said.target), *duration_words(said.duration)),
         usage="/ecos claim [<item>] [for <hours>h|<days>d]",
         examples=("/ecos claim", "/ecos claim WAZAA#31 for 2d"),
         aliases=("assign me", "assign @me", "assign me to", "assign to me"),
@@ -121,7 +121,7 @@ ROWS = (
     ),
     _row(Release, "unassign me", "unassign @me"),
     _row(Done),
-    Row(
+    CommandSpec(
         value=Agent,
         group=Group.WORK,
         permission=Permission.READ,
@@ -132,7 +132,7 @@ ROWS = (
         words=lambda said: (said.name, "--stop" if said.stop else None),
         usage="/ecos agent <name> [--stop]",
         examples=("/ecos agent builder", "/ecos agent builder --stop"),
-        said_in=IN_THREADS,
+        places=IN_THREADS,
     ),
 )
 
@@ -156,11 +156,11 @@ def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
     by, claim = holder_of(speaker, state), CLAIMS.of(state).get(item)
     token = claim.token if claim and claim.holder.is_same(by) else None
-    lasting = said.lasting if isinstance(said, Claim) else None
-    if lasting and lasting > LONGEST:
+    duration = said.duration if isinstance(said, Claim) else None
+    if duration and duration > LONGEST:
         return Answer(WorkRefused(item, Reason.TOO_LONG))
     call = WorkCalled(
-        item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, lasting
+        item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, duration
     )
     its_user = claim is not None and claim.holder.has_account(by.login)
     done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
@@ -194,9 +194,9 @@ def _consent(said: Agent, speaker: Speaker, situation: Situation) -> Answer:
 
 
 MEANINGS = (
-    Meaning(Ready, _ready),
-    Meaning(Claim, _act, _reads, _elsewhere),
-    Meaning(Release, _act, _reads, _elsewhere),
-    Meaning(Done, _act, _reads, _elsewhere),
-    Meaning(Agent, _consent),
+    CommandHandler(Ready, _ready),
+    CommandHandler(Claim, _act, _reads, _elsewhere),
+    CommandHandler(Release, _act, _reads, _elsewhere),
+    CommandHandler(Done, _act, _reads, _elsewhere),
+    CommandHandler(Agent, _consent),
 )

@@ -15,11 +15,11 @@ from bot.github.reader import author_of
 from bot.github.writes.classify import Denied, Later, Success, ask, ask_all, failure
 from bot.github.writes.marker import marker_of, reply_marker, signed
 from bot.github.writes.own_comments import CLOCKS_DIFFER, repository_path
-from bot.github.writes.repetition import patient_failure, settle_at, too_soon
+from bot.github.writes.repetition import settle_at, slow_retry, too_soon
 from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import Sentence
+from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.detail import Details, Ended
 from bot.record.kind import Fact, kind
@@ -110,9 +110,7 @@ async def _file(task: Task) -> Result:
     body = {"title": task.plan, "body": signed(task.text, reply_marker(task.id))}
     call = Call(task.installation, "POST", f"{repository_path(task)}/issues", body=body)
     made = await ask(task, call, lambda body: Fields.of(body, "issue").number("number"))
-    return (
-        _filed(task, made, made.body) if isinstance(made, Success) else patient_failure(task, made)
-    )
+    return _filed(task, made, made.body) if isinstance(made, Success) else slow_retry(task, made)
 
 
 async def _close_twins(task: Task) -> Settlement:
@@ -149,8 +147,8 @@ def _filed(task: Task, heard: Success, number: int) -> Performed:
 FOLD = Fold(IssueDiscovered, _count)
 RECEIPT = Receipt(FileIssue, _link)
 SENTENCES = (
-    Sentence(IssueDiscovered, lambda fact, log: f"{fact.by} discovered an issue"),
-    Sentence(IssueFiled, lambda ended, log: f"as #{ended.number}"),
+    LogDescription(IssueDiscovered, lambda fact, log: f"{fact.by} discovered an issue"),
+    LogDescription(IssueFiled, lambda ended, log: f"as #{ended.number}"),
 )
 WRITE = WriteKind(
     action=FileIssue,

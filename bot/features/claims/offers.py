@@ -10,7 +10,7 @@ from bot.features.claims.teams.model import Algorithm
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
@@ -150,12 +150,12 @@ FOLDS = (
     ),
 )
 SENTENCES = (
-    Sentence(StaffingChanged, lambda one, log: "offers, skills or a capacity are to change"),
-    Sentence(OfferSet, _sentence),
-    Sentence(
+    LogDescription(StaffingChanged, lambda one, log: "offers, skills or a capacity are to change"),
+    LogDescription(OfferSet, _sentence),
+    LogDescription(
         RoundSet, lambda one, log: f"offers {'' if one.round else 'no longer '}follow the roster"
     ),
-    Sentence(
+    LogDescription(
         ProfileSet,
         lambda one, log: (
             f"skills and capacity of {one.name} are {'set' if one.profile else 'reset'}"

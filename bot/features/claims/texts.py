@@ -16,8 +16,8 @@ from bot.features.claims.messages import (
     WorkRefused,
 )
 from bot.features.claims.offers import offered_to
-from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.orchestrator.say.wording import day, minute
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
@@ -102,47 +102,57 @@ def _marks(fact: facts.MarksObserved, log: LogText) -> str:
 
 
 WORDINGS = (
-    Wording(ReadyShown, _ready_shown),
-    Wording(WorkRefused, _refused),
-    Wording(ClaimedEarly, lambda said, to: early(said.item, to.work, to.name, to.language)),
-    Wording(
+    MessageRenderer(ReadyShown, _ready_shown),
+    MessageRenderer(WorkRefused, _refused),
+    MessageRenderer(ClaimedEarly, lambda said, to: early(said.item, to.work, to.name, to.language)),
+    MessageRenderer(
         ClaimEnding,
         lambda said, to: TEXTS[to.language].ending(login=said.login, until=minute(said.until)),
     ),
-    Wording(
+    MessageRenderer(
         ClaimLost, lambda said, to: TEXTS[to.language].lost(login=said.login, expired=said.expired)
     ),
-    Wording(
+    MessageRenderer(
         ConsentNoted, lambda said, to: TEXTS[to.language].consent(name=said.name, given=said.given)
     ),
 )
 SENTENCES = (
-    Sentence(WorkCalled, lambda one, log: f"{one.by} called {one.verb} for {log.item(one.item)}"),
-    Sentence(
+    LogDescription(
+        WorkCalled, lambda one, log: f"{one.by} called {one.verb} for {log.item(one.item)}"
+    ),
+    LogDescription(
         ClaimRefused, lambda one, log: f"{one.by} was refused {log.item(one.item)}: it was taken"
     ),
-    Sentence(AgentChanged, lambda one, log: f"the operator changed the agent {one.name}"),
-    Sentence(ClaimDue, lambda one, log: f"the claim of {log.item(one.item)} needs a look"),
-    Sentence(facts.ItemClaimed, lambda one, log: f"{one.holder} claimed {log.item(one.item)}"),
-    Sentence(facts.ClaimRenewed, lambda one, log: f"the claim of {log.item(one.item)} is renewed"),
-    Sentence(
+    LogDescription(AgentChanged, lambda one, log: f"the operator changed the agent {one.name}"),
+    LogDescription(ClaimDue, lambda one, log: f"the claim of {log.item(one.item)} needs a look"),
+    LogDescription(
+        facts.ItemClaimed, lambda one, log: f"{one.holder} claimed {log.item(one.item)}"
+    ),
+    LogDescription(
+        facts.ClaimRenewed, lambda one, log: f"the claim of {log.item(one.item)} is renewed"
+    ),
+    LogDescription(
         facts.ClaimStaged, lambda one, log: f"the claim of {log.item(one.item)} is {one.stage}"
     ),
-    Sentence(
+    LogDescription(
         facts.ClaimEnded, lambda one, log: f"the claim of {log.item(one.item)} ended: {one.end}"
     ),
-    Sentence(facts.LapsesCleared, lambda one, log: f"a person looked at {log.item(one.item)}"),
-    Sentence(facts.NoteAdded, lambda one, log: f"{one.by} noted {log.text(one.text)}"),
-    Sentence(
+    LogDescription(
+        facts.LapsesCleared, lambda one, log: f"a person looked at {log.item(one.item)}"
+    ),
+    LogDescription(facts.NoteAdded, lambda one, log: f"{one.by} noted {log.text(one.text)}"),
+    LogDescription(
         facts.NotesCopied, lambda one, log: f"the notes of {log.item(one.item)} moved with it"
     ),
-    Sentence(facts.HolderAddressed, lambda one, log: f"the holder of {log.item(one.item)} is told"),
-    Sentence(facts.MarksObserved, _marks),
-    Sentence(
+    LogDescription(
+        facts.HolderAddressed, lambda one, log: f"the holder of {log.item(one.item)} is told"
+    ),
+    LogDescription(facts.MarksObserved, _marks),
+    LogDescription(
         facts.AgentRegistered,
         lambda one, log: f"the agent {one.name} is {'added' if one.agent else 'removed'}",
     ),
-    Sentence(
+    LogDescription(
         facts.ConsentChanged,
         lambda one, log: f"the agent {one.name} is {'confirmed' if one.consent else 'stopped'}",
     ),

@@ -4,7 +4,7 @@ from bot.features.claims.facts import NOTES, NotesCopied
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.inputs.situation import Look, Situation
+from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemTransferred
 from bot.record.kind import kind
@@ -25,7 +25,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         return (), ()
     if not (texts := tuple(one.text for one in NOTES.of(asked.state).get(moved.item, ()))):
         return (), ()
-    words, to = (await asking.look(Look(texts, (), grammar()))).contents, moved.to.id
+    words, to = (await asking.look(TextRequest(texts, (), grammar()))).contents, moved.to.id
     copies = {one: salted(words[one], asked.salt(), Place(to.repo, to.number)) for one in words}
     return (NoteCopies(tuple((old, new.id) for old, new in copies.items())),), (*copies.values(),)
 

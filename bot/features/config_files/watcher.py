@@ -108,7 +108,7 @@ class FileWatcher(FeatureWorker):
     ) -> ConfigFile | None:
         call = contents_call(home.installation, home.name, place.path)
         data = read_contents(
-            await self._context.send(call, patient=place.kind is not FileKind.OWNER)
+            await self._context.send(call, background=place.kind is not FileKind.OWNER)
         )
         return None if data is None else config_file(data, place.kind, home.name, known)
 

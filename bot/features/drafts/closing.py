@@ -46,7 +46,7 @@ async def close_proposal(task: Task) -> Result:
         return failure(task, found)
     asking = [one.id for one in found.comments if _closed(task, one.body) != one.body]
     done: Result = Performed(
-        200, already=True, settle_at=Instant(found.at + 2 * task.patience.quiet)
+        200, already=True, settle_at=Instant(found.at + 2 * task.timeouts.quiet)
     )
     for comment in reversed(asking):
         if not isinstance(done := await _close(task, comment), Performed):

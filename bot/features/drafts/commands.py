@@ -4,9 +4,9 @@ import re
 from datetime import date
 
 from bot.commands.arguments import Arguments, Filling, Slot, likeness
-from bot.commands.canonical import Words, lasting_for, reference, remark
+from bot.commands.canonical import Words, duration_words, reference, remark
 from bot.commands.command import Command, Remark
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.commands.words import Word
 from bot.frozen import dataclass
 from bot.record.draft import Purpose
@@ -63,7 +63,7 @@ def _words(said: Research) -> Words:
     return ("--papers-sync", *domain, *(("--issue", reference(said.issue)) if said.issue else ()))
 
 
-RESEARCH = Row(
+RESEARCH = CommandSpec(
     value=Research,
     group=Group.DRAFTS,
     permission=Permission.TRIAGE,
@@ -124,12 +124,12 @@ def _docs(filled: Arguments) -> Docs:
 def _docs_words(said: Docs) -> Words:
     issue = ("--issue", reference(said.issue)) if said.issue else ()
     auto, stop = "--auto-update" if said.auto else None, "--stop" if said.stop else None
-    since = (str(said.since),) if isinstance(said.since, date) else lasting_for(said.since)[1:]
+    since = (str(said.since),) if isinstance(said.since, date) else duration_words(said.since)[1:]
     return (f"--{said.purpose}", "--since" if since else None, *since, *issue, auto, stop)
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Docs,
         common=True,
         group=Group.DRAFTS,
@@ -153,7 +153,7 @@ ROWS = (
         ),
     ),
     RESEARCH,
-    Row(
+    CommandSpec(
         value=Approve,
         group=Group.DRAFTS,
         permission=Permission.WRITE,
@@ -164,7 +164,7 @@ ROWS = (
         usage="/ecos approve [<draft>]",
         examples=("/ecos approve", "/ecos approve 1f0c7a2e"),
     ),
-    Row(
+    CommandSpec(
         value=Reject,
         group=Group.DRAFTS,
         permission=Permission.WRITE,
@@ -175,7 +175,7 @@ ROWS = (
         usage="/ecos reject [<draft>] [<reason>]",
         examples=("/ecos reject", "/ecos reject 1f0c7a2e the second item is not done"),
     ),
-    Row(
+    CommandSpec(
         value=Drafts,
         group=Group.DRAFTS,
         permission=Permission.READ,

@@ -46,7 +46,7 @@ from bot.state.fold.erasing import place_at
 from bot.state.fold.facts import Fold
 from bot.state.fold.receipts import Receipt
 from bot.state.model import State
-from bot.state.pending import Doom, Pending
+from bot.state.pending import DueErasure, Pending
 from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 
 
@@ -191,8 +191,10 @@ def _erase_section(branch: State, item: IssueId, purpose: Purpose, index: Index)
 
 
 def _erase(branch: State, name: DraftId, place: Place, index: Index) -> None:
-    doom = Doom(index, f"crew:{name}:report", "the draft's copy of notes is not needed any more")
-    branch.erasing = branch.erasing.set(place, doom)
+    erasure = DueErasure(
+        index, f"crew:{name}:report", "the draft's copy of notes is not needed any more"
+    )
+    branch.erasing = branch.erasing.set(place, erasure)
 
 
 def _stop(branch: State, fact: AutoUpdateStopped, index: Index, now: Instant) -> None:

@@ -28,7 +28,13 @@ from bot.features.drafts.messages import (
 )
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.table import OPEN, SECTIONS, open_at
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant, right_in
+from bot.orchestrator.inputs.command_answer import (
+    Answer,
+    CommandHandler,
+    Speaker,
+    item_meant,
+    right_in,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
@@ -62,10 +68,10 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
     item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return Answer(item)
-    lasting = command.auto or command.stop
-    if lasting and not PURPOSES[command.purpose].updated:
+    persistent = command.auto or command.stop
+    if persistent and not PURPOSES[command.purpose].updated:
         return Answer(AutoUpdateRefused(command.purpose))
-    needed = KEEPING if lasting else Permission.TRIAGE
+    needed = KEEPING if persistent else Permission.TRIAGE
     right = right_in(item.repo, speaker, situation)
     if not right.covers(needed):
         needs = needed.name.lower()
@@ -181,9 +187,9 @@ def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | Mi
 
 
 MEANINGS = (
-    Meaning(Docs, _docs, elsewhere=needs.places_of, in_order=True),
-    Meaning(Research, _research, elsewhere=needs.places_of, in_order=True),
-    Meaning(Approve, _approve, reads=needs.judging),
-    Meaning(Reject, _reject, reads=needs.judging),
-    Meaning(Drafts, _list, reads=needs.listing),
+    CommandHandler(Docs, _docs, elsewhere=needs.places_of, in_order=True),
+    CommandHandler(Research, _research, elsewhere=needs.places_of, in_order=True),
+    CommandHandler(Approve, _approve, reads=needs.judging),
+    CommandHandler(Reject, _reject, reads=needs.judging),
+    CommandHandler(Drafts, _list, reads=needs.listing),
 )

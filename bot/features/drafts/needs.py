@@ -22,7 +22,7 @@ from bot.github.comment import Shown, comment_call, read_shown
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import repositories_of
 from bot.orchestrator.inputs.needs import Asked, Asking, Needs, ask
-from bot.orchestrator.inputs.situation import Look
+from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.action import Reply
 from bot.record.detail import Detail
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
@@ -149,11 +149,13 @@ async def _erased(asking: Asking, name: DraftId, state: State) -> tuple[Quotatio
     """Whether a quoted note or statement is gone. Raises Outage while a deleted comment's text is still there."""
     draft = OPEN.of(state).get(name)
     if draft is not None and (compared := stamps.texts_to_compare(draft, state)):
-        words = (await asking.look(Look(tuple(filter(None, compared)), (), grammar()))).contents
+        words = (
+            await asking.look(TextRequest(tuple(filter(None, compared)), (), grammar()))
+        ).contents
         return (QuotationErased(name),) if stamps.misquotes(draft, state, words.get) else ()
     if draft is None or not (texts := quoted_texts(draft)):
         return ()
-    looked = await asking.look(Look(texts, (), grammar()))
+    looked = await asking.look(TextRequest(texts, (), grammar()))
     if any(text not in looked.contents for text in texts):
         return (QuotationErased(name),)
     if any(place.comment > 0 for place in state.erasing):
@@ -190,7 +192,7 @@ async def _proposal(
         if purpose is not draft.purpose and (section := table.of(state).get(draft.item))
     }
     texts = tuple(filter(None, (draft.body, around, *beside.values())))
-    words = (await asking.look(Look(texts, (), grammar()))).contents
+    words = (await asking.look(TextRequest(texts, (), grammar()))).contents
     shown = await _shown(asking, draft, state, own)
     body = words.get(around, "") if around is not None else ""
     for aspect, text in beside.items():
@@ -210,7 +212,9 @@ async def _redraft(
     if comment.body is None or name is None:
         return None
     draft = OPEN.of(state)[name]
-    looked = await asking.look(Look(tuple(filter(None, (comment.body, draft.body))), (), grammar()))
+    looked = await asking.look(
+        TextRequest(tuple(filter(None, (comment.body, draft.body))), (), grammar())
+    )
     words = proposal_check.words_in(looked.contents.get(comment.body))
     before = looked.contents.get(draft.body) if draft.body is not None else None
     if words is None or proposal_check.same(words, before):

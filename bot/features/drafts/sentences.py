@@ -28,7 +28,7 @@ from bot.features.drafts.inbounds import (
     SectionDue,
 )
 from bot.features.drafts.purposes import PURPOSES
-from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.draft import PapersChecked, Purpose
 
 
@@ -124,28 +124,28 @@ SECTION_ENDS = {
 
 
 SENTENCES = (
-    Sentence(ProposalClosed, lambda *_: "it no longer asks for approval"),
-    Sentence(CrewStepped, _received),
-    Sentence(CrewReported, _received),
-    Sentence(DraftJudged, _received),
-    Sentence(DraftLapsed, _received),
-    Sentence(SectionDue, _received),
-    Sentence(FindingsDue, _of_sessions),
-    Sentence(NotesRead, _of_sessions),
-    Sentence(DraftOutdated, _of_sessions),
-    Sentence(
+    LogDescription(ProposalClosed, lambda *_: "it no longer asks for approval"),
+    LogDescription(CrewStepped, _received),
+    LogDescription(CrewReported, _received),
+    LogDescription(DraftJudged, _received),
+    LogDescription(DraftLapsed, _received),
+    LogDescription(SectionDue, _received),
+    LogDescription(FindingsDue, _of_sessions),
+    LogDescription(NotesRead, _of_sessions),
+    LogDescription(DraftOutdated, _of_sessions),
+    LogDescription(
         MastersSeen,
         lambda seen, say: f"the master issues linked to {say.item(seen.item)} were compared",
     ),
-    Sentence(MastersNoted, _noted),
-    Sentence(PapersChecked, _checked),
-    Sentence(NotesQuoted, fact),
-    Sentence(DraftAsked, fact),
-    Sentence(CrewAnswered, fact),
-    Sentence(Drafted, fact),
-    Sentence(DraftApproved, fact),
-    Sentence(DraftEnded, fact),
-    Sentence(AutoUpdateStopped, fact),
-    Sentence(SectionDeclined, fact),
-    Sentence(SectionEnded, lambda ended, _: SECTION_ENDS[ended.end]),
+    LogDescription(MastersNoted, _noted),
+    LogDescription(PapersChecked, _checked),
+    LogDescription(NotesQuoted, fact),
+    LogDescription(DraftAsked, fact),
+    LogDescription(CrewAnswered, fact),
+    LogDescription(Drafted, fact),
+    LogDescription(DraftApproved, fact),
+    LogDescription(DraftEnded, fact),
+    LogDescription(AutoUpdateStopped, fact),
+    LogDescription(SectionDeclined, fact),
+    LogDescription(SectionEnded, lambda ended, _: SECTION_ENDS[ended.end]),
 )

@@ -103,7 +103,7 @@ def misquotes(draft: Draft, state: State, words: Callable[[TextId], str | None])
         return True
     try:
         before = spelling.brief_of(brief).theory
-    except spelling.Misspelt:
+    except spelling.MalformedJson:
         return True
     grammar = grammar_of(state, state.app, state.repositories[draft.item.repo].snapshot)
     now = outline(read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True)

@@ -17,7 +17,7 @@ from bot.features.drafts.messages import (
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.research import bibliography
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, is_theirs
-from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.draft import Purpose
 from bot.text.section import with_section
 from bot.text.templates import Markdown, Texts
@@ -165,21 +165,21 @@ def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
 
 
 WORDINGS = (
-    Wording(DraftingConfirmed, _drafting),
-    Wording(DraftProposed, _proposed),
-    Wording(DraftFailed, _failed),
-    Wording(DraftSettled, _settled),
-    Wording(
+    MessageRenderer(DraftingConfirmed, _drafting),
+    MessageRenderer(DraftProposed, _proposed),
+    MessageRenderer(DraftFailed, _failed),
+    MessageRenderer(DraftSettled, _settled),
+    MessageRenderer(
         NoFindings, lambda said, audience: TEXTS[audience.language].no_findings(count=said.unheard)
     ),
-    Wording(
+    MessageRenderer(
         AutoUpdateRefused,
         lambda said, audience: TEXTS[audience.language].never_updated(purpose=said.purpose.value),
     ),
-    Wording(NoBibliography, _no_bibliography),
-    Wording(DraftsShown, _drafts),
-    Wording(AutoUpdateEnded, _kept_no_more),
-    Wording(
+    MessageRenderer(NoBibliography, _no_bibliography),
+    MessageRenderer(DraftsShown, _drafts),
+    MessageRenderer(AutoUpdateEnded, _kept_no_more),
+    MessageRenderer(
         SectionRemoved,
         lambda said, audience: TEXTS[audience.language].section_removed(
             name=audience.name(said.item), purpose=said.purpose.value

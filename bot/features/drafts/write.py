@@ -61,7 +61,7 @@ def _rested(action: Refresh, context: Context) -> Instant:
     """Each write sends the whole body. So wait while an earlier write of another section may still take effect."""
     others = [Refresh(action.item, one) for one in ASPECTS.values() if one != action.aspect]
     ends = (
-        one.last_attempt + 2 * context.limits.patience.quiet
+        one.last_attempt + 2 * context.limits.timeouts.quiet
         for one in context.state.outbox.values()
         if one.last_attempt and one.action in others and not is_ahead(one.last_attempt, context.now)
     )

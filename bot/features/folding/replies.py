@@ -6,7 +6,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.say.log_text import Sentence
+from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
@@ -111,11 +111,11 @@ def outdated(inbound: Inbound, situation: Situation) -> Decision:
 RECEIPT = Receipt(Reply, _replied)
 FOLD = Fold(ReplyRetired, lambda branch, fact, *_: OUTDATED.discard(branch, fact.comment))
 SENTENCES = (
-    Sentence(
+    LogDescription(
         ReplyOutdated,
         lambda one, log: f"a newer reply in {log.item(one.item)} repeats comment {one.comment}",
     ),
-    Sentence(
+    LogDescription(
         ReplyRetired, lambda one, log: f"comment {one.comment} of {log.item(one.item)} is outdated"
     ),
 )

@@ -8,7 +8,7 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogText, Sentence, when
+from bot.orchestrator.say.log_text import LogDescription, LogText, when
 from bot.record.fact import RepositoryObserved
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot, WorkFailed
 from bot.record.kind import Fact, kind
@@ -85,14 +85,16 @@ FOLDS: tuple[Fold[Any], ...] = (
     Fold(ImportBegun, imports.begin),
     Fold(Scanned, _keep),
 )
-SENTENCES: tuple[Sentence[Any], ...] = (
-    Sentence(ImportAdvanced, _advanced),
-    Sentence(
+SENTENCES: tuple[LogDescription[Any], ...] = (
+    LogDescription(ImportAdvanced, _advanced),
+    LogDescription(
         ImportBegun,
         lambda fact, say: f"{say.repository(fact.repo)} is read again from {when(fact.changed)}",
     ),
-    Sentence(Scanned, lambda fact, say: f"{say.repository(fact.repo)} is scanned"),
-    Sentence(RescanAsked, lambda one, say: f"a scan of {say.repository(one.item.repo)} began"),
-    Sentence(ScanEnded, lambda one, say: f"a scan of {say.repository(one.item.repo)} ended"),
-    Sentence(RepositoryNamed, lambda one, _: f"a text may name {one.repository.name}"),
+    LogDescription(Scanned, lambda fact, say: f"{say.repository(fact.repo)} is scanned"),
+    LogDescription(
+        RescanAsked, lambda one, say: f"a scan of {say.repository(one.item.repo)} began"
+    ),
+    LogDescription(ScanEnded, lambda one, say: f"a scan of {say.repository(one.item.repo)} ended"),
+    LogDescription(RepositoryNamed, lambda one, _: f"a text may name {one.repository.name}"),
 )

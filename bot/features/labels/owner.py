@@ -3,7 +3,7 @@
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import Sentence
+from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound, ItemWritten
@@ -46,7 +46,7 @@ def _disown(branch: State, fact: LabelTakenOver, index: Index, now: Instant) -> 
 
 
 FOLD = Fold(LabelTakenOver, _disown)
-SENTENCE = Sentence(
+SENTENCE = LogDescription(
     LabelTakenOver,
     lambda fact, log: (
         f"somebody else added the label of {log.item(fact.item)} again: ecos leaves it"

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, Speaker
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import Sentence, who
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, who
 from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
@@ -79,9 +79,9 @@ def _removed(said: LabelRemoved, audience: Audience) -> str:
 
 REVERSAL = Reversal(_added, _take_back)
 FOLDS = (Fold(LabelDeclined, _decline),)
-WORDINGS = (Wording(LabelRemoved, _removed),)
+WORDINGS = (MessageRenderer(LabelRemoved, _removed),)
 SENTENCES = (
-    Sentence(
+    LogDescription(
         LabelDeclined,
         lambda fact, log: (
             f"{who(fact.provenance)} had ecos remove its label from {log.item(fact.item)}"

@@ -5,7 +5,7 @@ from typing import TypeVar
 from bot.commands.arguments import Arguments, Slot
 from bot.commands.canonical import Words, reference, relation_as, source_from
 from bot.commands.command import Command
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.frozen import dataclass
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission, Relation
@@ -76,7 +76,7 @@ def _target(filled: Arguments) -> Mention:
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Link,
         common=True,
         group=Group.LINKS,
@@ -99,7 +99,7 @@ ROWS = (
             "/ecos link #12 depends-on FLUENCE#20",
         ),
     ),
-    Row(
+    CommandSpec(
         value=Unlink,
         common=True,
         group=Group.LINKS,
@@ -118,7 +118,7 @@ ROWS = (
         ),
         natural=("/ecos unlink #12 depends-on #3",),
     ),
-    Row(
+    CommandSpec(
         value=Confirm,
         group=Group.LINKS,
         permission=Permission.TRIAGE,

@@ -8,7 +8,13 @@ from bot.features.links import commands as said
 from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, UnlinkConfirmed
 from bot.features.links.undo import LinksRemoved, declined
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant, item_named
+from bot.orchestrator.inputs.command_answer import (
+    Answer,
+    CommandHandler,
+    Speaker,
+    item_meant,
+    item_named,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.guesses import guesses
 from bot.record.inbound import RepositorySnapshot
@@ -146,7 +152,7 @@ def _ends(
 
 
 MEANINGS = (
-    Meaning(said.Link, _link, awaits=_awaited),
-    Meaning(said.Unlink, _unlink, removes=_named),
-    Meaning(said.Confirm, _confirm),
+    CommandHandler(said.Link, _link, awaits=_awaited),
+    CommandHandler(said.Unlink, _unlink, removes=_named),
+    CommandHandler(said.Confirm, _confirm),
 )

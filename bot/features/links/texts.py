@@ -3,12 +3,12 @@
 from typing import ClassVar
 
 from bot.frozen import dataclass
-from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import linking, native_name, sentence, unlinking
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
-from bot.state.cycles import RELATIONS, circle_through
+from bot.state.cycles import RELATIONS, cycle_through
 from bot.text.templates import Markdown, Texts
 
 TEXTS = Texts(__file__)
@@ -67,19 +67,19 @@ class MentionsConfirmed(Message):
 
 def _linked(said: LinkConfirmed, audience: Audience) -> str:
     link, say = said.link, TEXTS[audience.language]
-    ends, circle = sentence(link, audience), _circle(link, audience)
+    ends, circle = sentence(link, audience), _cycle(link, audience)
     if not said.news:
         return say.already_linked(ends=ends, circle=circle)
     undo = unlinking(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
     return say.linked(ends=ends, undo=undo, circle=circle)
 
 
-def _circle(link: Link, audience: Audience) -> Markdown:
+def _cycle(link: Link, audience: Audience) -> Markdown:
     """The circle that ``link`` closes, through items that the readers may know."""
     record = audience.state.links.get(link)
     if link.relation not in RELATIONS or record is None or not record.confirmed:
         return Markdown()
-    path = circle_through(link, audience.onward(link.relation))
+    path = cycle_through(link, audience.onward(link.relation))
     if path is None:
         return Markdown()
     names = [audience.name(item) for item in path[:CIRCLE]]
@@ -128,21 +128,21 @@ def _sentences(links: tuple[Link, ...], audience: Audience) -> Markdown:
 
 
 WORDINGS = (
-    Wording(LinkConfirmed, _linked),
-    Wording(UnlinkConfirmed, _unlinked),
-    Wording(
+    MessageRenderer(LinkConfirmed, _linked),
+    MessageRenderer(UnlinkConfirmed, _unlinked),
+    MessageRenderer(
         LinkStatedElsewhere,
         lambda said, audience: TEXTS[audience.language].stated_elsewhere(
             ends=sentence(said.link, audience), undo=unlinking(said.link, audience)
         ),
     ),
-    Wording(
+    MessageRenderer(
         LinkAgain,
         lambda said, audience: TEXTS[audience.language].link_again(
             rows=[linking(link, audience) for link in said.links]
         ),
     ),
-    Wording(
+    MessageRenderer(
         MentionsConfirmed,
         lambda said, audience: TEXTS[audience.language].confirmed(
             ends=_sentences(said.links, audience)

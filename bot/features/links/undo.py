@@ -7,7 +7,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import other_end
-from bot.orchestrator.say.log_text import Sentence, who
+from bot.orchestrator.say.log_text import LogDescription, who
 from bot.orchestrator.say.reversal import Act, Reversal, stated_at
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclined, Provenance
@@ -88,7 +88,7 @@ def _remember(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> 
 REVERSALS = (Reversal(_made, _take_back), Reversal(_removed, _tell, offered=False))
 FOLDS = (Fold(LinksRemoved, _remember),)
 SENTENCES = (
-    Sentence(
+    LogDescription(
         LinksRemoved,
         lambda fact, log: f"{who(fact.provenance)} wrote /ecos unlink in {log.item(fact.item)}",
     ),

@@ -59,7 +59,7 @@ def _watched(state: State) -> list[IssueId]:
 
 
 async def _has_changed(item: IssueId, context: Context) -> bool:
-    state, send = context.state, partial(context.send, patient=True)
+    state, send = context.state, partial(context.send, background=True)
     known, home = state.items.get(item), state.repositories.get(item.repo)
     installation = (home.installation or upstream.reader_of(state)) if home else None
     if known is None or home is None or installation is None or is_scan(installation):

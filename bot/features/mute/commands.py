@@ -1,13 +1,13 @@
 """The commands ``/ecos mute`` and ``/ecos unmute``."""
 
 from bot.commands.arguments import Slot
-from bot.commands.canonical import lasting_for
+from bot.commands.canonical import duration_words
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, Group, Row
+from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.features.mute.texts import MuteConfirmed, UnmuteConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import silent_until
@@ -16,9 +16,9 @@ from bot.vocabulary import FOREVER, Duration, Instant, Permission
 
 @dataclass(frozen=True, slots=True)
 class Mute(Command):
-    """Write nothing in this thread; ``lasting`` None: until it is unmuted."""
+    """Write nothing in this thread; ``duration`` None: until it is unmuted."""
 
-    lasting: Duration | None = None
+    duration: Duration | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,19 +27,19 @@ class Unmute(Command):
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Mute,
         group=Group.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
-        slots=(Slot.LASTING,),
-        build=lambda filled: Mute(filled.lasting),
-        words=lambda said: lasting_for(said.lasting),
+        slots=(Slot.DURATION,),
+        build=lambda filled: Mute(filled.duration),
+        words=lambda said: duration_words(said.duration),
         usage="/ecos mute [for <hours>h|<days>d]",
         examples=("/ecos mute", "/ecos mute for 8h", "/ecos mute for 3d"),
-        said_in=IN_THREADS,
+        places=IN_THREADS,
     ),
-    Row(
+    CommandSpec(
         value=Unmute,
         group=Group.WRITING,
         permission=Permission.MAINTAIN,
@@ -47,7 +47,7 @@ ROWS = (
         build=lambda _: Unmute(),
         usage="/ecos unmute",
         examples=("/ecos unmute",),
-        said_in=IN_THREADS,
+        places=IN_THREADS,
     ),
 )
 
@@ -56,7 +56,7 @@ def _mute(said: Mute, speaker: Speaker, situation: Situation) -> Answer:
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="mute"))
     # counted from GitHub's time of the command: the local clock may be wrong, and corrected long before the end
-    until = FOREVER if said.lasting is None else Instant(speaker.at + said.lasting)
+    until = FOREVER if said.duration is None else Instant(speaker.at + said.duration)
     muted = ThreadMuted(speaker.origin.item, speaker.provenance, until)
     return Answer(MuteConfirmed(until), (muted,), in_silence=True)
 
@@ -70,4 +70,4 @@ def _unmute(said: Unmute, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(UnmuteConfirmed(news), facts, in_silence=True)
 
 
-MEANINGS = (Meaning(Mute, _mute), Meaning(Unmute, _unmute))
+MEANINGS = (CommandHandler(Mute, _mute), CommandHandler(Unmute, _unmute))

@@ -2,8 +2,8 @@
 
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.frozen import dataclass
-from bot.orchestrator.say.audience import Wording
-from bot.orchestrator.say.log_text import LogText, Sentence, when, who
+from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
 from bot.orchestrator.say.wording import end_of
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -28,11 +28,11 @@ class UnmuteConfirmed(Message):
 TEXTS = Texts(__file__)
 
 WORDINGS = (
-    Wording(
+    MessageRenderer(
         MuteConfirmed,
         lambda said, audience: TEXTS[audience.language].mute_confirmed(until=end_of(said.until)),
     ),
-    Wording(
+    MessageRenderer(
         UnmuteConfirmed,
         lambda said, audience: TEXTS[audience.language].unmute_confirmed(news=said.news),
     ),
@@ -48,4 +48,4 @@ def _unmuted(fact: ThreadUnmuted, log: LogText) -> str:
     return f"{who(fact.provenance)} unmuted {log.item(fact.item)}"
 
 
-SENTENCES = (Sentence(ThreadMuted, _muted), Sentence(ThreadUnmuted, _unmuted))
+SENTENCES = (LogDescription(ThreadMuted, _muted), LogDescription(ThreadUnmuted, _unmuted))

@@ -9,7 +9,7 @@ from bot.features.native import dependency, sub_issue
 from bot.features.native.facts import MirrorEnded
 from bot.features.native.relation import Seen, link_of
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
-from bot.github.writes.repetition import patient_failure, too_soon
+from bot.github.writes.repetition import slow_retry, too_soon
 from bot.github.writes.task import Performed, Postponed, Result, Settled, Settlement, Task
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
@@ -38,7 +38,7 @@ async def mirror(task: Task) -> Result:
         case Denied(status=404 | 410) if not task.present:
             end, already = MirrorEnd.GONE, True
         case _:
-            return patient_failure(task, meaning)
+            return slow_retry(task, meaning)
     return Performed(
         meaning.status,
         as_of=task.as_of,
@@ -61,7 +61,7 @@ def _lagging(task: Task, seen: Seen) -> Postponed | None:
     """A list that says that nothing is to do may not show the previous action yet: read it again later."""
     if not seen.listed or seen.stands is not task.present or task.tries.uncertain:
         return None
-    believed = Instant((task.tries.since or seen.at) + task.patience.settle)
+    believed = Instant((task.tries.since or seen.at) + task.timeouts.settle)
     if seen.at >= believed:
         return None
     return Postponed("GitHub's list may be out of date", believed, uncertain=False, usual=True)

@@ -4,8 +4,8 @@ from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserve
 from bot.features.native.wanted import would
 from bot.frozen import dataclass
 from bot.github.writes.classify import REASON_LENGTH
-from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.orchestrator.say.proposal import Reach
 from bot.orchestrator.say.wording import native_name, sentence
 from bot.record.kind import kind
@@ -59,22 +59,22 @@ def _ended(ended: MirrorEnded, log: LogText) -> str:
     return f"{_ENDS[ended.end]}{said}"
 
 
-WORDINGS = (Wording(MirrorRemoved, _removed),)
+WORDINGS = (MessageRenderer(MirrorRemoved, _removed),)
 
 SENTENCES = (
-    Sentence(
+    LogDescription(
         NativeObserved,
         lambda fact, log: f"{who(fact.provenance)} made it so on GitHub: {log.link(fact.link)}",
     ),
-    Sentence(
+    LogDescription(
         NativeRemoved,
         lambda fact, log: f"{who(fact.provenance)} took it away on GitHub: {log.link(fact.link)}",
     ),
-    Sentence(
+    LogDescription(
         MirrorDeclined,
         lambda fact, log: (
             f"{who(fact.provenance)} had ecos remove it on GitHub: {log.link(fact.link)}"
         ),
     ),
-    Sentence(MirrorEnded, _ended),
+    LogDescription(MirrorEnded, _ended),
 )

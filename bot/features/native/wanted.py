@@ -16,7 +16,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Details
 from bot.record.link import Link, MirrorEnd
 from bot.state import places
-from bot.state.cycles import Onward, closes_circle, onward
+from bot.state.cycles import Onward, closes_cycle, onward
 from bot.state.model import Repository, State
 from bot.state.native import MIRRORED, NOT_NATIVE
 from bot.state.visibility import may_name
@@ -58,7 +58,7 @@ def would(link: Link, state: State) -> bool:
     if not _fit(link, state) or _has_parent(link, state):
         return False
     native = state.links[link].native
-    return native.by is None and not closes_circle(link, _steps(link, state))
+    return native.by is None and not closes_cycle(link, _steps(link, state))
 
 
 def _has_parent(link: Link, state: State) -> bool:
@@ -125,7 +125,7 @@ def nothing_to_do(task: Task, state: State) -> Performed | None:
         return done
     if unsure:
         return None
-    if closes_circle(link, _steps(link, state)):
+    if closes_cycle(link, _steps(link, state)):
         return replace(done, details=Details(MirrorEnded(MirrorEnd.CIRCLE)))
     # one that waited is tried, since a place became free
     if record.native.end is not MirrorEnd.FULL and _is_full(link, state):

@@ -7,8 +7,8 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption, reply_limit
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import Sentence
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
@@ -47,7 +47,7 @@ class WaitNoted(Fact):
 
 @kind("freed-told")
 @dataclass(frozen=True, slots=True)
-class FreedTold(Message):
+class FreedNotice(Message):
     item: IssueId
 
 
@@ -78,7 +78,7 @@ def noted(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     may_write = adoption.adopted(item.repo, state) and silent_until(item, state) <= situation.now
     tells = inbound.free and may_write and reply_limit.has_room(item, situation)
-    told = (Reply(item, (FreedTold(item),)),) if tells else ()
+    told = (Reply(item, (FreedNotice(item),)),) if tells else ()
     return Decision((WaitNoted(item, inbound.waits),), told)
 
 
@@ -89,7 +89,7 @@ def _fold(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
         WAITING.drop(branch, fact.item, index)
 
 
-def _told(said: FreedTold, audience: Audience) -> str:
+def _told(said: FreedNotice, audience: Audience) -> str:
     """It mentions the assignees, else the author, so that GitHub notifies them."""
     known = audience.state.items.get(said.item)
     author = () if known is None or known.author.bot else (known.author.login,)
@@ -106,8 +106,10 @@ def _change(one: WaitSeen | WaitNoted) -> str:
 
 
 FOLD = Fold(WaitNoted, _fold)
-WORDING = Wording(FreedTold, _told)
+WORDING = MessageRenderer(FreedNotice, _told)
 SENTENCES = (
-    Sentence(WaitSeen, lambda one, log: f"ecos found that {log.item(one.item)} {_change(one)}"),
-    Sentence(WaitNoted, lambda one, log: f"{log.item(one.item)} {_change(one)}"),
+    LogDescription(
+        WaitSeen, lambda one, log: f"ecos found that {log.item(one.item)} {_change(one)}"
+    ),
+    LogDescription(WaitNoted, lambda one, log: f"{log.item(one.item)} {_change(one)}"),
 )

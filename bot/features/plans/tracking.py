@@ -7,20 +7,20 @@ from typing import Any
 from bot.commands.arguments import Slot
 from bot.commands.canonical import item as item_words
 from bot.commands.command import Command
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.command_answer import (
     Answer,
-    Meaning,
+    CommandHandler,
     Speaker,
     item_meant,
     other_repository,
     right_in,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, Wording
-from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
@@ -66,14 +66,14 @@ class Outcome(StrEnum):
 
 @kind("tracking-told")
 @dataclass(frozen=True, slots=True)
-class TrackingTold(Message):
+class TrackingReply(Message):
     item: IssueId
     outcome: Outcome
 
 
-def _row(value: Any) -> Row[Any]:
+def _row(value: Any) -> CommandSpec[Any]:
     typed = f"/ecos {value.__name__.lower()}"
-    return Row(
+    return CommandSpec(
         value=value,
         group=Group.WORK,
         permission=RIGHT,
@@ -98,7 +98,7 @@ def _answer(said: Track | Untrack, speaker: Speaker, situation: Situation) -> An
     changes = outcome in (Outcome.TRACKED, Outcome.UNTRACKED)
     facts = (TrackingChanged(item, isinstance(said, Track), speaker.provenance),) if changes else ()
     failed = outcome in (Outcome.IN_A_FILE, Outcome.NO_ISSUE)
-    return Answer(TrackingTold(item, outcome), facts, failed=failed)
+    return Answer(TrackingReply(item, outcome), facts, failed=failed)
 
 
 def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
@@ -127,7 +127,7 @@ def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> N
         TRACKED.drop(branch, fact.item, index)
 
 
-def _told(said: TrackingTold, audience: Audience) -> str:
+def _told(said: TrackingReply, audience: Audience) -> str:
     adopted = adoption.adopted(said.item.repo, audience.state)
     name = audience.name(said.item)
     return TEXTS[audience.language].tracking(name=name, outcome=said.outcome.value, adopted=adopted)
@@ -140,9 +140,9 @@ def _sentence(fact: TrackingChanged, log: LogText) -> str:
 
 ROWS = (_row(Track), _row(Untrack))
 MEANINGS = (
-    Meaning(Track, _answer, elsewhere=_elsewhere, in_order=True),
-    Meaning(Untrack, _answer, elsewhere=_elsewhere, in_order=True),
+    CommandHandler(Track, _answer, elsewhere=_elsewhere, in_order=True),
+    CommandHandler(Untrack, _answer, elsewhere=_elsewhere, in_order=True),
 )
 FOLD = Fold(TrackingChanged, _fold)
-WORDING = Wording(TrackingTold, _told)
-SENTENCE = Sentence(TrackingChanged, _sentence)
+WORDING = MessageRenderer(TrackingReply, _told)
+SENTENCE = LogDescription(TrackingChanged, _sentence)

@@ -23,7 +23,7 @@ from bot.github.writes.own_comments import (
     remove,
     thread_path,
 )
-from bot.github.writes.repetition import patient_failure, settle_at, too_soon
+from bot.github.writes.repetition import settle_at, slow_retry, too_soon
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.record.action import Aspect
 from bot.record.detail import Details
@@ -113,7 +113,7 @@ async def _write(task: Task, kept: SeenComment | None, twins_removed: int) -> Re
             gone = Later("the comment went before it was written", meaning.at, meaning.at, False)
             return failure(task, gone)
         case _:
-            return patient_failure(task, meaning)
+            return slow_retry(task, meaning)
     return Performed(
         meaning.status,
         comment=made,
@@ -133,7 +133,7 @@ async def _pinned(task: Task, done: Result, found: Found) -> Result:
     match pinning:
         case Later(uncertain=uncertain):
             unsure = replace(pinning, uncertain=uncertain or not done.already)
-            return patient_failure(task, unsure)
+            return slow_retry(task, unsure)
         case Pinning(end, refusal):
             details = Details() if end is None else Details(PinEnded(end))
             return replace(done, details=details, refusal=refusal)

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain, islice
 
-from bot.features.rollup.picture import Picture, Wait, picture
+from bot.features.rollup.picture import RollupData, Wait, picture
 from bot.features.rollup.texts import TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
@@ -39,7 +39,7 @@ MENTIONS = 10
 """Unconfirmed mentions that are listed."""
 DRAWN = 16
 """Nodes of the graph, at most, so that it is no higher than a screen or two."""
-IN_CIRCLE = 6
+IN_CYCLE = 6
 """Items of a circle that are named."""
 BAR = 12
 
@@ -64,7 +64,7 @@ def roll_up(
         _waits(shown, audience, say),
         _with_reasons(say.on_hold(), shown.on_hold, audience, say),
         _failing(shown, audience, say),
-        _circles(shown, audience, say),
+        _cycles(shown, audience, say),
         _ready(shown, audience, say),
         _listed(say.tasks(), _tasks(unticked, say), len(unticked), say),
         _fold(
@@ -88,7 +88,7 @@ def roll_up(
     return "\n\n".join(part for part in parts if part)
 
 
-def _head(shown: Picture, audience: Audience, say: Macros, changed: Instant) -> str:
+def _head(shown: RollupData, audience: Audience, say: Macros, changed: Instant) -> str:
     counts = shown.counts()
     filled = counts["done"] * BAR // max(1, counts["total"])
     return say.head(
@@ -110,7 +110,7 @@ def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
     return ""
 
 
-def _waits(shown: Picture, audience: Audience, say: Macros) -> str:
+def _waits(shown: RollupData, audience: Audience, say: Macros) -> str:
     head = f"{say.waits_head()}\n|---|---|---|"
     return _first_rows(
         (_wait(one, audience, say) for one in shown.waits), len(shown.waits), say, head
@@ -127,7 +127,7 @@ def _wait(wait: Wait, audience: Audience, say: Macros) -> str:
     return f"| {item} | {causes} | {day(wait.since)} |"
 
 
-def _failing(shown: Picture, audience: Audience, say: Macros) -> str:
+def _failing(shown: RollupData, audience: Audience, say: Macros) -> str:
     def rows() -> Iterator[str]:
         for item, runs in shown.failing.items():
             names = Markdown(", ").join(_run(one, item.repo, audience) for one in runs[:BLOCKERS])
@@ -157,13 +157,13 @@ def _run(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
     return Markdown(f"[{name}]({audience.pages}/{home}/actions/runs/{run.id})")
 
 
-def _circles(shown: Picture, audience: Audience, say: Macros) -> str:
+def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
     """The circles among the items shown here: whatever changes them changes the roll-up, too."""
     inside, work = {shown.item, *shown.open, *shown.related}, audience.work
 
     def names(path: Path) -> str:
-        names = Markdown(" → ").join(map(audience.name, path[:IN_CIRCLE]))
-        return say.some(names=names, more=max(0, len(path) - IN_CIRCLE))
+        names = Markdown(" → ").join(map(audience.name, path[:IN_CYCLE]))
+        return say.some(names=names, more=max(0, len(path) - IN_CYCLE))
 
     paths = [
         path
@@ -199,7 +199,7 @@ def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
     return Markdown("").join(Markdown(" · ") + one for one in said)
 
 
-def _ready(shown: Picture, audience: Audience, say: Macros) -> str:
+def _ready(shown: RollupData, audience: Audience, say: Macros) -> str:
     def rows() -> Iterator[str]:
         for one in shown.ready:
             awaited = say.awaited(count=shown.awaited[one])
@@ -208,14 +208,14 @@ def _ready(shown: Picture, audience: Audience, say: Macros) -> str:
     return _listed(say.ready(), rows(), len(shown.ready), say)
 
 
-def _done(shown: Picture, audience: Audience, say: Macros) -> Iterator[str]:
+def _done(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
     for items in shown.done:
         last = max(items, key=audience.since)
         merged, at = audience.state_of(last) is ItemState.MERGED, audience.since(last)
         yield f"- {_piece(items, audience, say)} · {say.ended(merged=merged, at=day(at) if at else '')}"
 
 
-def _dropped(shown: Picture, audience: Audience) -> Iterator[str]:
+def _dropped(shown: RollupData, audience: Audience) -> Iterator[str]:
     for items in shown.dropped:
         reasons = audience.work.standing(items[0]).reasons
         why = reasons_words(reasons, audience.name, audience.language)
@@ -231,7 +231,7 @@ def _tasks(tasks: Iterable[str], say: Macros) -> Iterator[str]:
     return (f"- {say.task(words=shortened(words, TITLE))}" for words in tasks)
 
 
-def _related(shown: Picture, audience: Audience, say: Macros) -> Iterator[str]:
+def _related(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
     for one, link in sorted(shown.related.items(), key=lambda pair: (pair[1].relation, pair[0])):
         known = audience.state_of(one)
         said = f" · {CORE[audience.language].state(value=known.value)}" if known else ""
@@ -239,7 +239,7 @@ def _related(shown: Picture, audience: Audience, say: Macros) -> Iterator[str]:
         yield f"- {say.item(name=phrase(shown.item, link, audience), title=title)}{said}"
 
 
-def _mentions(shown: Picture, audience: Audience, say: Macros) -> str:
+def _mentions(shown: RollupData, audience: Audience, say: Macros) -> str:
     """Names only: the words of people without the right are not repeated."""
     if not shown.mentions:
         return ""
@@ -250,7 +250,7 @@ def _mentions(shown: Picture, audience: Audience, say: Macros) -> str:
     )
 
 
-def _graph(shown: Picture, audience: Audience, say: Macros) -> str:
+def _graph(shown: RollupData, audience: Audience, say: Macros) -> str:
     """The items that wait, with what they wait for; as many as fit."""
     nodes: dict[IssueId, None] = {}
     drawn = 0

@@ -29,7 +29,7 @@ class Wait:
 
 
 @dataclass(frozen=True, slots=True)
-class Picture:
+class RollupData:
     """``done`` and ``dropped``: the newest first. ``waits``: the longest first. ``ready``: the best first.
 
     ``in_progress`` includes what is in review. ``awaited``: how many items wait for each one. ``mentions``: items
@@ -85,7 +85,7 @@ class Picture:
         return ticked, [words for one, words in pairs if not one.ticked]
 
 
-def picture(item: IssueId, audience: Audience) -> Picture:
+def picture(item: IssueId, audience: Audience) -> RollupData:
     work, links = audience.work, audience.shown(item)
     near = {other_end(link, item): link for link in reversed(links)}
     mentions = {other_end(link, item) for link in audience.shown(item, confirmed=False)}
@@ -93,7 +93,7 @@ def picture(item: IssueId, audience: Audience) -> Picture:
     by_status, counted = sort_out(left, work), found.items
     waits = [_wait(one, audience) for one in by_status.having(Status.BLOCKED)]
     direct = Counter(blocker for wait in waits for blocker in wait.blockers)
-    return Picture(
+    return RollupData(
         item,
         found,
         done=_ended(found, Status.DONE, audience),

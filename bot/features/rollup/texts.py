@@ -2,7 +2,7 @@
 
 from bot.features.rollup.pin import PinEnd, PinEnded
 from bot.features.rollup.runs import RunObserved, RunsOutdated
-from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.text.templates import Texts
 
 TEXTS = Texts(__file__)
@@ -22,9 +22,9 @@ def _observed(fact: RunObserved, log: LogText) -> str:
 
 
 SENTENCES = (
-    Sentence(PinEnded, lambda ended, _: PIN_ENDS[ended.end]),
-    Sentence(RunObserved, _observed),
-    Sentence(
+    LogDescription(PinEnded, lambda ended, _: PIN_ENDS[ended.end]),
+    LogDescription(RunObserved, _observed),
+    LogDescription(
         RunsOutdated,
         lambda fact, log: f"earlier workflow runs for {log.item(fact.item)} no longer count",
     ),

@@ -42,9 +42,9 @@ def _next_time(session: Session) -> Instant:
 
 
 def _own_texts(session: Session, state: State, now: Instant) -> tuple[TextId, ...]:
-    """Those of its notes that no lasting copy has. A note in a comment starts behind its command; that text stays."""
-    lasting = (one for _, one in sessions_at(session.item, state) if not one.is_expired(now))
-    shared = {note.words.text for one in lasting for note in one.logged}
+    """Those of its notes that no unexpired copy has. A note in a comment starts behind its command; that text stays."""
+    kept = (one for _, one in sessions_at(session.item, state) if not one.is_expired(now))
+    shared = {note.words.text for one in kept for note in one.logged}
     return tuple(sorted({one.words.text for one in session.logged if not one.words.start} - shared))
 
 

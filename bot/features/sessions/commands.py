@@ -10,15 +10,15 @@ from bot.features.sessions.messages import (
     News,
     Reason,
     SessionRefused,
+    SessionReply,
     SessionShown,
     SessionsListed,
-    SessionTold,
 )
 from bot.features.sessions.syntax import ASKING, CREATE, NOTING, Session
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import (
     Answer,
-    Meaning,
+    CommandHandler,
     Speaker,
     holder_of,
     item_meant,
@@ -74,8 +74,8 @@ def _create(said: Session, item: IssueId, by: Holder, situation: Situation) -> A
     name = SessionId(sha256(seed.encode()).hexdigest()[:8])
     call = SessionCalled(item, SessionVerb.OPEN, name, by, Strategy(strategy), int(replicas))
     if known and known[0][1].closed is None:
-        return _done(call, SessionTold(item, known[0][0], News.EXISTS), situation)
-    return _done(call, SessionTold(item, name, News.OPENED), situation)
+        return _done(call, SessionReply(item, known[0][0], News.EXISTS), situation)
+    return _done(call, SessionReply(item, name, News.OPENED), situation)
 
 
 def _shown(said: Session, item: IssueId, name: SessionId, situation: Situation) -> Message:
@@ -96,10 +96,10 @@ def _change(said: Session, name: SessionId, speaker: Speaker, situation: Situati
     if verb is SessionVerb.JOIN:
         return _done(call, SessionShown(item, name), situation)
     if verb is SessionVerb.CLOSE:
-        return _done(call, SessionTold(item, name, News.CLOSED), situation)
+        return _done(call, SessionReply(item, name, News.CLOSED), situation)
     words = Span(speaker.text, said.text.start, said.text.end) if said.text else None
     warns = nearly_full(session) or ends_soon(session, situation.now)
-    told = SessionTold(item, name, News.NOTED) if warns else None
+    told = SessionReply(item, name, News.NOTED) if warns else None
     return _done(replace(call, note_kind=NoteKind(said.verb), words=words), told, situation)
 
 
@@ -108,7 +108,7 @@ def _done(call: SessionCalled, told: Message | None, situation: Situation) -> An
     return Answer(done) if isinstance(done, SessionRefused) else Answer(told, done)
 
 
-MEANING = Meaning(
+MEANING = CommandHandler(
     Session,
     _answer,
     elsewhere=lambda said, where, state: other_repository(said.issue, where, state),

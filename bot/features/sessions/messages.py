@@ -45,7 +45,7 @@ class News(StrEnum):
 
 @kind("session-told")
 @dataclass(frozen=True, slots=True)
-class SessionTold(Message):
+class SessionReply(Message):
     item: IssueId
     session: SessionId
     news: News

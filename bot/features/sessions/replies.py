@@ -8,12 +8,12 @@ from bot.features.sessions.messages import (
     Reason,
     SessionEnding,
     SessionRefused,
+    SessionReply,
     SessionShown,
     SessionsListed,
-    SessionTold,
 )
 from bot.features.sessions.texts import TEXTS, refusal
-from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import cut, day, minute
 from bot.record.session import Note, NoteKind, SessionId, Strategy
 from bot.state.feature_tables.sessions import (
@@ -47,7 +47,7 @@ def _option(item: IssueId, audience: Audience) -> str:
     return f"--issue {audience.short(item)}"
 
 
-def _session(said: SessionTold | SessionShown, audience: Audience) -> Session | None:
+def _session(said: SessionReply | SessionShown, audience: Audience) -> Session | None:
     """``None`` if it was deleted since the decision, or moved to where other people may read it."""
     session = SESSIONS.of(audience.state).get(said.session)
     return session if session and session.item == said.item else None
@@ -73,7 +73,7 @@ def _warnings(
         yield say.ending(session=name, ends=day(session.ends))
 
 
-def _told(said: SessionTold, audience: Audience) -> str:
+def _told(said: SessionReply, audience: Audience) -> str:
     session, say = _session(said, audience), TEXTS[audience.language]
     if session is None:
         return say.gone()
@@ -150,11 +150,11 @@ def _listed(said: SessionsListed, audience: Audience) -> str:
 
 
 WORDINGS = (
-    Wording(SessionRefused, _refused),
-    Wording(SessionTold, _told),
-    Wording(SessionShown, _shown, lambda said: (said.session, said.until)),
-    Wording(SessionsListed, _listed),
-    Wording(
+    MessageRenderer(SessionRefused, _refused),
+    MessageRenderer(SessionReply, _told),
+    MessageRenderer(SessionShown, _shown, lambda said: (said.session, said.until)),
+    MessageRenderer(SessionsListed, _listed),
+    MessageRenderer(
         SessionEnding,
         lambda said, to: TEXTS[to.language].ending(session=said.session, ends=day(said.ends)),
     ),

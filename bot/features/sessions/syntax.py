@@ -6,7 +6,7 @@ from typing import Any
 from bot.commands.arguments import Filling, Slot, likeness
 from bot.commands.canonical import Words, reference, remark
 from bot.commands.command import Command, Remark
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.commands.words import Word
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
@@ -115,7 +115,7 @@ def _words(said: Session) -> Words:
     return (issue, said.id, *options, f"--{said.verb}", *remark(said.text))
 
 
-ROW = Row(
+ROW = CommandSpec(
     value=Session,
     group=Group.WORK,
     permission=Permission.TRIAGE,

@@ -3,7 +3,7 @@
 from bot.features.sessions import facts
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
 from bot.features.sessions.messages import Reason, SessionRefused
-from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.state.feature_tables import sessions
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language
@@ -29,21 +29,23 @@ def _opened(one: facts.SessionOpened, log: LogText) -> str:
 
 
 SENTENCES = (
-    Sentence(
+    LogDescription(
         SessionCalled,
         lambda one, log: f"{one.by} called session {one.verb} for {log.item(one.item)}",
     ),
-    Sentence(SessionDue, lambda one, log: f"session {one.session} has reached an age limit"),
-    Sentence(facts.SessionOpened, _opened),
-    Sentence(facts.SessionJoined, lambda one, log: f"{one.by} joined session {one.session}"),
-    Sentence(
+    LogDescription(SessionDue, lambda one, log: f"session {one.session} has reached an age limit"),
+    LogDescription(facts.SessionOpened, _opened),
+    LogDescription(facts.SessionJoined, lambda one, log: f"{one.by} joined session {one.session}"),
+    LogDescription(
         facts.SessionNoted,
         lambda one, log: f"{one.by} wrote in session {one.session}: {one.note_kind}",
     ),
-    Sentence(facts.SessionErased, lambda one, log: f"a part of session {one.session} is erased"),
-    Sentence(facts.SessionWarned, lambda one, log: f"session {one.session} closes soon"),
-    Sentence(
+    LogDescription(
+        facts.SessionErased, lambda one, log: f"a part of session {one.session} is erased"
+    ),
+    LogDescription(facts.SessionWarned, lambda one, log: f"session {one.session} closes soon"),
+    LogDescription(
         facts.SessionClosed, lambda one, log: f"{one.by or 'ecos'} closed session {one.session}"
     ),
-    Sentence(facts.SessionDeleted, lambda one, log: f"session {one.session} is deleted"),
+    LogDescription(facts.SessionDeleted, lambda one, log: f"session {one.session} is deleted"),
 )

@@ -6,7 +6,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import other_end
-from bot.orchestrator.say.log_text import LogText, Sentence, who
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
@@ -83,8 +83,8 @@ NEEDS = Needs(
 )
 FOLDS = (Fold(SuggestionJudged, _keep),)
 SENTENCES = (
-    Sentence(
+    LogDescription(
         SuggestionAnswered, lambda one, log: f"on the dashboard, {one.by.login} {_told(one, log)}"
     ),
-    Sentence(SuggestionJudged, lambda one, log: f"{who(one.provenance)} {_told(one, log)}"),
+    LogDescription(SuggestionJudged, lambda one, log: f"{who(one.provenance)} {_told(one, log)}"),
 )

@@ -6,10 +6,16 @@ from operator import attrgetter
 from bot.commands.arguments import Slot
 from bot.commands.canonical import item, source_from
 from bot.commands.command import Command
-from bot.commands.row import Group, Row
+from bot.commands.row import CommandSpec, Group
 from bot.features.undo.texts import NothingUndone
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant, item_named
+from bot.orchestrator.inputs.command_answer import (
+    Answer,
+    CommandHandler,
+    Speaker,
+    item_meant,
+    item_named,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.features import with_features
@@ -35,7 +41,7 @@ class Undo(Command):
 
 
 ROWS = (
-    Row(
+    CommandSpec(
         value=Undo,
         group=Group.WRITING,
         permission=Permission.TRIAGE,
@@ -118,4 +124,4 @@ def _links(command: Undo, here: IssueId, where: RepositorySnapshot, state: State
         yield from (act.link for row in rows for act in row.acts(item, state) if act.link)
 
 
-MEANINGS = (Meaning(Undo, _undo, removes=_links),)
+MEANINGS = (CommandHandler(Undo, _undo, removes=_links),)

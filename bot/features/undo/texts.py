@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import ClassVar
 
 from bot.frozen import dataclass
-from bot.orchestrator.say.audience import Audience, Wording, other_end
+from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
 from bot.orchestrator.say.reversal import Act
 from bot.orchestrator.say.wording import listed, sentence, unlinking
 from bot.record.kind import kind
@@ -50,4 +50,4 @@ def _choices(acts: tuple[Act, ...], item: IssueId, audience: Audience) -> Iterat
         yield say.choice(command=command, link=sentence(act.link, audience) if act.link else "")
 
 
-WORDINGS = (Wording(NothingUndone, _nothing),)
+WORDINGS = (MessageRenderer(NothingUndone, _nothing),)

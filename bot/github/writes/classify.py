@@ -13,7 +13,7 @@ from bot.github.limits import is_limit, named_wait
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
 from bot.github.reader import next_page
 from bot.github.sunset import ENDED, ended
-from bot.github.writes.task import GivenUp, Heard, Postponed, Task
+from bot.github.writes.task import GivenUp, Postponed, Task, TimedOutcome
 from bot.vocabulary import Duration, Instant
 
 SHORTEST_PAUSE = Duration(1_000)
@@ -83,7 +83,9 @@ async def ask_all(task: Task, first: Call, read: Callable[[Any], Iterable[Any]])
         call = onward
 
 
-def _understood(task: Task, call: Call, heard: Heard, read: Callable[[Any], Any] | None) -> Meaning:
+def _understood(
+    task: Task, call: Call, heard: TimedOutcome, read: Callable[[Any], Any] | None
+) -> Meaning:
     meaning = classify(call, heard, task.tries.failures)
     if read is None or not isinstance(meaning, Success):
         return meaning
@@ -94,7 +96,7 @@ def _understood(task: Task, call: Call, heard: Heard, read: Callable[[Any], Any]
         return Later(str(unreadable), heard.at, retry_at, uncertain=call.writes)
 
 
-def classify(call: Call, heard: Heard, tries: int) -> Meaning:
+def classify(call: Call, heard: TimedOutcome, tries: int) -> Meaning:
     """``tries``: the number of earlier failures, with which the pause grows."""
     at = heard.at
     soon = Instant(at + backoff(SHORTEST_PAUSE, tries))

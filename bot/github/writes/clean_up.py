@@ -29,7 +29,7 @@ async def clean_up(task: Task) -> Result:
     return Performed(
         written.status,
         already=not removed.count and written is seen,
-        settle_at=Instant(written.at + 2 * task.patience.quiet),
+        settle_at=Instant(written.at + 2 * task.timeouts.quiet),
     )
 
 

@@ -1,6 +1,7 @@
 """When a write may be repeated, and when its result must be checked again.
 
-A write of unknown result may appear on GitHub until ``Patience.quiet`` has passed. Before that nothing is repeated.
+A write of unknown result may appear on GitHub until ``WriteTimeouts.quiet`` has passed.
+Before that nothing is repeated.
 After a repetition both may appear, so the result is checked again when the older one cannot appear any more.
 """
 
@@ -14,7 +15,7 @@ def repeatable_at(task: Task) -> Instant:
     last = task.tries.last
     if not task.tries.uncertain or last is None:
         return Instant(0)
-    return Instant(last + task.patience.quiet)
+    return Instant(last + task.timeouts.quiet)
 
 
 def too_soon(task: Task, at: Instant) -> Postponed | None:
@@ -30,13 +31,13 @@ def settle_at(task: Task, at: Instant) -> Instant | None:
 
     Twice the quiet time: the first check may turn out to have been too early, this one must not.
     """
-    return Instant(at + 2 * task.patience.quiet) if task.tries.uncertain else None
+    return Instant(at + 2 * task.timeouts.quiet) if task.tries.uncertain else None
 
 
-def patient_failure(task: Task, meaning: Denied | Later) -> Postponed | GivenUp:
+def slow_retry(task: Task, meaning: Denied | Later) -> Postponed | GivenUp:
     """As ``failure``, but a write of unknown result is not repeated before it can be seen."""
     result = failure(task, meaning)
     if isinstance(result, Postponed) and isinstance(meaning, Later) and meaning.uncertain:
-        seen = Instant(meaning.at + task.patience.quiet)
+        seen = Instant(meaning.at + task.timeouts.quiet)
         return Postponed(result.reason, max(result.retry_at, seen), uncertain=True)
     return result

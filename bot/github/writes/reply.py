@@ -17,7 +17,7 @@ from bot.github.writes.own_comments import (
     remove,
     thread_path,
 )
-from bot.github.writes.repetition import patient_failure, settle_at, too_soon
+from bot.github.writes.repetition import settle_at, slow_retry, too_soon
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.record.action import Withdraw
 
@@ -38,7 +38,7 @@ async def reply(task: Task) -> Result:
     call = Call(task.installation, "POST", f"{thread_path(task)}/comments", body=body)
     meaning = await ask(task, call, read_comment)
     if not isinstance(meaning, Success):
-        return patient_failure(task, meaning)
+        return slow_retry(task, meaning)
     return Performed(
         meaning.status,
         comment=meaning.body.id,

@@ -7,7 +7,7 @@ and one sentence in the thread says that they crossed. The same happens if it is
 from bot.errors import BrokenInvariant
 from bot.github.writes.classify import Success, failure
 from bot.github.writes.issue_body import BODY_LIMIT, read_body, write_body
-from bot.github.writes.repetition import patient_failure, too_soon
+from bot.github.writes.repetition import slow_retry, too_soon
 from bot.github.writes.reply import reply, settle_reply
 from bot.github.writes.task import GivenUp, Performed, Postponed, Result, Settlement, Task
 from bot.record.action import Restore
@@ -45,7 +45,7 @@ async def restoration(task: Task) -> Result:
     body = whole if len(whole) <= BODY_LIMIT else task.restored
     written = await write_body(task, body)
     if not isinstance(written, Success):
-        return patient_failure(task, written)
+        return slow_retry(task, written)
     if action.crossed:
         return await _told(task)
     return Performed(written.status, as_of=task.as_of, request_id=written.request_id)

@@ -24,7 +24,7 @@ from bot.vocabulary import (
 
 
 @dataclass(frozen=True, slots=True)
-class Patience:
+class WriteTimeouts:
     """``client_timeout``: the longest wait for one answer; ``settle``: how much longer a write may take to appear."""
 
     client_timeout: Duration = Duration(10_000)
@@ -67,17 +67,17 @@ class Tries:
 
 
 @dataclass(frozen=True, slots=True)
-class Heard:
+class TimedOutcome:
     """The outcome of a call, and when it arrived."""
 
     outcome: Outcome
     at: Instant
 
 
-Send = Callable[[Call], Awaitable[Heard]]
+Send = Callable[[Call], Awaitable[TimedOutcome]]
 
 
-async def _nowhere(call: Call) -> Heard:
+async def _nowhere(call: Call) -> TimedOutcome:
     raise BrokenInvariant(f"nobody sends {call.method} {call.path}")
 
 
@@ -116,7 +116,7 @@ class Task:
     over: str | None = None
     other: RepoName | None = None
     tries: Tries = Tries()
-    patience: Patience = Patience()
+    timeouts: WriteTimeouts = WriteTimeouts()
     send: Send = field(default=_nowhere, compare=False)
 
 

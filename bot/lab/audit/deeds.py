@@ -5,7 +5,7 @@ from hashlib import sha256
 
 from bot.lab.audit.evidence import Evidence, Findings
 from bot.lab.audit.journal_file import Comment, marker
-from bot.lab.audit.logbook import Deed, Place, Receipt
+from bot.lab.audit.logbook import LoggedAction, Place, Receipt
 
 _ROLL_UP = "links"
 """The roll-up's name in the log."""
@@ -39,7 +39,7 @@ def digest(text: str) -> str:
     return sha256(above.encode("utf-8", "surrogatepass")).hexdigest()[:20]
 
 
-def _excused(deed: Deed, evidence: Evidence) -> bool:
+def _excused(deed: LoggedAction, evidence: Evidence) -> bool:
     """Whether the action's item or comment is gone, or a later action sets the same state again."""
     if not evidence.stands(deed):
         return True
@@ -49,11 +49,11 @@ def _excused(deed: Deed, evidence: Evidence) -> bool:
     return sets_a_state and any(_same_aim(deed, other) for other in later)
 
 
-def _same_aim(one: Deed, other: Deed) -> bool:
+def _same_aim(one: LoggedAction, other: LoggedAction) -> bool:
     return (one.kind, one.place, one.what) == (other.kind, other.place, other.what)
 
 
-def _done(deed: Deed, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
+def _done(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
     match deed.kind, deed.what:
         case "reply", _:
             _replied(deed, receipt, evidence, findings)
@@ -74,7 +74,7 @@ def _done(deed: Deed, receipt: Receipt, evidence: Evidence, findings: Findings) 
             pass
 
 
-def _replied(deed: Deed, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
+def _replied(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
     name = _name(deed, evidence)
     written = [
         one
@@ -94,7 +94,7 @@ def _replied(deed: Deed, receipt: Receipt, evidence: Evidence, findings: Finding
         findings.wrong(f"the receipt of {name} is for another text")
 
 
-def _wrote(deed: Deed, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
+def _wrote(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
     """Check that the text in a roll-up's receipt was in that comment at some time."""
     if receipt.comment is None:
         return
@@ -198,6 +198,6 @@ def _relations(evidence: Evidence, findings: Findings) -> None:
             findings.too_many(1, f"nobody decided that {where} is {shown} {other}")
 
 
-def _name(deed: Deed, evidence: Evidence) -> str:
+def _name(deed: LoggedAction, evidence: Evidence) -> str:
     what = f"{deed.kind} {'roll-up' if deed.what == _ROLL_UP else deed.what}".strip()
     return f"action {deed.id} ({what} on {evidence.spell(deed.place)})"

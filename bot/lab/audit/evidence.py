@@ -6,13 +6,13 @@ from dataclasses import dataclass, field
 from bot.lab.audit.checks import Pull
 from bot.lab.audit.journal_file import Comment, Journal
 from bot.lab.audit.ledger_file import LedgerFile
-from bot.lab.audit.logbook import Deed, Logbook, Place
+from bot.lab.audit.logbook import Logbook, LoggedAction, Place
 from bot.lab.audit.standing_links import Standing
 from bot.lab.sandbox.stage import Names
 
 
 @dataclass(frozen=True, slots=True)
-class Room:
+class FinalRepository:
     """A repository as it is at the end: its full name, and who may read it."""
 
     name: str
@@ -29,7 +29,7 @@ class Scene:
     app_id: int
     bot: str
     repositories: Mapping[str, int]
-    rooms: Mapping[int, Room]
+    rooms: Mapping[int, FinalRepository]
     names: Names
     pulls: Mapping[Place, Pull] = field(default_factory=dict)
 
@@ -60,7 +60,7 @@ class Evidence:
     def shown(self) -> Iterator[Comment]:
         return (one for one in self.journal.comments.values() if not one.gone)
 
-    def stands(self, deed: Deed) -> bool:
+    def stands(self, deed: LoggedAction) -> bool:
         """Whether the item and the comment of the action still exist."""
         removed = self.journal.removed
         return deed.place not in removed | self.moves.keys() and deed.comment not in removed

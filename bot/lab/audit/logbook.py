@@ -13,7 +13,7 @@ _AN_AGENT = {"login": "an agent", "right": Permission.TRIAGE.value}
 
 
 @dataclass(frozen=True, slots=True)
-class Deed:
+class LoggedAction:
     """One action of a decision. ``what`` is the reaction, the aspect, the assignee or the link, empty for a reply."""
 
     id: str
@@ -47,7 +47,7 @@ class Logbook:
     twice: list[str] = field(default_factory=list)
     facts: dict[str, tuple[Json, ...]] = field(default_factory=dict)
     since: dict[str, int] = field(default_factory=dict)
-    deeds: dict[str, Deed] = field(default_factory=dict)
+    deeds: dict[str, LoggedAction] = field(default_factory=dict)
     receipts: dict[str, Receipt] = field(default_factory=dict)
     given_up: dict[str, str] = field(default_factory=dict)
     parked: dict[str, str] = field(default_factory=dict)
@@ -121,7 +121,7 @@ def place_of(item: Json) -> Place:
     return item["repo"], item["number"]
 
 
-def _deeds(cause: str, actions: list[Mapping[str, Json]]) -> Iterator[Deed]:
+def _deeds(cause: str, actions: list[Mapping[str, Json]]) -> Iterator[LoggedAction]:
     for ordinal, action in enumerate(actions):
         said = action["data"]
         name = sha256(f"{cause}/{ordinal}".encode()).hexdigest()[:20]
@@ -129,7 +129,7 @@ def _deeds(cause: str, actions: list[Mapping[str, Json]]) -> Iterator[Deed]:
         named = said.get("reaction") or said.get("aspect") or said.get("login")
         what = named or (_said(link) if link else "")
         place = place_of(link["source"] if link else said["item"])
-        yield Deed(name, cause, str(action["kind"]), place, said.get("comment"), what)
+        yield LoggedAction(name, cause, str(action["kind"]), place, said.get("comment"), what)
 
 
 def _said(link: Json) -> str:

@@ -7,7 +7,7 @@ from bot.record.entry import Committed, Proposal
 from bot.vocabulary import Index
 
 
-class Between:
+class AgreementWrapper:
     def __init__(self, real: Agreement) -> None:
         self._real = real
 

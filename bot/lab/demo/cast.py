@@ -12,7 +12,7 @@ from bot.agents.tools import TOOLS, Result
 from bot.api.admin import Named
 from bot.config.folder import token_in
 from bot.errors import Outage, UserMistake
-from bot.lab.demo.theatre import GLANCE_S, Theatre
+from bot.lab.demo.theatre import GLANCE_S, DemoRun
 from bot.lab.sandbox.stage import NamedIssue
 from bot.lab.sandbox.stories.story import AGENT_VERBS, StoryAct
 from bot.record.session import TASK_KINDS
@@ -28,7 +28,7 @@ TRIES = 30
 class Cast:
     """An agent remembers nothing but its token, and those of its claims."""
 
-    stage: Theatre
+    stage: DemoRun
     tell: Callable[[str], None] = lambda line: None
     _tokens: dict[str, str] = field(default_factory=dict)
     _claims: dict[tuple[str, str], int] = field(default_factory=dict)

@@ -10,15 +10,15 @@ from dataclasses import dataclass, field
 from functools import partial
 from operator import itemgetter
 
-from bot.app import Tempo
+from bot.app import Timeouts
 from bot.github.limits import Limits as GitHubLimits
-from bot.github.writes.task import Patience
-from bot.lab.demo.crashable_bot import Death
+from bot.github.writes.task import WriteTimeouts
+from bot.lab.demo.crashable_bot import CrashKind
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates, within
-from bot.messaging.bus.queue import Terms
+from bot.messaging.bus.queue import QueueLimits
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.vocabulary import DAY, Duration
-from bot.webhooks.endpoint import Hook
+from bot.webhooks.endpoint import WebhookSettings
 
 KILLS = 20
 MOMENTS = 40
@@ -29,11 +29,11 @@ FASTER = 100
 
 CLIENT_TIMEOUT = DAY / 1000
 """In seconds. The sandbox, not the bot, ends a call without an answer, so that a slow machine changes nothing."""
-JOBS = Terms(lease=DAY)
+JOBS = QueueLimits(lease=DAY)
 """No lease ends because the machine is slow."""
-HOOK = partial(Hook, body_patience=DAY, commit_patience=DAY)
+HOOK = partial(WebhookSettings, body_timeout=DAY, commit_timeout=DAY)
 
-TEMPO = Tempo(
+TIMEOUTS = Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,
@@ -45,10 +45,10 @@ TEMPO = Tempo(
         grace=Duration(1_000),
         thumbs=Duration(500),
         redraft=Duration(500),
-        patience=Patience(client_timeout=Duration(500), settle=Duration(400)),
+        timeouts=WriteTimeouts(client_timeout=Duration(500), settle=Duration(400)),
     ),
 )
-"""``patience`` is longer than the latest write and the oldest list below, and ``grace`` than the latest webhook."""
+"""``timeouts`` is longer than the latest write and the oldest list below, and ``grace`` than the latest webhook."""
 _RATES = Rates(
     server_error=0.08,
     too_many=0.005,
@@ -62,7 +62,7 @@ _RATES = Rates(
 _WEBHOOKS = WebhookRates(
     duplicated=0.2, delayed=0.1, reordered=0.2, dropped=0.05, longest_delay=Duration(500)
 )
-_DEATHS = (Death.KILLED, Death.POWER_LOSS)
+_DEATHS = (CrashKind.KILLED, CrashKind.POWER_LOSS)
 _LATEST_WRITE, _OLDEST_LIST = Duration(400), Duration(400)
 _PARENT_BUSY = Duration(10)
 
@@ -73,8 +73,8 @@ class Chaos:
 
     seed: int
     scenes: int
-    _due: dict[int, list[tuple[int, Death]]] = field(default_factory=lambda: defaultdict(list))
-    _left: list[tuple[int, Death]] = field(default_factory=list)
+    _due: dict[int, list[tuple[int, CrashKind]]] = field(default_factory=lambda: defaultdict(list))
+    _left: list[tuple[int, CrashKind]] = field(default_factory=list)
     _crossed: int = 0
 
     def __post_init__(self) -> None:
@@ -102,11 +102,11 @@ class Chaos:
         """Count moments from here, for ``scene``."""
         self._left, self._crossed = sorted(self._due[scene], key=itemgetter(0)), 0
 
-    def moment(self) -> Death | None:
+    def moment(self) -> CrashKind | None:
         """Count one moment. Returns how the bot dies at it, if it does."""
         self._crossed += 1
         return self.overdue() if self._left and self._left[0][0] <= self._crossed else None
 
-    def overdue(self) -> Death | None:
+    def overdue(self) -> CrashKind | None:
         """A kill that is left in this scene, which had fewer moments than expected. It is due now."""
         return self._left.pop(0)[1] if self._left else None

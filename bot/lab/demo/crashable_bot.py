@@ -10,12 +10,12 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field, replace
 from enum import Enum
 
-from bot.app import Ground, Tempo
+from bot.app import Adapters, Timeouts
 from bot.cluster.group.local import Shared
 from bot.config.settings import Settings
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
-from bot.lab.demo.between import Between
+from bot.lab.demo.between import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.outcome import Stopped
 from bot.log.port import Agreement, Receipt
@@ -23,16 +23,16 @@ from bot.record.entry import Proposal
 from bot.running import Running, running
 
 
-class Death(Enum):
+class CrashKind(Enum):
     KILLED = "killed"
     POWER_LOSS = "power loss"
 
 
-Moment = Callable[[], Death | None]
+Moment = Callable[[], CrashKind | None]
 """Called before and after each write to the log and each call to GitHub. Returns how the bot dies now, if it does."""
 
 
-def never() -> Death | None:
+def never() -> CrashKind | None:
     return None
 
 
@@ -44,8 +44,8 @@ class CrashableBot:
     """
 
     settings: Settings
-    tempo: Tempo
-    ground: Ground
+    timeouts: Timeouts
+    adapters: Adapters
     moved: Callable[[str], None] = lambda url: None
     moment: Moment = never
     machine: Machine | None = None
@@ -70,7 +70,7 @@ class CrashableBot:
         while True:
             life = self._life = _Life(self.moment, self.machine)
             self._stack = AsyncExitStack()
-            bot = running(self.settings, self.tempo, self._ground(life), self.shared)
+            bot = running(self.settings, self.timeouts, self._adapters(life), self.shared)
             try:
                 self.run = await self._stack.enter_async_context(bot)
             except Outage:
@@ -83,7 +83,7 @@ class CrashableBot:
                 self.moved(self.run.url)
                 return
 
-    def kill(self, death: Death = Death.KILLED) -> None:
+    def kill(self, death: CrashKind = CrashKind.KILLED) -> None:
         """Kill the bot and restart it. Does nothing while it is down."""
         if self.up:
             self._life.die(death)
@@ -114,9 +114,9 @@ class CrashableBot:
             await asyncio.wait({self._rising})
         await self._stack.aclose()
 
-    def _ground(self, life: "_Life") -> Ground:
+    def _adapters(self, life: "_Life") -> Adapters:
         """What the bot is built on until its next death: a log and a GitHub that stop working when it dies."""
-        below = self.ground
+        below = self.adapters
         if self.machine is not None:
             below = replace(below, ledger=self._stack.enter_context(self.machine.on()))
         return replace(
@@ -147,9 +147,9 @@ class _Life:
     dead: bool = False
     died: Callable[[], None] | None = None
 
-    def die(self, death: Death) -> None:
+    def die(self, death: CrashKind) -> None:
         self.dead = True
-        if death is Death.POWER_LOSS and self.machine is not None:
+        if death is CrashKind.POWER_LOSS and self.machine is not None:
             self.machine.lose_power()
         if self.died is not None:
             self.died()
@@ -162,7 +162,7 @@ class _Life:
             raise Stopped("killed")
 
 
-class _CrashableLog(Between):
+class _CrashableLog(AgreementWrapper):
     def __init__(self, real: Agreement, life: _Life) -> None:
         super().__init__(real)
         self._life = life

@@ -9,7 +9,7 @@ from functools import partial
 import click
 
 from bot.api.server import listen, url_of
-from bot.app import Ground, Tempo, open_ledger
+from bot.app import Adapters, Timeouts, open_ledger
 from bot.cluster.group.founding import opening
 from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared, local_seats
 from bot.cluster.group.ownership import assign, new_replica
@@ -37,12 +37,12 @@ class CrashableGroup:
     """
 
     def __init__(
-        self, settings: Settings, tempo: Tempo, ground: Ground, box: Sandbox, size: int
+        self, settings: Settings, timeouts: Timeouts, adapters: Adapters, box: Sandbox, size: int
     ) -> None:
         self.settings = settings
         self.members: dict[str, CrashableBot] = {}
         self.armed = False
-        self._tempo, self._ground, self._box = tempo, ground, box
+        self._timeouts, self._adapters, self._box = timeouts, adapters, box
         self._names = NAMES[:size]
         self._local = LocalGroup(local_group_in(settings.data_dir))
         self._last = self._names[0]
@@ -81,8 +81,8 @@ class CrashableGroup:
         for name in self._names:
             file = read_group_file(local.files.file(name))
             own = replace(self.settings, data_dir=local.folder(name), group=file)
-            ground = replace(self._ground, github=partial(_Watched, self._commented))
-            bot = CrashableBot(own, self._tempo, ground, shared=shared, down=self._down)
+            adapters = replace(self._adapters, github=partial(_Watched, self._commented))
+            bot = CrashableBot(own, self._timeouts, adapters, shared=shared, down=self._down)
             await bot.begin()
             self.members[name] = bot
         self._watching = asyncio.create_task(self._watch())
@@ -154,7 +154,7 @@ class CrashableGroup:
             make_folder(path)
         first = local.files.fill(local_seats(self._names), founder, at=2)
         with closing(open_ledger(ledger_in(local.folder(name)))) as ledger:
-            ledger.write(opening(ledger, first, first.group, self._ground.now()))
+            ledger.write(opening(ledger, first, first.group, self._adapters.now()))
             assign(ledger, first.group, name, founder)
         local.lead(name)
 

@@ -4,7 +4,7 @@ from contextlib import AsyncExitStack
 from dataclasses import replace
 
 from bot.api.server import listen
-from bot.app import Ground
+from bot.app import Adapters
 from bot.config.dashboard import DashboardSettings, Open
 from bot.config.settings import Settings
 from bot.errors import Misconfigured
@@ -18,8 +18,8 @@ def port_beside(sandbox: int) -> int:
 
 
 def with_dashboard(
-    stack: AsyncExitStack, settings: Settings, ground: Ground, store: Store, sandbox: int
-) -> tuple[Settings, Ground]:
+    stack: AsyncExitStack, settings: Settings, adapters: Adapters, store: Store, sandbox: int
+) -> tuple[Settings, Adapters]:
     try:
         listening = listen(settings.host, port_beside(sandbox))
     except Misconfigured:
@@ -29,7 +29,7 @@ def with_dashboard(
         0, settings.host, "", app.client_id, app.client_secret, admins(store), Open.PUBLIC
     )
     return replace(settings, dashboard=own), replace(
-        ground, dashboard=stack.enter_context(listening)
+        adapters, dashboard=stack.enter_context(listening)
     )
 
 

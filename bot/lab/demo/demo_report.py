@@ -9,11 +9,11 @@ import apsw
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.lab.audit.auditor import Audit, audit, gather
 from bot.lab.audit.checks import pulls_of
-from bot.lab.audit.evidence import Room, Scene
+from bot.lab.audit.evidence import FinalRepository, Scene
 from bot.lab.audit.projection import Projection, differences, project
 from bot.lab.demo.crashable_bot import CrashableBot
-from bot.lab.demo.tempo import APP_ID
-from bot.lab.demo.theatre import Theatre, journal_of, ledger_of
+from bot.lab.demo.theatre import DemoRun, journal_of, ledger_of
+from bot.lab.demo.timeouts import APP_ID
 from bot.lab.sandbox.stories.story import Story
 from bot.log.reader import LedgerReader
 from bot.state.fold import evolve
@@ -35,7 +35,7 @@ NO_BOOKS = Audit(0, 0, 0, 0, 0, 0, 0, 0, 0, failures=())
 
 
 @dataclass(frozen=True, slots=True)
-class Aftermath:
+class ChaosResult:
     """What chaos did, and how the result differs from that of a run without it."""
 
     seed: int
@@ -61,7 +61,7 @@ class DemoReport:
     failures: tuple[str, ...]
     expected: int
     negative: int
-    aftermath: Aftermath | None = None
+    aftermath: ChaosResult | None = None
     group: dict[str, object] = field(default_factory=dict)
 
     @property
@@ -112,7 +112,7 @@ class DemoReport:
 
 
 def reckon(
-    stage: Theatre,
+    stage: DemoRun,
     story: Story,
     folder: Path,
     failures: tuple[str, ...],
@@ -143,11 +143,11 @@ def reckon(
     return DemoReport(audited, folded, failures, len(expect), negative, aftermath, group)
 
 
-def _aftermath(stage: Theatre, different: tuple[str, ...]) -> Aftermath | None:
+def _aftermath(stage: DemoRun, different: tuple[str, ...]) -> ChaosResult | None:
     if stage.chaos is None or not isinstance(stage.bot, CrashableBot):
         return None
     losses = stage.bot.machine.losses if stage.bot.machine is not None else 0
-    return Aftermath(stage.chaos.seed, stage.bot.kills, losses, different)
+    return ChaosResult(stage.chaos.seed, stage.bot.kills, losses, different)
 
 
 def _folded(folder: Path) -> StateHash:
@@ -155,13 +155,13 @@ def _folded(folder: Path) -> StateHash:
         return state_hash(evolve.fold_to(history.rows(), history.head().index))
 
 
-def projection_of(stage: Theatre, folder: Path) -> Projection:
+def projection_of(stage: DemoRun, folder: Path) -> Projection:
     """The result of the run, to compare with another run of the same story."""
     evidence = gather(journal_of(folder), ledger_of(folder), scene_of(stage))
     return project(evidence, journal_of(folder))
 
 
-def scene_of(stage: Theatre) -> Scene:
+def scene_of(stage: DemoRun) -> Scene:
     """The names and ids in the sandbox."""
     store = stage.world.store
     return Scene(
@@ -169,7 +169,7 @@ def scene_of(stage: Theatre) -> Scene:
         store.users[store.app.user].login,
         {str(name): repo for name, repo in store.names.items()},
         {
-            repo.id: Room(str(store.full_name(repo)), repo.visibility.value)
+            repo.id: FinalRepository(str(store.full_name(repo)), repo.visibility.value)
             for repo in store.repositories.values()
         },
         stage.names,

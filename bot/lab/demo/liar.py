@@ -20,7 +20,7 @@ from bot.consensus.pbft.messages import (
 )
 from bot.errors import Outage
 from bot.frozen import replace
-from bot.lab.demo.between import Between
+from bot.lab.demo.between import AgreementWrapper
 from bot.log.port import Agreement, Receipt
 from bot.orchestrator.inputs.incoming_text import lane_of
 from bot.record import codec
@@ -39,7 +39,7 @@ COMMAND = "/ecos mute"
 """What it puts into people's comments."""
 
 
-class Liar(Between):
+class Liar(AgreementWrapper):
     """The log of that replica. It drops each webhook that it has answered, and proposes forgeries in its place."""
 
     def __init__(self, real: Agreement) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from bot.app import Ground, Tempo
+from bot.app import Adapters, Timeouts
 from bot.cluster.group.local import LocalGroup, local_seats
 from bot.cluster.group.status import UP, GroupStatus
 from bot.cluster.untrusted.founding import write_files
@@ -43,11 +43,13 @@ class _Replica:
 class PbftGroup:
     """Used like a :class:`CrashableBot`, which its executor is. GitHub's webhooks go to the replicas in turn."""
 
-    def __init__(self, settings: Settings, tempo: Tempo, ground: Ground, box: Sandbox) -> None:
-        assert isinstance(ground.now, Clock)
-        self.settings, self._clock, self._box = settings, ground.now, box
+    def __init__(
+        self, settings: Settings, timeouts: Timeouts, adapters: Adapters, box: Sandbox
+    ) -> None:
+        assert isinstance(adapters.now, Clock)
+        self.settings, self._clock, self._box = settings, adapters.now, box
         self._local = LocalGroup(settings.data_dir.absolute() / "replicas")
-        self._executor = CrashableBot(settings, tempo, ground)
+        self._executor = CrashableBot(settings, timeouts, adapters)
         self._replicas: dict[str, _Replica] = {}
         self._logged: set[DeliveryId] = set()
         self._told: set[str] = set()

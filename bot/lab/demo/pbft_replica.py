@@ -10,12 +10,12 @@ from pathlib import Path
 
 import structlog
 
-from bot.app import Ground
+from bot.app import Adapters
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import Settings
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.liar import Liar
-from bot.lab.demo.tempo import APP_ID, SECRET, TEMPO
+from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
 from bot.running import running
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import calm_collector
@@ -26,10 +26,10 @@ async def main(path: str, folder: str, api: str, clock: str, character: str) -> 
     assert isinstance(file, PbftFile)
     settings = Settings(APP_ID, "", (SECRET,), api, Path(folder), "127.0.0.1", 0, pbft=file)
     now = Clock.shared_in(Path(clock))
-    ground = Ground(now, steady=None)
+    adapters = Adapters(now, steady=None)
     if character == "lying":
-        ground = Ground(now, agreement=Liar, steady=None)
-    async with running(settings, TEMPO, ground) as run:
+        adapters = Adapters(now, agreement=Liar, steady=None)
+    async with running(settings, TIMEOUTS, adapters) as run:
         if isinstance(run.bot.agreement, Liar):
             run.bot.agreement.corrupt(run.bot)
         calm_collector()

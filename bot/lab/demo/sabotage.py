@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 
 from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.github.writes.marker import marker_of, reply_marker
-from bot.lab.demo.between import Between
+from bot.lab.demo.between import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.port import Agreement, Receipt
 from bot.record import codec
@@ -109,7 +109,7 @@ class _RememberedReplies:
         return await self._real.send(call)
 
 
-class _Sabotaged(Between):
+class _Sabotaged(AgreementWrapper):
     def __init__(self, real: Agreement, sabotage: Sabotage) -> None:
         super().__init__(real)
         self._sabotage = sabotage

@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.invitation import called, page_of
-from bot.lab.demo.theatre import Theatre
+from bot.lab.demo.theatre import DemoRun
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
 from bot.lab.sandbox.stories.story import StoryAct
@@ -37,7 +37,7 @@ DASHBOARD = Stop(
 COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
 
 
-def invitation(stage: Theatre) -> str:
+def invitation(stage: DemoRun) -> str:
     url, ecos = f"{stage.box.url}/try", shlex.quote(called())
     return (
         f"Look at  {url}/{PLAN.name}\n"
@@ -51,7 +51,7 @@ def invitation(stage: Theatre) -> str:
     )
 
 
-async def load(stage: Theatre, acts: Sequence[StoryAct]) -> None:
+async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> None:
     """Let ecos import the repositories, and play the acts.
 
     The last one asks for the draft. Its crew takes seconds to start, so the other pages open before.

@@ -13,7 +13,7 @@ from bot.agents.tools import TOOLS, Result
 from bot.config.folder import token_in
 from bot.lab.audit.teamwork import Answer, audit_team, issue_named, ref_named
 from bot.lab.demo.invitation import team_invitation
-from bot.lab.demo.theatre import Theatre
+from bot.lab.demo.theatre import DemoRun
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stories.story import StoryAct
@@ -33,7 +33,7 @@ ROUNDS = 30
 class Team:
     """``held``: the issue and token that each agent believes it has. ``stalled``: those of dex while it sleeps."""
 
-    stage: Theatre
+    stage: DemoRun
     tell: Callable[[str], None]
     watched: bool = False
     pace: float = PACE_S

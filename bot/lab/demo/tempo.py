@@ -4,14 +4,14 @@ from bot import app
 from bot.cluster.pbft.engine import Pace
 from bot.cluster.untrusted.times import Times
 from bot.github.limits import Limits as GitHubLimits
-from bot.github.writes.task import Patience
+from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.vocabulary import Duration
 
 APP_ID = 29
 SECRET = "one secret for both sides of the stage"  # noqa: S105 it never leaves this machine
-TEMPO = app.Tempo(
+TIMEOUTS = app.Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,
@@ -22,7 +22,7 @@ TEMPO = app.Tempo(
         check=CLIENT_TIMEOUT,
         sweep=0.15,
         overdue=10,
-        pace=Pace(patience=CLIENT_TIMEOUT),
+        pace=Pace(timeout=CLIENT_TIMEOUT),
     ),
     loop=LoopLimits(
         first_retry=Duration(50),
@@ -30,7 +30,7 @@ TEMPO = app.Tempo(
         roll_up_gap=Duration(3_000),
         thumbs=Duration(300),
         redraft=Duration(300),
-        patience=Patience(client_timeout=Duration(1_000), settle=Duration(500)),
+        timeouts=WriteTimeouts(client_timeout=Duration(1_000), settle=Duration(500)),
     ),
 )
 """Waits of minutes become waits of a second: the sandbox never needs more."""

@@ -27,7 +27,7 @@ from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
 from bot.features.drafts.table import OPEN
 from bot.lab.demo.chaos import FASTER, Chaos
-from bot.lab.demo.chaos import TEMPO as CHAOS_TEMPO
+from bot.lab.demo.chaos import TIMEOUTS as CHAOS_TIMEOUTS
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.crashable_bot import CrashableBot, never
 from bot.lab.demo.crashable_group import CrashableGroup
@@ -37,7 +37,7 @@ from bot.lab.demo.machine import Machine
 from bot.lab.demo.pbft_group import PbftGroup
 from bot.lab.demo.rest import Bots, asleep, at_rest, missed
 from bot.lab.demo.sabotage import Sabotage
-from bot.lab.demo.tempo import APP_ID, SECRET, TEMPO
+from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.limits import Limits
@@ -65,7 +65,7 @@ Box = Callable[[int], AbstractAsyncContextManager[shell.Sandbox]]
 
 
 @dataclass(slots=True)
-class Theatre:
+class DemoRun:
     """All running parts. ``names``: what the labels of the acts played so far stand for."""
 
     world: World
@@ -166,9 +166,9 @@ class Variant:
 
 
 @asynccontextmanager
-async def theatre(
+async def demo_run(
     story: Story, folder: Path, port: int, variant: Variant = Variant()
-) -> AsyncIterator[Theatre]:
+) -> AsyncIterator[DemoRun]:
     """A sandbox with the bot; their files are in ``folder``. Raises UserMistake if names do not fit together."""
     key, sabotage, chaos = new_key(), variant.sabotage, variant.chaos
     clock = Clock(story.starts)
@@ -191,32 +191,32 @@ async def theatre(
             host="127.0.0.1",
             port=0,
             policy=policy_of(story),
-            crews=crews_at_hand(),
+            crews=crews_available(),
             research=stand_ins_at(box.url),
         )
-        ground = app.Ground(clock, steady=None)
+        adapters = app.Adapters(clock, steady=None)
         if variant.dashboard:
-            settings, ground = with_dashboard(stack, settings, ground, world.store, port)
+            settings, adapters = with_dashboard(stack, settings, adapters, world.store, port)
         if sabotage is not None:
-            ground = replace(ground, agreement=sabotage.agreement, github=sabotage.github)
-        tempo, moment = (CHAOS_TEMPO, chaos.moment) if chaos else (TEMPO, never)
+            adapters = replace(adapters, agreement=sabotage.agreement, github=sabotage.github)
+        timeouts, moment = (CHAOS_TIMEOUTS, chaos.moment) if chaos else (TIMEOUTS, never)
         machine = _machine(folder, chaos, sabotage)
         bot: Bots
         if variant.pbft:
-            bot = PbftGroup(settings, tempo, ground, box)
+            bot = PbftGroup(settings, timeouts, adapters, box)
         elif variant.replicas > 1:
-            bot = CrashableGroup(settings, tempo, ground, box, variant.replicas)
+            bot = CrashableGroup(settings, timeouts, adapters, box, variant.replicas)
         else:
-            bot = CrashableBot(settings, tempo, ground, partial(_moved, box), moment, machine)
+            bot = CrashableBot(settings, timeouts, adapters, partial(_moved, box), moment, machine)
         stack.push_async_callback(bot.end)
         await bot.begin()
         box.kill = bot.kill
-        stage = Theatre(world, box, bot, clock, chaos)
+        stage = DemoRun(world, box, bot, clock, chaos)
         stack.push_async_callback(stage.close_clients)
         yield stage
 
 
-def crews_at_hand() -> CrewSettings | None:
+def crews_available() -> CrewSettings | None:
     """Crews that make no requests, if CrewAI was installed by ``make setup`` or an extra of the package."""
     python = crew_python()
     return CrewSettings(python, deadline=DAY, background=False) if python.exists() else None

@@ -82,7 +82,7 @@ class Disk(Memory):
         """The vote that would be here after a crash."""
         return self._unsynced[0].vote if self._unsynced else self._vote
 
-    def lasting(self, kind: str, number: int) -> bytes | None:
+    def after_crash(self, kind: str, number: int) -> bytes | None:
         """The record that would be here after a crash."""
         for before in self._unsynced:
             if (kind, number) in before.records:

@@ -70,7 +70,7 @@ class Program(ABC):
         self.host = host
         self.name = host.name
         self.ended = False
-        self.doom: Point | None = None
+        self.crash_at: Point | None = None
         self.inbox: list[Callable[[], None]] | None = None
         self._world = world
 
@@ -115,7 +115,7 @@ class Program(ABC):
 
     def dies(self, point: Point) -> bool:
         """End it if that is planned for ``point``. Returns whether it has ended."""
-        if self.doom is point and not self.ended:
+        if self.crash_at is point and not self.ended:
             self._world.counts[f"ends {point}"] += 1
             self.host.ended(f"{point}")
         return self.ended

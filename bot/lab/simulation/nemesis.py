@@ -90,7 +90,7 @@ class Nemesis:
             replica.clock.calm()
             replica.disk.failure = None
             if replica.process is not None:
-                replica.process.doom = None
+                replica.process.crash_at = None
                 replica.process.resume()
 
     def _strike(self, mean: int, strike: Callable[[], None]) -> None:
@@ -110,7 +110,7 @@ class Nemesis:
                 each.ended("in a blackout")
             return
         point = self._dice.choice((None, *Point))
-        replica.process.doom = point
+        replica.process.crash_at = point
         if point is None:
             replica.ended("in a crash")
 
@@ -129,7 +129,9 @@ class Nemesis:
             self._world.timeline.after(wait, self._hurry, process)
         if running and self._dice.chance(0.7):
             process = self._dice.choice(running)
-            process.doom = self._dice.choice((Point.VOTED, Point.BEFORE_PROMISES, Point.OPENING))
+            process.crash_at = self._dice.choice(
+                (Point.VOTED, Point.BEFORE_PROMISES, Point.OPENING)
+            )
 
     def _hurry(self, process: Program) -> None:
         if not (self._calm or process.ended or process.inbox is not None):

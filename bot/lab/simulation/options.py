@@ -7,7 +7,7 @@ what another would show. Disks are lost only if the group can recover: see ``ope
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, is_dataclass
 
-from bot.cluster.raft.driver import Patience
+from bot.cluster.raft.driver import RetryTicks
 from bot.consensus.raft.options import Options as RaftOptions
 from bot.consensus.raft.progress import Window
 from bot.lab.simulation.dice import Dice
@@ -90,7 +90,7 @@ class Options:
     disks: Disks
     load: Load
     raft: RaftOptions
-    patience: Patience
+    patience: RetryTicks
     compaction: Compaction
 
     @property
@@ -124,7 +124,7 @@ def drawn(seed: int, replicas: int | None = None, seconds: int = 60) -> Options:
         _disks(Dice(seed, "options", "disks"), tick),
         _load(Dice(seed, "options", "load")),
         _raft(Dice(seed, "options", "raft")),
-        Patience(dice.between(3, 30), dice.between(10, 150)),
+        RetryTicks(dice.between(3, 30), dice.between(10, 150)),
         _compaction(Dice(seed, "options", "compaction")),
     )
 

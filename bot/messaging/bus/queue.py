@@ -55,7 +55,7 @@ class Job:
 
 
 @dataclass(frozen=True, slots=True)
-class Terms:
+class QueueLimits:
     """``lease``: how long a worker may be silent. ``pause``: the longest one before the second attempt; it doubles."""
 
     lease: Duration = Duration(30_000)
@@ -71,7 +71,7 @@ class Queue:
     """Methods that take a ``lease`` return its job, or ``None`` if the lease has ended. All may raise Outage."""
 
     def __init__(
-        self, bus: Bus, name: str, now: Callable[[], Instant], terms: Terms = Terms()
+        self, bus: Bus, name: str, now: Callable[[], Instant], terms: QueueLimits = QueueLimits()
     ) -> None:
         self._bus = bus
         self._name = name

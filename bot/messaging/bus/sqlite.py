@@ -12,7 +12,7 @@ from bot.errors import Misconfigured, Outage
 from bot.messaging.bus.port import BATCH, KEPT, Delivery, Message
 from bot.messaging.database import Database
 from bot.system.clock import wall_clock
-from bot.system.notifier import Bell
+from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, Instant
 
 POLL = 0.004
@@ -58,7 +58,7 @@ class SqliteBus:
         self._now = now
         self._db = Database(path, _SCHEMA)
         self._shared = path is not None
-        self._published = Bell()
+        self._published = Notifier()
         self._newest: object = None
         self._waiting = 0
         self._timer: asyncio.TimerHandle | None = None

@@ -17,7 +17,7 @@ from bot.record.payload import Payload
 from bot.state.events import Transition, is_uneventful, transition
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.system.notifier import Bell
+from bot.system.notifier import Notifier
 from bot.vocabulary import Instant
 
 RECENT = 2_000
@@ -34,12 +34,12 @@ class Feed:
     def __init__(self, history: Reading, store: Store, state: Callable[[], State]) -> None:
         self.store = store
         self.state = state
-        self.news = Bell()
+        self.news = Notifier()
         self.fault: str | None = None
         self._history = history
         self._recent: deque[tuple[State, State, Payload | None]] = deque(maxlen=RECENT)
-        self._folded = Bell()
-        self._progress = Bell()
+        self._folded = Notifier()
+        self._progress = Notifier()
         self._at = State()
         self._saved, self._saved_at = START, 0.0
 

@@ -60,7 +60,7 @@ class _Run:
                 if step not in self.job.done:
                     self._step(step)
         except (
-            spelling.Misspelt
+            spelling.MalformedJson
         ):  # its text may quote the answer, which must not get into the queue
             raise ValueError("a step does not fit the draft") from None
         self.trouble, self.fault = told.trouble, told.fault

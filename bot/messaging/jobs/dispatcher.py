@@ -17,7 +17,7 @@ from bot.messaging.bus.queue import MOST_JOBS, Job, JobState, Queue
 from bot.messaging.group import NEW_LEADER, Group
 from bot.messaging.jobs.spread import Taker, is_for
 from bot.messaging.jobs.worker import Assignment, Report, Stage
-from bot.system.notifier import Bell
+from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, ReplicaId
 
 LOOK = 0.5
@@ -70,7 +70,7 @@ class Dispatcher:
         self._expected: dict[Taker, float] = {}
         self._queue = queue
         self._wanted: dict[str, _Wanted] = {}
-        self._changed = Bell()
+        self._changed = Notifier()
         self._turn = asyncio.Lock()
         self._closed = False
         self.listed: list[Job] = []

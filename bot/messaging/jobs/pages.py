@@ -23,7 +23,7 @@ from bot.record.plain import from_plain
 from bot.system.tasks import wait_for
 from bot.vocabulary import HOUR, InstallationId, Instant, RepoName
 
-PATIENCE = 45.0
+TIMEOUT = 45.0
 """Seconds to wait for a worker, since all imports of the installation wait, too."""
 _PERMISSIONS = {"issues": "read", "pull_requests": "read"}
 
@@ -76,7 +76,7 @@ class QueuedPages:
         page = _Page(self, call, call.imports)
         name = sha256(codec.dump((call.installation, call.path, call.query))).hexdigest()[:12]
         try:
-            await wait_for(self._dispatcher.do(Job(name, str(call.imports)), page), PATIENCE)
+            await wait_for(self._dispatcher.do(Job(name, str(call.imports)), page), TIMEOUT)
         except TimeoutError:
             structlog.get_logger().warning(
                 f"no worker brought a page of {call.imports}, so ecos reads it"

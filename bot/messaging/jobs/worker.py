@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any, Protocol
 
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
-from bot.system.notifier import Bell
+from bot.system.notifier import Notifier
 from bot.vocabulary import Duration
 
 SLOTS = 2
@@ -84,7 +84,7 @@ class Worker:
                 self.tell(f"job {assignment.job}: {await self._work(assignment)}")
 
     async def _work(self, assignment: Assignment) -> str:
-        report, news = Report(assignment.lease), Bell()
+        report, news = Report(assignment.lease), Notifier()
         unheard: list[asyncio.Future[None]] = []
 
         def update(**changes: Any) -> Awaitable[None]:

@@ -6,7 +6,7 @@ from bot.frozen import dataclass
 from bot.github.pacer import creates_content
 from bot.github.port import Answer, Call
 from bot.github.writes.repetition import repeatable_at
-from bot.github.writes.task import Heard, Result, Settlement, Task
+from bot.github.writes.task import Result, Settlement, Task, TimedOutcome
 from bot.orchestrator.act.write_kind import Harm
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.runtime.context import Context
@@ -40,26 +40,26 @@ class ActionRun:
     task: Task
     cause: str
     settling: bool
-    patient: bool
+    background: bool
     lost: Callable[[], None]
     began: bool = False
 
-    async def send(self, call: Call) -> Heard:
+    async def send(self, call: Call) -> TimedOutcome:
         """Send ``call`` once. Before the first one that writes, log that the action begins."""
         if call.writes and not (self.began or self.settling):
             await self._begin(call)
             outcome = await self.context.send_now(call)
         else:
-            outcome = await self.context.send(call, patient=self.patient)
+            outcome = await self.context.send(call, background=self.background)
         if isinstance(outcome, Answer) and outcome.status in MOVED:
             self.lost()
         self._still_wanted()
-        return Heard(outcome, self.context.now)
+        return TimedOutcome(outcome, self.context.now)
 
     async def _begin(self, call: Call) -> None:
         """Waits for the pacer first, so that little time passes between the log entry and ``call``."""
         context, task = self.context, self.task
-        while (ready := context.outgoing.reserve(call, self.patient)) is not None:
+        while (ready := context.outgoing.reserve(call, self.background)) is not None:
             if ready > context.now + SHORT_WAIT:
                 raise NotYet(ready)
             await context.scheduler.sleep_until(ready)

@@ -152,8 +152,8 @@ class ActionWorker:
     async def _perform(self, task: Task, pending: Pending) -> None:
         """Make the calls, unless the pacer or a newer action prevents it."""
         context, known, settling = self._context, self._context.state, pending.settle_at is not None
-        patient = row_of(task.action).urgency.patient
-        run = ActionRun(context, task, pending.cause, settling, patient, self._lost)
+        background = row_of(task.action).urgency.background
+        run = ActionRun(context, task, pending.cause, settling, background, self._lost)
         task = replace(task, send=run.send)
         end: End
         try:

@@ -47,7 +47,7 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
         comment=pending.comment,
         names=pending.names,
         tries=_tries(pending, context, state.let_in(repository.installation)),
-        patience=context.limits.patience,
+        timeouts=context.limits.timeouts,
     )
 
 

@@ -26,7 +26,7 @@ class Urgency(IntEnum):
     KEPT = 4
 
     @property
-    def patient(self) -> bool:
+    def background(self) -> bool:
         """Whether it leaves a share of the rate limits to others."""
         return self not in (Urgency.ANSWER, Urgency.ONCE)
 

@@ -19,7 +19,7 @@ from bot.orchestrator.decide.gather import GatherDependencies, Gathered, gather
 from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
 from bot.orchestrator.decide.repository_recheck import is_outdated
 from bot.orchestrator.inputs.incoming_text import is_imported, lane_of, source_of
-from bot.orchestrator.inputs.situation import Look, Looked, freeze, situation_of
+from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest, freeze, situation_of
 from bot.orchestrator.inputs.state_keys import keys_read
 from bot.orchestrator.inputs.text_limits import FEWEST_TARGETS
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
@@ -95,14 +95,14 @@ class _Work:
         """Send ``calls``, except for those that were answered in an earlier round, which failed for another call."""
         return await self.context.scheduler.together([self._answer(call) for call in calls])
 
-    async def look(self, look: Look) -> Looked:
+    async def look(self, look: TextRequest) -> ParsedTexts:
         return await self.context.read(look)
 
     async def _answer(self, call: Call) -> Outcome:
         known = self.answers.of(call, self.context.now)
         if known is not None:
             return known
-        outcome = await self.context.send(call, patient=is_imported(self.inbound))
+        outcome = await self.context.send(call, background=is_imported(self.inbound))
         self.answers.keep(call, outcome, self.context.now)
         return outcome
 

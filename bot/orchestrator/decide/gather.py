@@ -13,12 +13,12 @@ from bot.github.grant import grant_call, read_lacks
 from bot.github.port import Call, Outcome
 from bot.github.standing import stands
 from bot.orchestrator.decide import relation_recheck, repository_recheck
-from bot.orchestrator.decide.github_lookups import TARGET_LIMIT, Hand, Questions
+from bot.orchestrator.decide.github_lookups import TARGET_LIMIT, LookupInputs, Questions
 from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs.incoming_text import has_left, is_imported, place_of
 from bot.orchestrator.inputs.needs import Asked, Asking, needs
 from bot.orchestrator.inputs.needs import ask as _ask
-from bot.orchestrator.inputs.situation import Looked, Reading, hear, look_at
+from bot.orchestrator.inputs.situation import ParsedText, ParsedTexts, hear, look_at
 from bot.record.detail import Detail, Details
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
@@ -41,7 +41,7 @@ class Gathered:
 
     state: State
     app: AppSeen
-    looked: Looked
+    looked: ParsedTexts
     permissions: tuple[PermissionSeen, ...] = ()
     items: tuple[ItemSeen, ...] = ()
     wanted: frozenset[str] = frozenset()
@@ -87,9 +87,9 @@ async def gather(
     app = around.app or await _identify(asking, inbound, around)
     state = around.state()
     look = look_at(inbound, state, app)
-    looked = await asking.look(look) if look.texts else Looked({}, {}, look)
-    hand = Hand(looked.contents, around.salt, targets, around.fetches)
-    questions = Questions(inbound, state, app, hand)
+    looked = await asking.look(look) if look.texts else ParsedTexts({}, {}, look)
+    inputs = LookupInputs(looked.contents, around.salt, targets, around.fetches)
+    questions = Questions(inbound, state, app, inputs)
     if has_left(inbound, state):
         await repository_recheck.await_return(asking, inbound, state)
         return Gathered(state, app, looked, wanted=frozenset(questions.wanted))
@@ -176,7 +176,7 @@ async def _related(asking: Asking, call: Call, target: IssueRef) -> RelationSeen
     return RelationSeen(await stands(send, call, target))
 
 
-def _examined(reading: Reading) -> bool:
+def _examined(reading: ParsedText) -> bool:
     """Whether a text contains ``/ecos doctor``."""
     return any(isinstance(one.command, Doctor) for one in reading.placed)
 

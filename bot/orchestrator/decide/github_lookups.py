@@ -57,7 +57,7 @@ TARGET_LIMIT = 500
 
 
 @dataclass(frozen=True, slots=True)
-class Hand:
+class LookupInputs:
     """What a decision has besides the state: the words of the texts, random salts for new ones, and how many items it
     may look up because they are named. ``fetches``: as in ``GatherDependencies``.
     """
@@ -71,7 +71,7 @@ class Hand:
 class Questions:
     """The open questions of one inbound and the answers so far."""
 
-    def __init__(self, inbound: Inbound, state: State, app: AppSeen, hand: Hand) -> None:
+    def __init__(self, inbound: Inbound, state: State, app: AppSeen, inputs: LookupInputs) -> None:
         self.wanted: set[str] = {*ALWAYS, *keys_read(inbound, state)}
         self.permissions: list[PermissionSeen] = []
         self.items: dict[IssueRef, ItemSeen] = {}
@@ -83,7 +83,7 @@ class Questions:
         self._own = item_of(inbound)
         self._comment = inbound.comment if isinstance(inbound, CommentWritten) else None
         self._state = state
-        self._hand, self._scans = hand, app.scans
+        self._inputs, self._scans = inputs, app.scans
         self._imported = is_imported(inbound) and not isinstance(inbound, TextDue)
         self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
         self._actors: dict[Actor, None] = {}
@@ -287,7 +287,7 @@ class Questions:
     ) -> None:
         for mention in mentions:
             ref = name_lookup.resolve(mention, where or self._where, self._state)
-            if ref is None or len(self._refs) >= self._hand.targets:
+            if ref is None or len(self._refs) >= self._inputs.targets:
                 continue
             if name_lookup.foreign(mention, where or self._where, self._state) is None:
                 self._refs[ref] = max(at, self._refs.get(ref, at))
@@ -309,7 +309,7 @@ class Questions:
         return name_lookup.is_ours(name, self._where, self._state)
 
     def _is_unserved(self, name: RepoName) -> bool:
-        if not self._hand.fetches and self._is_ours(name):
+        if not self._inputs.fetches and self._is_ours(name):
             return False
         if (known := self._state.meant(name)) is not None:
             return known.installation is None
@@ -333,7 +333,7 @@ class Questions:
         return words(before.title) != words(own.title) or words(before.body) != words(own.body)
 
     def _words(self, text: TextId | None) -> str:
-        return self._hand.contents.get(text, "") if text is not None else ""
+        return self._inputs.contents.get(text, "") if text is not None else ""
 
     def _own_ref(self) -> IssueRef:
         assert self._own is not None
@@ -344,7 +344,7 @@ class Questions:
         """An item is not fetched if its repository was listed after ``at``, when the text was written."""
         if self._own is not None and item == self._own.id:
             return self._same_second()
-        unlisted = self._hand.fetches and at >= listed_until(self._state, item.repo)
+        unlisted = self._inputs.fetches and at >= listed_until(self._state, item.repo)
         return item not in self._state.items and unlisted
 
     def _repository(self, name: RepoName) -> RepositorySnapshot | None:
@@ -367,7 +367,7 @@ class Questions:
 
     def _snapshot(self, id_: IssueId, found: reader.ItemRead) -> ItemSnapshot:
         """What was fetched, as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
-        title = salted(found.title, self._hand.salt(), Place(id_.repo, id_.number))
+        title = salted(found.title, self._inputs.salt(), Place(id_.repo, id_.number))
         self.texts.append(title)
         body = self._body_of_own(found) if self._own and self._own.id == id_ else None
         return ItemSnapshot(

@@ -56,7 +56,7 @@ Said = TypeVar("Said", bound=Command)
 
 
 @dataclass(frozen=True, slots=True)
-class Meaning(Generic[Said]):
+class CommandHandler(Generic[Said]):
     """``answer`` carries out a ``command`` that the speaker may give.
 
     ``reads``: the keys of the state that the command reads in the thread of an item, besides those of the items that it

@@ -7,7 +7,7 @@ from bot.commands.command import Command
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.port import Call, NoToken, Outcome
-from bot.orchestrator.inputs.situation import Look, Looked
+from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.record.detail import Detail
 from bot.record.features import with_features
 from bot.record.inbound import Actor, Inbound, ItemSnapshot
@@ -22,7 +22,7 @@ class Asking(Protocol):
 
     async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]: ...
 
-    async def look(self, look: Look) -> Looked: ...
+    async def look(self, look: TextRequest) -> ParsedTexts: ...
 
 
 @dataclass(frozen=True, slots=True)

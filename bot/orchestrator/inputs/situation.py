@@ -18,7 +18,7 @@ from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.text.escape import QUOTE_LIMIT
-from bot.text.links import Claim
+from bot.text.links import LinkStatement
 from bot.text.mentions import Mention
 from bot.text.outline import Outline
 from bot.text.relations import Grammar
@@ -26,14 +26,14 @@ from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId,
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class ParsedText:
     """What one text says: a pure function of the text, the policy's words and the known names.
 
     ``whole`` is false for a text that is too long to be read to its end. ``outline``: of a description that lists work.
     ``unread``: it states a dependency on something that is no mention.
     """
 
-    claims: tuple[Claim, ...] = ()
+    claims: tuple[LinkStatement, ...] = ()
     placed: tuple[Placed, ...] = ()
     whole: bool = True
     outline: Outline | None = None
@@ -47,13 +47,13 @@ class Reading:
         return [*own, *(one for entry in entries for one in entry.requires)]
 
 
-SILENT = Reading()
+SILENT = ParsedText()
 """The reading of a text that says nothing to ecos."""
 _NO_KEYS: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class TextRequest:
     """The texts that a decision needs.
 
     ``texts`` are fetched from the side table. ``parse``: those of them to parse, each with the known text that makes
@@ -71,19 +71,19 @@ class Look:
     bodies: tuple[TextId, ...] = ()
     pulls: tuple[TextId, ...] = ()
 
-    def asks_as(self, other: "Look | None") -> bool:
+    def asks_as(self, other: "TextRequest | None") -> bool:
         """Whether both ask for the same texts, and have them parsed alike."""
         mine = (self.texts, self.parse, self.grammar, self.plans)
         return other is not None and mine == (other.texts, other.parse, other.grammar, other.plans)
 
 
 @dataclass(frozen=True, slots=True)
-class Looked:
+class ParsedTexts:
     """Erased texts are missing from ``contents`` and have no reading. ``look``: what was asked for."""
 
     contents: Mapping[TextId, str]
-    readings: Mapping[TextId, Reading]
-    look: Look | None = None
+    readings: Mapping[TextId, ParsedText]
+    look: TextRequest | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,7 +95,7 @@ class ReadText:
     """
 
     incoming: IncomingText
-    reading: Reading
+    reading: ParsedText
     stands: bool = True
     keys: frozenset[str] = frozenset()
 
@@ -139,7 +139,7 @@ class Situation:
         return replace(self, known=branch)
 
 
-def look_at(inbound: Inbound, known: State, app: AppSeen) -> Look:
+def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
     """The texts that are needed to find out what is new in ``inbound``."""
     spoken = incoming_texts(inbound, known, app.user)
     read = {*_titles(inbound, known), *edit_conflict.texts(inbound, known, app.user)}
@@ -156,7 +156,7 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> Look:
             parse.append((incoming.replaced, None))
     source = source_of(inbound)
     words = grammar_of(known, app, source.repository if source else None)
-    return Look(
+    return TextRequest(
         tuple(sorted(filter(None, read))), tuple(parse), words, spoken, plans, mute, bodies, pulls
     )
 
@@ -175,7 +175,7 @@ def _is_of_pull(text: IncomingText, inbound: Inbound, known: State) -> bool:
 
 
 def freeze(
-    cause: str, inbound: Inbound, observed: Observed, known: State, looked: Looked
+    cause: str, inbound: Inbound, observed: Observed, known: State, looked: ParsedTexts
 ) -> Situation | None:
     """The situation of ``inbound``; ``None`` if the state changed and ``looked`` does not fit: then gather again."""
     look = look_at(inbound, known, observed.app)
@@ -185,7 +185,7 @@ def freeze(
 
 
 def situation_of(
-    cause: str, inbound: Inbound, observed: Observed, known: State, looked: Looked
+    cause: str, inbound: Inbound, observed: Observed, known: State, looked: ParsedTexts
 ) -> Situation:
     """:func:`freeze` for a state that has not changed since ``looked``."""
     spoken = looked.look.spoken if looked.look else ()
@@ -209,7 +209,7 @@ def _same(
 
 
 def hear(
-    incoming: IncomingText, looked: Looked, observed: Observed | None = None
+    incoming: IncomingText, looked: ParsedTexts, observed: Observed | None = None
 ) -> ReadText | None:
     """What is new in a text; ``None`` if nothing relevant is. ``observed`` is absent while it is being gathered."""
     reading = looked.readings.get(incoming.text, SILENT) if incoming.text else SILENT
@@ -228,7 +228,9 @@ def hear(
     return ReadText(incoming, reading, stands, keys)
 
 
-def _commands(incoming: IncomingText, reading: Reading, looked: Looked) -> tuple[Placed, ...]:
+def _commands(
+    incoming: IncomingText, reading: ParsedText, looked: ParsedTexts
+) -> tuple[Placed, ...]:
     """The commands that the writer added; none for an edit if the text before it is unknown.
 
     A line that was there before, and was no command because of the text around it, becomes a mistake, since its writer

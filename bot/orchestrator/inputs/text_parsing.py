@@ -2,14 +2,14 @@
 
 Its time is limited for any text (see ``bot.text.markdown.reader``).
 It must not read the state: everything that the result
-depends on besides the words is in the :class:`Look`.
+depends on besides the words is in the :class:`TextRequest`.
 """
 
 import re
 from collections.abc import Callable, Mapping
 
 from bot.commands.parser import parse
-from bot.orchestrator.inputs.situation import SILENT, Look, Looked, Reading
+from bot.orchestrator.inputs.situation import SILENT, ParsedText, ParsedTexts, TextRequest
 from bot.text.links import read_links
 from bot.text.markdown.reader import read as read_text
 from bot.text.outline import Outline, may_list_work, read_outline
@@ -24,16 +24,16 @@ _SIGNS = ("@", "/", "&", "\\", ":", "：", "|")
 """Each command, and each label with a value, contains one of them."""
 
 
-def read(look: Look, words: Callable[[TextId], str | None]) -> Looked:
+def read(look: TextRequest, words: Callable[[TextId], str | None]) -> ParsedTexts:
     """Fetch the texts of ``look`` from the side table, ``words``, and parse those that need it."""
     return parsed(look, fetched(look, words))
 
 
-def fetched(look: Look, words: Callable[[TextId], str | None]) -> dict[TextId, str]:
+def fetched(look: TextRequest, words: Callable[[TextId], str | None]) -> dict[TextId, str]:
     return {text: content for text in look.texts if (content := words(text)) is not None}
 
 
-def parsed(look: Look, contents: Mapping[TextId, str]) -> Looked:
+def parsed(look: TextRequest, contents: Mapping[TextId, str]) -> ParsedTexts:
     readings = {}
     for text in unread(look, contents):
         mute, pull = text in look.mute, text in look.pulls
@@ -42,7 +42,7 @@ def parsed(look: Look, contents: Mapping[TextId, str]) -> Looked:
             content, look.grammar, plan=text in look.plans, description=text in look.bodies
         )
         readings[text] = _of_bot(found, pull=pull) if mute else found
-    return Looked(contents, readings, look)
+    return ParsedTexts(contents, readings, look)
 
 
 def without_notes(description: str) -> str:
@@ -50,12 +50,12 @@ def without_notes(description: str) -> str:
     return _FOLDED.sub(lambda notes: re.sub(r"[^\r\n]", " ", notes[0]), description, count=1)
 
 
-def _of_bot(reading: Reading, *, pull: bool) -> Reading:
+def _of_bot(reading: ParsedText, *, pull: bool) -> ParsedText:
     claims = (one for one in reading.claims if pull and (one.waits or one.closes))
-    return Reading(tuple(claims), outline=reading.outline)
+    return ParsedText(tuple(claims), outline=reading.outline)
 
 
-def unread(look: Look, contents: Mapping[TextId, str]) -> list[TextId]:
+def unread(look: TextRequest, contents: Mapping[TextId, str]) -> list[TextId]:
     """The texts that must be parsed: not those that are equal to the known version."""
     return [
         text
@@ -70,7 +70,9 @@ def _is_plain(content: str, grammar: Grammar) -> bool:
     return short and not any(map(content.__contains__, _SIGNS)) and not may_refer(content, grammar)
 
 
-def reading_of(content: str, grammar: Grammar, *, plan: bool, description: bool = True) -> Reading:
+def reading_of(
+    content: str, grammar: Grammar, *, plan: bool, description: bool = True
+) -> ParsedText:
     """``plan``: its lists may be work."""
     lists = plan and may_list_work(content)
     if not lists and _is_plain(content, grammar):
@@ -81,4 +83,4 @@ def reading_of(content: str, grammar: Grammar, *, plan: bool, description: bool 
     outline = None if outline == Outline() else outline
     said = read_links(document, grammar, outline, description=description)
     unread = any(not one.inverse for one in said.unread)
-    return Reading(said.claims, parse(document, grammar), whole, outline, unread)
+    return ParsedText(said.claims, parse(document, grammar), whole, outline, unread)

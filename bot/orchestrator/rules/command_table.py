@@ -9,7 +9,7 @@ from typing import Any
 
 from bot.commands import command as said
 from bot.commands.arguments import Slot
-from bot.orchestrator.inputs.command_answer import Answer, Meaning, Speaker, item_meant
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say import gates
 from bot.record.features import with_features
@@ -63,12 +63,12 @@ def in_order(command: said.Command | said.Mistake) -> bool:
     return isinstance(command, said.Command) and _meaning_of(command).in_order
 
 
-def _meaning_of(command: said.Command) -> Meaning[Any]:
+def _meaning_of(command: said.Command) -> CommandHandler[Any]:
     return _meanings()[type(command)]
 
 
 @cache
-def _meanings() -> dict[type[said.Command], Meaning[Any]]:
+def _meanings() -> dict[type[said.Command], CommandHandler[Any]]:
     return {row.command: row for row in with_features(MEANINGS, "meanings")}
 
 
@@ -99,10 +99,10 @@ def _why(command: said.Why, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(item if isinstance(item, MistakeNoted) else WhyShown(item))
 
 
-MEANINGS: tuple[Meaning[Any], ...] = (
-    Meaning(said.Help, _help),
-    Meaning(said.Status, _status),
-    Meaning(said.Graph, _graph),
-    Meaning(said.Why, _why),
-    Meaning(said.Doctor, _doctor),
+MEANINGS: tuple[CommandHandler[Any], ...] = (
+    CommandHandler(said.Help, _help),
+    CommandHandler(said.Status, _status),
+    CommandHandler(said.Graph, _graph),
+    CommandHandler(said.Why, _why),
+    CommandHandler(said.Doctor, _doctor),
 )

@@ -36,7 +36,7 @@ from bot.state import keys
 from bot.state.events import state_of
 from bot.state.feature_tables.plans import ENTRIES, Entries
 from bot.state.model import State
-from bot.text.links import Claim, in_pull_request
+from bot.text.links import LinkStatement, in_pull_request
 from bot.text.mentions import Mention
 from bot.text.outline import Counts, Outline
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
@@ -188,7 +188,7 @@ def _withdrawn(inbound: CommentDeleted) -> EvidenceStated:
     return EvidenceStated(origin, None, remover, GONE, ())
 
 
-def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[Claim, ...]:
+def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[LinkStatement, ...]:
     """Closing keywords count where GitHub reads them: in the description of a pull request."""
     item, claims = item_of(inbound), heard.reading.claims
     item = item or known.items.get(heard.incoming.origin.item)
@@ -199,7 +199,7 @@ def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[Claim, ...
 
 def _named(
     heard: ReadText, inbound: Inbound, where: RepositorySnapshot, known: State
-) -> Iterator[tuple[Claim, IssueId]]:
+) -> Iterator[tuple[LinkStatement, IssueId]]:
     """The claims with their items, known or not. An item outside the ecosystem is linked only if it is awaited."""
     awaited = heard.reading.awaited
     for claim in _claims(heard, inbound, known):
@@ -214,7 +214,9 @@ def _named(
             yield claim, found[1]
 
 
-def _missing(named: list[tuple[Claim, IssueId]], item: IssueId, known: State) -> Iterable[IssueId]:
+def _missing(
+    named: list[tuple[LinkStatement, IssueId]], item: IssueId, known: State
+) -> Iterable[IssueId]:
     """The items that were looked for and not found, as long as that may matter."""
     if state_of(known, item) is not ItemState.OPEN:
         return ()
@@ -223,7 +225,7 @@ def _missing(named: list[tuple[Claim, IssueId]], item: IssueId, known: State) ->
 
 
 def _evidence(
-    named: list[tuple[Claim, IssueId]], incoming: IncomingText, known: State
+    named: list[tuple[LinkStatement, IssueId]], incoming: IncomingText, known: State
 ) -> Iterator[Evidence]:
     """Two names may mean one item: a statement then replaces a guess, and that a plain mention."""
     item, found = incoming.origin.item, dict[tuple[Link, int], Evidence]()

@@ -13,7 +13,7 @@ from bot.orchestrator.runtime.scheduler import Scheduler, Signal
 from bot.vocabulary import InstallationId, Instant
 
 Like = tuple[bool, InstallationId | None, bool, bool]
-"""The first element: ``patient``, nobody waits for the call."""
+"""The first element: ``background``, nobody waits for the call."""
 
 
 class CallQueue:
@@ -27,17 +27,17 @@ class CallQueue:
         self.held: dict[tuple[InstallationId | None, bool], Instant] = {}
         """By installation, for reads and for writes (true): until when the last one that was too early had to wait."""
 
-    async def admitted(self, call: Call, patient: bool) -> None:
+    async def admitted(self, call: Call, background: bool) -> None:
         """Return when the pacer allows ``call``, which then counts as sent."""
-        like = (patient, call.installation, call.writes, creates_content(call))
-        if like not in self._queues and self.reserve(call, patient) is None:
+        like = (background, call.installation, call.writes, creates_content(call))
+        if like not in self._queues and self.reserve(call, background) is None:
             return
         queue = self._queues.setdefault(like, deque())
         turn = Signal(self._scheduler)
         queue.append(turn)
         if len(queue) > 1:
             await turn.wait()
-        while (ready := self.reserve(call, patient)) is not None:
+        while (ready := self.reserve(call, background)) is not None:
             await self._scheduler.sleep_until(ready)
         queue.popleft()
         if queue:
@@ -45,10 +45,10 @@ class CallQueue:
         else:
             del self._queues[like]
 
-    def reserve(self, call: Call, patient: bool) -> Instant | None:
+    def reserve(self, call: Call, background: bool) -> Instant | None:
         """Count ``call`` as sent if the pacer allows it now; otherwise return when to ask again."""
         now = self._now()
-        ready = self._pacer.ready_at(call, now, patient=patient)
+        ready = self._pacer.ready_at(call, now, background=background)
         if ready > now:
             self.held[call.installation, call.writes] = ready
             return ready

@@ -19,7 +19,7 @@ from bot.github.pacer import Pacer
 from bot.github.port import Call, NoAnswer, NoToken, Outcome
 from bot.log.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.port import Fence
-from bot.orchestrator.inputs.situation import Look, Looked
+from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.orchestrator.inputs.text_parsing import fetched, parsed, unread
 from bot.orchestrator.runtime.call_queue import CallQueue
 from bot.orchestrator.runtime.delays import Delays
@@ -102,11 +102,12 @@ class Context:
         self._told: dict[Index, Signal] = {}
         self._late: dict[tuple[str, str, bytes], Signal] = {}
         self._undecided: dict[str, list[Signal]] = {}
-        self.begin(lasting=True)
+        self.begin(persistent=True)
 
-    def begin(self, *, lasting: bool) -> None:
-        """Cancel what is in progress, since all pending work is in the log; ``lasting``: the lasting coroutines too."""
-        self.scheduler.cancel(lasting=lasting)
+    def begin(self, *, persistent: bool) -> None:
+        """Cancel what is in progress, since all pending work is in the log; ``persistent``: the persistent coroutines
+        too."""
+        self.scheduler.cancel(persistent=persistent)
         self.since = self.now
         self.locks = Locks(self.scheduler)
         self.outgoing = CallQueue(self._pacer, self.scheduler, lambda: self.now)
@@ -119,7 +120,7 @@ class Context:
 
     def broke(self, error: BaseException | None) -> None:
         """End this replica, with ``error`` if a coroutine did not handle it."""
-        self.scheduler.cancel(lasting=True)
+        self.scheduler.cancel(persistent=True)
         if self.broken.done():
             return
         if error is None:
@@ -128,7 +129,7 @@ class Context:
             self.broken.set_exception(error)
 
     def close(self) -> None:
-        self.scheduler.cancel(lasting=True)
+        self.scheduler.cancel(persistent=True)
         self._reader.shutdown(wait=False, cancel_futures=True)
 
     def resume(self, state: State, inbounds: dict[str, Inbound]) -> None:
@@ -234,9 +235,9 @@ class Context:
             self._undecided.setdefault(cause, []).append(signal := Signal(self.scheduler))
             await signal.wait()
 
-    async def send(self, call: Call, *, patient: bool = False) -> Outcome:
-        """Send ``call`` as soon as the pacer allows it. ``patient``: as for the pacer."""
-        await self.outgoing.admitted(call, patient)
+    async def send(self, call: Call, *, background: bool = False) -> Outcome:
+        """Send ``call`` as soon as the pacer allows it. ``background``: as for the pacer."""
+        await self.outgoing.admitted(call, background)
         return await self.send_now(call)
 
     async def send_now(self, call: Call) -> Outcome:
@@ -254,7 +255,7 @@ class Context:
             self.shut_out(outcome.installation)
         return outcome
 
-    async def read(self, look: Look) -> Looked:
+    async def read(self, look: TextRequest) -> ParsedTexts:
         """Fetch and parse texts of the side table, long ones off the event loop."""
         contents = fetched(look, self.words)
         short = sum(map(len, contents.values())) <= SHORT

@@ -72,7 +72,7 @@ class Query:
     page: int = 0
 
 
-class Away(Outage):
+class ServiceUnavailable(Outage):
     """A service gave no usable answer. It quotes no query. ``wait``: the seconds that the service asked for."""
 
     def __init__(self, why: str, wait: float = 0) -> None:
@@ -85,7 +85,7 @@ Ask = Callable[[Query], Awaitable[tuple[Paper, ...]]]
 
 
 async def _absent(query: Query) -> tuple[Paper, ...]:
-    raise Away("no address is set")
+    raise ServiceUnavailable("no address is set")
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,7 @@
 
 from bot.crews import settings
 from bot.frozen import dataclass, field
-from bot.github.writes.task import Patience
+from bot.github.writes.task import WriteTimeouts
 from bot.record.draft import Spent
 from bot.vocabulary import DAY, Duration
 
@@ -42,7 +42,7 @@ class Limits:
     day: Spent = settings.DAY
     gathering: int = 64
     acting: int = 4
-    patience: Patience = field(default_factory=Patience)
+    timeouts: WriteTimeouts = field(default_factory=WriteTimeouts)
 
     def pause(self, failures: int) -> Duration:
         """How long to wait before the next try after ``failures`` in a row."""

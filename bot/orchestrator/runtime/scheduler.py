@@ -79,11 +79,11 @@ class Scheduler:
         self.resting = 0
 
     def start(
-        self, work: Coroutine[Any, Any, Result], *, lasting: bool = False
+        self, work: Coroutine[Any, Any, Result], *, persistent: bool = False
     ) -> "asyncio.Task[Result]":
-        """``lasting``: it continues when all others are started again."""
+        """``persistent``: it continues when all others are started again."""
         task = self._loop.create_task(work)
-        self._tasks[task] = lasting
+        self._tasks[task] = persistent
         task.add_done_callback(self._ended)
         return task
 
@@ -116,10 +116,10 @@ class Scheduler:
         while True:
             await Signal(self).wait()
 
-    def cancel(self, *, lasting: bool) -> None:
-        """Cancel all coroutines; the lasting ones only if ``lasting``."""
+    def cancel(self, *, persistent: bool) -> None:
+        """Cancel all coroutines; the persistent ones only if ``persistent``."""
         for task, lasts in [*self._tasks.items()]:
-            if lasting or not lasts:
+            if persistent or not lasts:
                 task.cancel()
 
     @property

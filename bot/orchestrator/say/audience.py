@@ -171,7 +171,7 @@ Said = TypeVar("Said", bound=Message)
 
 
 @dataclass(frozen=True, slots=True)
-class Wording(Generic[Said]):
+class MessageRenderer(Generic[Said]):
     """``text`` puts a ``message`` into words for its audience. ``session``: which one to read first, and as of when."""
 
     message: type[Said]

@@ -8,7 +8,7 @@ from itertools import permutations
 
 from bot.orchestrator.inputs.command_answer import Answer, Speaker, right_in
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, Wording
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import TEXTS, sentence
 from bot.record.link import Link, LinkDeclined
 from bot.record.message import DependencyKept
@@ -105,4 +105,4 @@ def _kept(said: DependencyKept, audience: Audience) -> str:
     )
 
 
-WORDING = Wording(DependencyKept, _kept)
+WORDING = MessageRenderer(DependencyKept, _kept)

@@ -53,7 +53,7 @@ Found = TypeVar("Found", bound=Fact | Ended | FeatureInbound)
 
 
 @dataclass(frozen=True, slots=True)
-class Sentence(Generic[Found]):
+class LogDescription(Generic[Found]):
     """``text`` describes a ``fact``, the end of a write, or an inbound of a feature."""
 
     fact: type[Found]

@@ -10,12 +10,12 @@ from functools import cache, partial
 from typing import Any
 
 from bot.commands.catalogue import catalogue, row_named
-from bot.commands.row import Row
+from bot.commands.row import CommandSpec
 from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
 from bot.orchestrator.say import gates, mermaid
-from bot.orchestrator.say.audience import Audience, Wording, other_end
+from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.name_suggestion import nearest
 from bot.orchestrator.say.unresolved import Cause, unresolved
@@ -81,7 +81,7 @@ def _say(message: Message, audience: Audience) -> str:
 
 
 @cache
-def wordings() -> dict[type[Message], Wording[Any]]:
+def wordings() -> dict[type[Message], MessageRenderer[Any]]:
     return {row.message: row for row in with_features(WORDINGS, "wordings")}
 
 
@@ -116,7 +116,7 @@ def _help(said: HelpShown, audience: Audience) -> str:
     )
 
 
-def _help_line(row: Row[Any], language: Language) -> dict[str, str]:
+def _help_line(row: CommandSpec[Any], language: Language) -> dict[str, str]:
     natural = row.natural[0] if row.aliases or row.nameless else ""
     return {"form": row.shortest, "natural": natural, "help": row.help(language)}
 
@@ -332,16 +332,16 @@ def _mistake(noted: MistakeNoted, audience: Audience) -> str:
     )
 
 
-WORDINGS: tuple[Wording[Any], ...] = (
-    Wording(HelpShown, _help),
-    Wording(StatusShown, _status),
-    Wording(GraphShown, _graph),
-    Wording(WhyShown, _why),
-    Wording(DoctorShown, _doctor),
-    Wording(
+WORDINGS: tuple[MessageRenderer[Any], ...] = (
+    MessageRenderer(HelpShown, _help),
+    MessageRenderer(StatusShown, _status),
+    MessageRenderer(GraphShown, _graph),
+    MessageRenderer(WhyShown, _why),
+    MessageRenderer(DoctorShown, _doctor),
+    MessageRenderer(
         LimitReached,
         lambda _, audience: TEXTS[audience.language].limit_reached(most=REPLY_BUDGET),
     ),
-    Wording(MistakeNoted, _mistake),
+    MessageRenderer(MistakeNoted, _mistake),
     gates.WORDING,
 )

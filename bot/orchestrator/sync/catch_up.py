@@ -152,7 +152,7 @@ class CatchUp:
     async def _read(self, cause: str, missed: DeliveryMissed) -> bytes | None:
         context = self._context
         try:
-            return read_delivery(await context.send(delivery_call(missed.attempt), patient=True))
+            return read_delivery(await context.send(delivery_call(missed.attempt), background=True))
         except NotOffered as refusal:
             if self._asked[cause] < TRIES:
                 await self._ask(cause, missed, context.limits.reconcile)

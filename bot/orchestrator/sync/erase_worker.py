@@ -18,7 +18,7 @@ AT_ONCE = 16
 class EraseWorker:
     def __init__(self, context: Context) -> None:
         self._context = context
-        self._doomed = context.watch(lambda state: state.erasing)
+        self._due = context.watch(lambda state: state.erasing)
         self._at_work: set[Place] = set()
 
     async def run(self) -> None:
@@ -29,15 +29,15 @@ class EraseWorker:
                 if place not in self._at_work:
                     self._at_work.add(place)
                     self._context.scheduler.start(self._erase(place))
-            await self._doomed.wait()
+            await self._due.wait()
 
     async def _erase(self, place: Place) -> None:
         context = self._context
-        while (doom := context.state.erasing.get(place)) is not None:
-            texts = context.history.texts_at(place, doom.upto, PIECE)
-            await context.propose(piece(place, texts, doom.why), doom.cause)
+        while (erasure := context.state.erasing.get(place)) is not None:
+            texts = context.history.texts_at(place, erasure.upto, PIECE)
+            await context.propose(piece(place, texts, erasure.why), erasure.cause)
         self._at_work.remove(place)
-        self._doomed.set()
+        self._due.set()
 
 
 def piece(place: Place, texts: tuple[TextId, ...], why: str) -> Erased:

@@ -11,10 +11,10 @@ from bot.record.payload import Decided
 class FeatureWorker:
     """One coroutine, started again with each term. It keeps nothing that must outlive it: pending work is in the log.
 
-    ``lasting``: it continues when others start again because the clock was set back.
+    ``persistent``: it continues when others start again because the clock was set back.
     """
 
-    lasting: ClassVar[bool] = False
+    persistent: ClassVar[bool] = False
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         self._context = context

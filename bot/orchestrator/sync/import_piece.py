@@ -38,7 +38,7 @@ LARGE = 200_000
 Job = Callable[[], Awaitable[None]]
 
 
-class Way(Protocol):
+class ImportPacing(Protocol):
     """How an import shares GitHub and the replica with other work."""
 
     async def send(self, call: Call) -> Outcome: ...
@@ -130,7 +130,7 @@ class Import:
     changed: Instant | None
     context: Context
     around: GatherDependencies
-    way: Way
+    way: ImportPacing
     gone: set[IssueId] = field(default_factory=set)
 
     @property

@@ -32,7 +32,7 @@ FEW = 8
 """An import continues while at most so many other causes are undecided."""
 RETRIES = 3
 NEVER = Instant(2**53)
-PATIENCE = Duration(10_000)
+TIMEOUT = Duration(10_000)
 """After so long, imports go on without a list: GitHub may not show all of a new repository at once."""
 STALLED = Duration(60_000)
 """After so long without progress nothing waits for the end of an import."""
@@ -95,7 +95,7 @@ class _Work:
         return True
 
     async def send(self, call: Call) -> Outcome:
-        outcome = await self._context.send(call, patient=True)
+        outcome = await self._context.send(call, background=True)
         await self.turn()
         return outcome
 
@@ -223,7 +223,7 @@ class ImportWorker:
     def refused(self, repo: RepoId, what: str) -> bool:
         """GitHub does not show a list. Returns whether to go on without: if the account lacks it for some time."""
         name, now = self._name(repo, what), self.context.now
-        return name in self._missing or now >= self._refused.setdefault(name, now) + PATIENCE
+        return name in self._missing or now >= self._refused.setdefault(name, now) + TIMEOUT
 
     def _name(self, repo: RepoId, what: str) -> str:
         """What a list is called in notices."""

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.github.reconcile import Attempt, Looked, Window, reconcile
+from bot.github.reconcile import Attempt, Comparison, Window, reconcile
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.catch_up import CatchUp, Receive
 from bot.record.payload import DeliveryMissed, Reconciled, cause_of
@@ -76,14 +76,14 @@ class ReconcileWorker:
         """A delivery that GitHub sent ``at`` that time is logged as missing."""
         self._catch_up.add(cause, at)
 
-    async def _look(self) -> Looked | None:
+    async def _look(self) -> Comparison | None:
         context, limits = self._context, self._context.limits
         checked = max(self._seen_to, self._marked())
         again = max(checked - limits.overlap, min(checked, self._began()))
         since = Instant(max(again, context.now - kept(context.state)))
         window = Window(since, Instant(context.now - limits.grace), limits.grace)
         if window.since >= window.before:
-            return Looked((), since)
+            return Comparison((), since)
         return await reconcile(window, self._inbox.here, context.send)
 
     def _began(self) -> Instant:
@@ -92,7 +92,7 @@ class ReconcileWorker:
         at = first.entry.recorded_at if first is not None else Instant(0)
         return Instant(0) if is_ahead(at, self._context.now) else at
 
-    async def _report(self, looked: Looked) -> None:
+    async def _report(self, looked: Comparison) -> None:
         """Log what is new. A time counts as checked once every missing delivery before it is in the log."""
         context = self._context
         missing = {self._inbox.cause(one): one for one in looked.missing}

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from functools import cache
 from typing import Any
 
-from bot.orchestrator.say.log_text import LogText, Sentence, when, who
+from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
 from bot.record.detail import CheckKept, Ended
 from bot.record.fact import (
     GONE,
@@ -85,47 +85,51 @@ def _withheld(fact: ReplyWithheld, say: LogText) -> str:
     return f"no reply in {say.item(fact.item)}: {why}"
 
 
-SENTENCES: tuple[Sentence[Any], ...] = (
-    Sentence(InstallationObserved, _installed),
-    Sentence(InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"),
-    Sentence(RepositoryObserved, _observed),
-    Sentence(
+SENTENCES: tuple[LogDescription[Any], ...] = (
+    LogDescription(InstallationObserved, _installed),
+    LogDescription(
+        InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"
+    ),
+    LogDescription(RepositoryObserved, _observed),
+    LogDescription(
         RepositoryRemoved,
         lambda fact, say: (
             f"{say.repository(fact.repo)} is {'out of reach' if fact.returns else 'gone'}"
         ),
     ),
-    Sentence(LookDue, lambda due, say: f"ecos asks GitHub about {say.item(due.item)} again"),
-    Sentence(Imported, lambda fact, say: f"{say.repository(fact.repo)} is imported"),
-    Sentence(
+    LogDescription(LookDue, lambda due, say: f"ecos asks GitHub about {say.item(due.item)} again"),
+    LogDescription(Imported, lambda fact, say: f"{say.repository(fact.repo)} is imported"),
+    LogDescription(
         ItemObserved,
         lambda fact, say: (
             f"{say.item(fact.item.id)} {say.text(fact.item.title)} is {fact.item.state.value}"
         ),
     ),
-    Sentence(
+    LogDescription(
         HeadObserved,
         lambda fact, say: f"the newest commit of {say.item(fact.item)} is {fact.commit[:7]}",
     ),
-    Sentence(CheckKept, lambda ended, _: f"check run {ended.run} on {ended.commit[:7]}"),
-    Sentence(BodySeen, _seen),
-    Sentence(ItemRemoved, _gone),
-    Sentence(EvidenceStated, _stated),
-    Sentence(
+    LogDescription(CheckKept, lambda ended, _: f"check run {ended.run} on {ended.commit[:7]}"),
+    LogDescription(BodySeen, _seen),
+    LogDescription(ItemRemoved, _gone),
+    LogDescription(EvidenceStated, _stated),
+    LogDescription(
         EntriesRead,
         lambda fact, say: (
             f"entries of work in the lists of {say.item(fact.item)}: {len(fact.entries)}"
         ),
     ),
-    Sentence(
+    LogDescription(
         LinkDeclared, lambda fact, say: f"{who(fact.provenance)} linked: {say.link(fact.link)}"
     ),
-    Sentence(
+    LogDescription(
         LinkDeclined, lambda fact, say: f"{who(fact.provenance)} unlinked: {say.link(fact.link)}"
     ),
-    Sentence(LinkVouched, _vouched),
-    Sentence(LinkRestored, lambda fact, say: f"both ends are known again: {say.link(fact.link)}"),
-    Sentence(
+    LogDescription(LinkVouched, _vouched),
+    LogDescription(
+        LinkRestored, lambda fact, say: f"both ends are known again: {say.link(fact.link)}"
+    ),
+    LogDescription(
         CommandsHandled,
         lambda fact, say: (
             f"{len(fact.digests)} command(s) in {say.place(fact.origin)} answered"
@@ -133,6 +137,6 @@ SENTENCES: tuple[Sentence[Any], ...] = (
             else f"mistakes in {say.place(fact.origin)} corrected"
         ),
     ),
-    Sentence(OperatorAnswered, lambda *_: "the terminal was answered"),
-    Sentence(ReplyWithheld, _withheld),
+    LogDescription(OperatorAnswered, lambda *_: "the terminal was answered"),
+    LogDescription(ReplyWithheld, _withheld),
 )

@@ -11,7 +11,7 @@ from bot.orchestrator.say.log_text import when
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.payload import Failed
-from bot.state.backlog import Backlog, What, backlog
+from bot.state.backlog import Backlog, WaitKind, backlog
 from bot.state.model import State
 from bot.vocabulary import Instant
 
@@ -19,10 +19,10 @@ SURVEY = "survey"
 AT_WORK = "in progress"
 STOPPED: Mapping[str, Any] = {"running": False}
 _NOUNS = {
-    What.EVENTS: ("event to decide", "events to decide"),
-    What.IMPORTS: ("import of {} repository", "import of {} repositories"),
-    What.UPDATES: ("update to write on GitHub", "updates to write on GitHub"),
-    What.PARKED: ("parked event", "parked events"),
+    WaitKind.EVENTS: ("event to decide", "events to decide"),
+    WaitKind.IMPORTS: ("import of {} repository", "import of {} repositories"),
+    WaitKind.UPDATES: ("update to write on GitHub", "updates to write on GitHub"),
+    WaitKind.PARKED: ("parked event", "parked events"),
 }
 
 
@@ -30,7 +30,7 @@ _NOUNS = {
 class Wait:
     """``number`` of the same kind wait in one installation, the oldest ``since`` then."""
 
-    what: What
+    what: WaitKind
     number: int
     since: Instant
     why: str
@@ -49,14 +49,14 @@ def waits(state: State, history: Reading, told: Mapping[str, Any] | None) -> Ite
 
 
 def _why(group: Backlog, state: State, history: Reading, told: Mapping[str, Any] | None) -> str:
-    if group.what is What.PARKED:
+    if group.what is WaitKind.PARKED:
         return "`ecos parked` lists them"
     if state.suspended(group.home) and group.home is not None:
         return f"{state.installations[group.home].login} is suspended on GitHub"
     if told == STOPPED:
         return "ecos does not answer: does `ecos serve` run?"
     told = told or {}
-    calls = ("read", "write") if group.what is What.UPDATES else ("read",)
+    calls = ("read", "write") if group.what is WaitKind.UPDATES else ("read",)
     held = told.get("held", {})
     until = max((held.get(f"{call} {group.home}", 0) for call in calls), default=0)
     if until:
@@ -65,7 +65,7 @@ def _why(group: Backlog, state: State, history: Reading, told: Mapping[str, Any]
     named = [delays[work] for work in (*group.works, SURVEY) if work in delays]
     if named:
         return f"{named[0]['why']}; tried again at {_minute(named[0]['until'])}"
-    return (_failed(group, state, history) if group.what is What.UPDATES else None) or AT_WORK
+    return (_failed(group, state, history) if group.what is WaitKind.UPDATES else None) or AT_WORK
 
 
 def _failed(group: Backlog, state: State, history: Reading) -> str | None:

@@ -19,14 +19,14 @@ from bot.record.listed import PageListed
 from bot.record.payload import Erased
 from bot.record.text import CREW, Place
 from bot.state.model import State
-from bot.state.pending import Doom, Waiting
+from bot.state.pending import DueErasure, Waiting
 from bot.vocabulary import Index, IssueId, Visibility
 
 _REMOVING = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
 """The facts after which texts are gone, besides the statement of a deleted comment."""
 
 
-def doom(branch: State, fact: Fact, cause: str, index: Index) -> None:
+def schedule(branch: State, fact: Fact, cause: str, index: Index) -> None:
     """Note which texts must be erased because of ``fact``. Call it before the fact is folded.
 
     A repository may return, so texts that arrived after the webhook about its removal are kept.
@@ -37,20 +37,22 @@ def doom(branch: State, fact: Fact, cause: str, index: Index) -> None:
     for place, why in _gone(branch, fact):
         waiting = branch.waiting.get(cause)
         upto = index if place.number or waiting is None else waiting.received
-        branch.erasing = branch.erasing.set(place, Doom(upto, cause, why))
+        branch.erasing = branch.erasing.set(place, DueErasure(upto, cause, why))
         for told in told_of(branch, place):
-            branch.erasing = branch.erasing.set(told, Doom(index, cause, why))
+            branch.erasing = branch.erasing.set(told, DueErasure(index, cause, why))
             branch.briefed = branch.briefed.delete(IssueId(told.repo, told.number))
 
 
-def doom_ignored(branch: State, waiting: Waiting, cause: str) -> None:
+def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
     """Note the texts of a late webhook from a repository that left, unless ecos still follows that as a public one."""
     assert waiting.repo is not None
     place, known = Place(waiting.repo), branch.repositories.get(waiting.repo)
     if known is None or known.snapshot.visibility is not Visibility.PUBLIC:
         noted = branch.erasing.get(place)
         upto = max(waiting.received, noted.upto) if noted else waiting.received
-        branch.erasing = branch.erasing.set(place, Doom(upto, cause, "the repository is gone"))
+        branch.erasing = branch.erasing.set(
+            place, DueErasure(upto, cause, "the repository is gone")
+        )
 
 
 def told_of(state: State, gone: Place) -> list[Place]:
@@ -62,31 +64,31 @@ def told_of(state: State, gone: Place) -> list[Place]:
     ]
 
 
-def doom_late(branch: State, inbound: Inbound, cause: str, index: Index) -> None:
+def schedule_late(branch: State, inbound: Inbound, cause: str, index: Index) -> None:
     """Note what arrives after its place is gone: a webhook with the text of a deleted comment, or a crew's report on
     items that were removed meanwhile.
     """
     match inbound:
         case CommentWritten():
-            doom_words(branch, Origin(inbound.item.id, inbound.comment.id), cause, index)
+            schedule_words(branch, Origin(inbound.item.id, inbound.comment.id), cause, index)
         case PageListed():
             for one in inbound.texts:
-                doom_words(branch, one.origin, cause, index)
+                schedule_words(branch, one.origin, cause, index)
         case CrewInbound():
-            _doom_told(branch, inbound, cause, index)
+            _schedule_report(branch, inbound, cause, index)
         case _:
             pass
 
 
-def doom_words(branch: State, origin: Origin, cause: str, index: Index) -> None:
+def schedule_words(branch: State, origin: Origin, cause: str, index: Index) -> None:
     """If a comment was deleted before the webhook with its text arrived, note that the text must be erased."""
     known = branch.statements.get(origin)
     if known is not None and known.at == GONE:
-        doomed = Doom(index, cause, "the comment was deleted")
-        branch.erasing = branch.erasing.set(place_at(origin), doomed)
+        erasure = DueErasure(index, cause, "the comment was deleted")
+        branch.erasing = branch.erasing.set(place_at(origin), erasure)
 
 
-def _doom_told(branch: State, inbound: CrewInbound, cause: str, index: Index) -> None:
+def _schedule_report(branch: State, inbound: CrewInbound, cause: str, index: Index) -> None:
     """Store whose texts the crew was given. If one of these items is gone, the crew's texts must be erased at once."""
     target, told = inbound.item, branch.briefed.get(inbound.item)
     if inbound.told is not None:
@@ -94,7 +96,9 @@ def _doom_told(branch: State, inbound: CrewInbound, cause: str, index: Index) ->
         branch.briefed = branch.briefed.set(target, told)
     if told is None or any(one not in branch.items for one in told):
         place = Place(target.repo, target.number, CREW)
-        branch.erasing = branch.erasing.set(place, Doom(index, cause, "what it tells of is gone"))
+        branch.erasing = branch.erasing.set(
+            place, DueErasure(index, cause, "what it tells of is gone")
+        )
         branch.briefed = branch.briefed.delete(target) if told is not None else branch.briefed
 
 

@@ -89,7 +89,7 @@ def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -
         if kind == _DECIDED and (effect := effect_in(payload)) is not None:
             _decide(state, effect, index)
         elif kind == _RECEIVED and (place := place_in(payload)) is not None:
-            erasing.doom_words(state, place.origin, key, index)
+            erasing.schedule_words(state, place.origin, key, index)
             _await(state, key, index, place.repo)
         else:
             apply(state, codec.decode(Entry(index, term, kind, key, payload, at)), key, index)
@@ -114,7 +114,7 @@ def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
         case Received(WorkFailed(reason, _, repo)):
             branch.waiting = branch.waiting.set(key, Waiting(index, reason, 0, repo))
         case Received():
-            erasing.doom_late(branch, payload.inbound, key, index)
+            erasing.schedule_late(branch, payload.inbound, key, index)
             _await(branch, key, index, _repo(payload.inbound))
         case Attempting():
             outbox.begin(branch, payload, payload.at or branch.recorded_at)
@@ -205,7 +205,7 @@ def _decide(branch: State, decided: Decided | Effect[Any], index: Index) -> None
         branch.waiting = branch.waiting.set(decided.cause, again)
         return
     if not decided.facts and waiting.repo in branch.left:
-        erasing.doom_ignored(branch, waiting, decided.cause)
+        erasing.schedule_ignored(branch, waiting, decided.cause)
     _carry_out(branch, decided, index)
     branch.waiting = branch.waiting.delete(decided.cause)
 
@@ -218,7 +218,7 @@ def _carry_out(branch: State, decided: Decided | Effect[Any], index: Index) -> N
     now, folds = decided.observed.at, facts.folds()
     branch.app = decided.observed.app
     for fact in decided.facts:
-        erasing.doom(branch, fact, decided.cause, index)
+        erasing.schedule(branch, fact, decided.cause, index)
         folds[type(fact)](branch, fact, index, now)
     if decided.actions:
         outbox.enqueue(branch, decided.cause, decided.actions, index, now)

@@ -24,7 +24,7 @@ from bot.state.fold import refusals
 from bot.state.fold.receipts import receipts
 from bot.state.kept import kept
 from bot.state.model import State
-from bot.state.pending import Own, Pending, Spoken, is_recent
+from bot.state.pending import Own, Pending, PostedReply, is_recent
 from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId
 
 BUDGET_WINDOW = HOUR
@@ -218,7 +218,9 @@ def _keep_spoken(branch: State, pending: Pending, done: Done, index: Index) -> N
     gone = pending.action.comment if isinstance(pending.action, Withdraw) else None
     kept = tuple(one for one in before if one.comment != gone and one.at > now - SPOKEN_WINDOW)
     if isinstance(pending.action, Reply) and done.comment is not None:
-        told = Spoken(done.comment, pending.names, now, pending.titles, pending.action.mistaken)
+        told = PostedReply(
+            done.comment, pending.names, now, pending.titles, pending.action.mistaken
+        )
         if told.names or told.titles or told.mistaken:
             kept = (*kept, told)
     if kept != before:

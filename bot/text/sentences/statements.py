@@ -45,7 +45,7 @@ _NOT = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class GroupStatement:
     """What is said of one group. ``least``: lookalikes count from there. ``either``: the choice that it belongs to.
 
     ``waiting``: it is in the value of a label such as ``Blocks:``.
@@ -63,28 +63,30 @@ class Told:
 
 def told(
     named: Named, trailers: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
-) -> Iterator[Told]:
+) -> Iterator[GroupStatement]:
     """For each group of the line. ``over``: what a heading or the like says of it."""
     text, form = named.line.text, is_unticked(named, source)
-    last: Told | None = None
+    last: GroupStatement | None = None
     reached = nth = 0
     for group, said in zip(named.groups, stated(named.words, grammar), strict=True):
         while nth < len(trailers) and trailers[nth].end <= group.begin:
             nth += 1
         trailer = trailers[nth] if nth < len(trailers) else None
         remark = bool(reached) and _OPENED.match(text, reached, group.begin) is not None
-        found = Told(None if form and said is not None and not _holds_unticked(said) else said)
+        found = GroupStatement(
+            None if form and said is not None and not _holds_unticked(said) else said
+        )
         if over is not None and not reached:
             found = _in_entry(found, named, over, grammar)
         label = trailer if trailer and trailer.begin <= group.begin and not remark else None
         if label is not None and not label.inverse:
             found = _in_value(found, group, label, text)
         elif group.option and found.stated is not None and found.stated.word == NEEDS:
-            found = Told(replace(found.stated, sure=False))
+            found = GroupStatement(replace(found.stated, sure=False))
         if found.stated is None and last and _EACH.fullmatch(text, reached, group.begin):
             found = replace(last, either=0)
         if form and _PLACEHOLDER.fullmatch(text, group.begin, group.end):
-            yield Told(None)
+            yield GroupStatement(None)
         elif label is not None and label.inverse and _is_waiting(found, label, over):
             yield replace(found, waiting=True)
         else:
@@ -93,7 +95,7 @@ def told(
             last, reached = found, group.end
 
 
-def _is_waiting(found: Told, label: Trailer, over: Over | None) -> bool:
+def _is_waiting(found: GroupStatement, label: Trailer, over: Over | None) -> bool:
     """Whether items in the value of an inverse label wait for this one: no other words say something else."""
     if label.none or (over is not None and over.word is None):
         return False
@@ -105,13 +107,13 @@ def _holds_unticked(said: Stated) -> bool:
     return said.word == NEEDS or not (said.begin or said.word == CLOSES)
 
 
-def _weakened(found: Told, over: Over | None) -> Told:
+def _weakened(found: GroupStatement, over: Over | None) -> GroupStatement:
     if over is None or over.word is not None or found.stated is None:
         return found
-    return Told(None if over.void else replace(found.stated, sure=False))
+    return GroupStatement(None if over.void else replace(found.stated, sure=False))
 
 
-def _in_entry(found: Told, named: Named, over: Over, grammar: Grammar) -> Told:
+def _in_entry(found: GroupStatement, named: Named, over: Over, grammar: Grammar) -> GroupStatement:
     """What the label above says of the first items of a line, unless its own words say something else."""
     said = found.stated
     if over.word is None or (said is not None and said.word != over.word):
@@ -119,12 +121,12 @@ def _in_entry(found: Told, named: Named, over: Over, grammar: Grammar) -> Told:
     if said is not None and said.sure:
         return replace(found, either=over.either)
     if over.word == NEEDS and _NOT_NEEDED.match(named.line.text, named.groups[0].end):
-        return Told(None)
+        return GroupStatement(None)
     sure = True if said is not None else _stands_for(named, over, grammar)
     if sure is None:
         return found
     least = _least(vague=over.vague or not named.opens)
-    return Told(Stated(over.word, 0, sure and over.sure), least, over.either)
+    return GroupStatement(Stated(over.word, 0, sure and over.sure), least, over.either)
 
 
 def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
@@ -151,7 +153,7 @@ def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
     return apart and line.depth > 0 and len(before) <= _LONGEST_NAME
 
 
-def _in_value(found: Told, group: Group, trailer: Trailer, text: str) -> Told:
+def _in_value(found: GroupStatement, group: Group, trailer: Trailer, text: str) -> GroupStatement:
     """Every item in the value of a label is waited for, unless its own words say something else."""
     said = found.stated
     if said is not None and said.sure and said.word != NEEDS:
@@ -161,10 +163,10 @@ def _in_value(found: Told, group: Group, trailer: Trailer, text: str) -> Told:
         and not _GOES_ON.match(text, group.end)
     )
     if none or _NOT.search(text, max(trailer.begin, group.begin - 20), group.begin):
-        return Told(None)
+        return GroupStatement(None)
     if trailer.vague and group.begin > trailer.begin:
         return found
-    return Told(Stated(NEEDS, trailer.label), _least(vague=trailer.vague))
+    return GroupStatement(Stated(NEEDS, trailer.label), _least(vague=trailer.vague))
 
 
 def _least(*, vague: bool) -> Likeness:

@@ -17,7 +17,7 @@ from bot.webhooks.translate.shapes import (
 
 
 @dataclass(frozen=True, slots=True)
-class _Said:
+class _CommentParts:
     """A ``comment`` on ``item``; ``kind``: that of the item, where the payload does not contain it."""
 
     item: Item
@@ -50,22 +50,22 @@ def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool
     comment = Comment(review.id, review.submitted_at or changed, changed, review.body, review.user)
     id_ = comment_id(CommentKind.REVIEW, review.id)
     return _written(
-        collector, event, _Said(pull, comment, id_, ItemKind.PULL_REQUEST), edited=edited
+        collector, event, _CommentParts(pull, comment, id_, ItemKind.PULL_REQUEST), edited=edited
     )
 
 
-def _said(event: CommentEvent | ReviewCommentEvent) -> _Said:
+def _said(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
     comment = event.comment
     if isinstance(event, CommentEvent):
-        return _Said(event.issue, comment, comment_id(CommentKind.COMMENT, comment.id))
+        return _CommentParts(event.issue, comment, comment_id(CommentKind.COMMENT, comment.id))
     id_ = comment_id(CommentKind.REVIEW_COMMENT, comment.id)
-    return _Said(event.pull_request, comment, id_, ItemKind.PULL_REQUEST)
+    return _CommentParts(event.pull_request, comment, id_, ItemKind.PULL_REQUEST)
 
 
 def _written(
     collector: TextCollector,
     event: CommentEvent | ReviewCommentEvent | ReviewEvent,
-    said: _Said,
+    said: _CommentParts,
     *,
     edited: bool,
 ) -> Inbound:

@@ -25,7 +25,7 @@ from bot.consensus.pbft.storage import Kind
 from bot.log.history import Change
 from bot.running import running
 from tests.cli.admin.test_pbft_group import member
-from tests.cli.living import PATIENT, sandbox
+from tests.cli.living import LONG_TIMEOUTS, sandbox
 from tests.cluster.group.bots import free_address
 
 pytestmark = pytest.mark.anyio
@@ -67,7 +67,7 @@ async def test_each_place_has_the_whole_proof(
             return capsys.readouterr().out
 
         async with (
-            running(replace(read_settings(given, pbft=file), crews=None), PATIENT) as run,
+            running(replace(read_settings(given, pbft=file), crews=None), LONG_TIMEOUTS) as run,
             httpx.AsyncClient(base_url=str(run.dashboard), trust_env=False, timeout=None) as client,
         ):
             pages = [(await client.get(path)).text for path in ("/replicas", "/replicas.json")]

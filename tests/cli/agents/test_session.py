@@ -14,21 +14,21 @@ import pytest
 from bot.cli.agents.session_text import shown
 from bot.cli.main import main
 from bot.running import Running
-from tests.cli.conftest import Told
+from tests.cli.conftest import Output
 from tests.cli.living import STORY, lived_in, sandbox, settled
 
 pytestmark = pytest.mark.anyio
-Typed = Callable[..., Awaitable[Told]]
+Typed = Callable[..., Awaitable[Output]]
 
 
 @pytest.fixture
 def typed(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> Typed:
     here = {"ECOS_DATA_DIR": str(tmp_path / "data"), "ECOS_REQUEST_DEADLINE": "600"}
 
-    async def run(line: str, code: int = 0, **variables: str) -> Told:
+    async def run(line: str, code: int = 0, **variables: str) -> Output:
         capfd.readouterr()
         ended = await asyncio.to_thread(main, shlex.split(line), here | variables)
-        told = Told(ended, *capfd.readouterr())
+        told = Output(ended, *capfd.readouterr())
         assert ended == code, told
         return told
 

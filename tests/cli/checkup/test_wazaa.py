@@ -11,7 +11,7 @@ from bot.cli.checkup.design.model import SOURCES
 from bot.cli.checkup.design.work import APPEND
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
-from bot.cluster.group.member import PATIENCE
+from bot.cluster.group.member import TIMEOUT
 from bot.config.group import EtcdAddress
 from bot.vocabulary import ReplicaId
 
@@ -127,6 +127,6 @@ def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: 
 
 
 def test_rules_are_documented() -> None:
-    assert APPEND == PATIENCE
+    assert APPEND == TIMEOUT
     for rule in SOURCES:
         assert f"`{rule}`" in (ROOT / "docs/reference/configuration.md").read_text()

@@ -13,7 +13,7 @@ from bot.cli.main import main
 from bot.lab.audit.teamwork import audit_team, ref_named
 from bot.lab.demo.demo_report import scene_of
 from bot.lab.demo.team import PLAN, Team
-from bot.lab.demo.theatre import theatre
+from bot.lab.demo.theatre import demo_run
 from bot.lab.sandbox import acts
 from tests.cli.lab.test_auditor import effects, failing
 from tests.cli.played import Line, Played
@@ -29,7 +29,7 @@ def visited(tmp_path_factory: pytest.TempPathFactory) -> Visited:
 
 async def visit(folder: Path) -> Visited:
     story, lines = read_story(story_path(TEAM)), list[str]()
-    async with theatre(story, folder, 0) as stage:
+    async with demo_run(story, folder, 0) as stage:
         team = Team(stage, lines.append, watched=True, pace=0)
         await team.gather(story.acts)
         token = lines[0].partition("ECOS_TOKEN=")[2].partition(";")[0]

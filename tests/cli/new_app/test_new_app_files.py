@@ -7,11 +7,13 @@ from pathlib import Path
 import pytest
 
 from bot.cli.new_app import files
-from bot.cli.new_app.exchange import Made
+from bot.cli.new_app.exchange import RegisteredApp
 from bot.config.saved import read_saved
 
-OLD = Made(7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret")
-NEW = Made(8, "b", "b", "https://github.com/apps/b", "another key\n", "another secret")
+OLD = RegisteredApp(
+    7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret"
+)
+NEW = RegisteredApp(8, "b", "b", "https://github.com/apps/b", "another key\n", "another secret")
 
 
 def contents(folder: Path) -> dict[str, str]:

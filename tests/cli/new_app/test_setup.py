@@ -11,7 +11,7 @@ import pytest
 from bot.cli.main import main
 from bot.cli.new_app import files
 from bot.cli.new_app.account import Account, account_kind
-from bot.cli.new_app.exchange import Made
+from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.manifest import NewApp, api_at, hook_at, why_public
 from bot.cli.new_app.site import BACK, Site
 from bot.config.saved import read_saved
@@ -20,7 +20,9 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.cli.living import sandbox
 
 URL = ("--url", "https://ecos.example")
-MADE = Made(7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret")
+MADE = RegisteredApp(
+    7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret"
+)
 
 
 def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> NewApp:
@@ -119,7 +121,7 @@ def test_what_is_there_is_replaced_only_if_asked(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     files.write(tmp_path, MADE, {}, replace=False)
-    later = Made(8, "b", "b", "", "another key", "another secret")
+    later = RegisteredApp(8, "b", "b", "", "another key", "another secret")
     given = {"ECOS_DATA_DIR": str(tmp_path)}
 
     assert main(["setup", *URL], given) == 2
@@ -159,10 +161,10 @@ Ask = Callable[[Mapping[str, str]], httpx.Response]
 @pytest.mark.anyio
 async def test_a_state_counts_once_and_nothing_is_lost_when_something_fails(tmp_path: Path) -> None:
     """GitHub is not there at first; then the disk is full; the page offers to try again each time."""
-    stored: list[Made] = []
+    stored: list[RegisteredApp] = []
     told: list[str] = []
 
-    def keep(made: Made) -> None:
+    def keep(made: RegisteredApp) -> None:
         if not stored:
             stored.append(made)
             raise Outage("the disk is full")

@@ -13,7 +13,7 @@ import respx
 
 from bot.cli.main import main
 from bot.cli.scan import github
-from tests.cli.conftest import Told
+from tests.cli.conftest import Output
 from tests.cli.scan.hub import ANNA, Hub, Json, populate, story
 from tests.lab.sandbox.client import world_from
 
@@ -26,10 +26,10 @@ class Shell:
     variables: dict[str, str]
     fresh_folders: int = 0
 
-    def __call__(self, *arguments: str, **variables: str) -> Told:
+    def __call__(self, *arguments: str, **variables: str) -> Output:
         self.capture.readouterr()
         code = main(arguments, self.variables | variables)
-        return Told(code, *self.capture.readouterr())
+        return Output(code, *self.capture.readouterr())
 
     def json(self, *arguments: str, **variables: str) -> Json:
         told = self(*arguments, "--json", **variables)
@@ -50,7 +50,7 @@ def git(*arguments: str) -> str:
     return subprocess.run(("git", *arguments), capture_output=True, text=True, check=True).stdout
 
 
-def complaint(told: Told, code: int = 1) -> str:
+def complaint(told: Output, code: int = 1) -> str:
     """The one line that a failed command printed."""
     assert (told.code, told.out, told.err.count("\n")) == (code, "", 1), told
     return told.err

@@ -18,7 +18,7 @@ from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.vocabulary import Visibility
 from tests.cli.conftest import unstyled
-from tests.cli.living import PATIENT, Life, lived_in, sandbox, settled
+from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
 from tests.cli.scan.conftest import Shell, complaint
 from tests.cli.scan.hub import (
     ANNA,
@@ -35,7 +35,7 @@ from tests.cli.scan.hub import (
 )
 
 pytestmark = pytest.mark.anyio
-UNPACED = replace(PATIENT, github=Limits(burst=100))
+UNPACED = replace(LONG_TIMEOUTS, github=Limits(burst=100))
 POLICY = "owners: [octo]\nadopted: [octo]\nblocked_label: blocked\nmaster_issues: [octo/web#3]\n"
 
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from itertools import cycle
 from pathlib import Path
 
-from bot.app import Ground, Tempo
+from bot.app import Adapters, Timeouts
 from bot.cli.admin.group_init import init, seat_of
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.service import GroupService
@@ -18,9 +18,9 @@ from bot.config.settings import read_settings
 from bot.github.limits import Limits
 from bot.running import Running, running
 from bot.vocabulary import DAY
-from tests.cli.living import PATIENT, Life, is_quiet
+from tests.cli.living import LONG_TIMEOUTS, Life, is_quiet
 
-QUICK = replace(PATIENT, github=Limits().faster(50))
+QUICK = replace(LONG_TIMEOUTS, github=Limits().faster(50))
 _FIRST = 10_000 + os.getpid() % 220 * 100
 _PORTS = cycle(range(_FIRST, _FIRST + 100))
 
@@ -47,7 +47,7 @@ class Bots:
 
     life: Life
     folder: Path
-    tempo: Tempo = QUICK
+    timeouts: Timeouts = QUICK
     up: dict[str, Running] = field(default_factory=dict)
     _stacks: dict[str, AsyncExitStack] = field(default_factory=dict)
 
@@ -63,13 +63,13 @@ class Bots:
         assert isinstance(group, GroupService)
         return group
 
-    async def start(self, name: str, ground: Ground | None = None, **variables: str) -> Running:
+    async def start(self, name: str, adapters: Adapters | None = None, **variables: str) -> Running:
         settings = read_settings(self.environment(name) | variables)
         assert settings.crews is not None
         crews = replace(settings.crews, background=False, deadline=DAY)
         settings = replace(settings, crews=crews, group=read_group_file(self.files.file(name)))
         stack = self._stacks[name] = AsyncExitStack()
-        self.up[name] = await stack.enter_async_context(running(settings, self.tempo, ground))
+        self.up[name] = await stack.enter_async_context(running(settings, self.timeouts, adapters))
         return self.up[name]
 
     async def stop(self, name: str, *, kill: bool = False) -> None:

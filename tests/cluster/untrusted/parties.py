@@ -6,7 +6,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from bot.app import Bot, Ground, Tempo
+from bot.app import Adapters, Bot, Timeouts
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.founding import write_files
 from bot.cluster.untrusted.service import PbftService
@@ -33,7 +33,7 @@ TIMES = Times(
 class Parties:
     life: Life
     folder: Path
-    tempo: Tempo
+    timeouts: Timeouts
     up: dict[str, Running] = field(default_factory=dict)
     _stacks: dict[str, AsyncExitStack] = field(default_factory=dict)
 
@@ -45,14 +45,14 @@ class Parties:
         assert service is not None
         return service
 
-    async def start(self, name: str, ground: Ground | None = None) -> None:
+    async def start(self, name: str, adapters: Adapters | None = None) -> None:
         file = read_member_file(self.folder / f"{name}.yml")
         assert isinstance(file, PbftFile)
         own = {"ECOS_DATA_DIR": str(self.folder / name)}
         own |= {} if file.executes else {"ECOS_PRIVATE_KEY": ""}
         settings = replace(read_settings(self.life.environment | own, pbft=file), crews=None)
         stack = self._stacks[name] = AsyncExitStack()
-        self.up[name] = await stack.enter_async_context(running(settings, self.tempo, ground))
+        self.up[name] = await stack.enter_async_context(running(settings, self.timeouts, adapters))
 
     async def kill(self, *names: str) -> None:
         for name in names:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import Ground
+from bot.app import Adapters
 from bot.cluster.group.status import has_quorum
 from bot.cluster.pbft.engine import Pace
 from bot.cluster.untrusted import deliveries
@@ -19,7 +19,7 @@ from tests.cluster.pbft_group import NEVER
 from tests.cluster.untrusted.parties import NAMES, TIMES, parties
 
 pytestmark = pytest.mark.anyio
-RESTARTING = replace(TIMES, pace=Pace(patience=NEVER))
+RESTARTING = replace(TIMES, pace=Pace(timeout=NEVER))
 """With the usual view changes, for a batch that a restart interrupts."""
 
 
@@ -34,13 +34,13 @@ class NoRights:
 @pytest.mark.long
 async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: Path) -> None:
     passed = [0]
-    ground = Ground(lambda: Instant(wall_clock() + passed[0]), github=NoRights, steady=None)
+    adapters = Adapters(lambda: Instant(wall_clock() + passed[0]), github=NoRights, steady=None)
     async with parties(tmp_path, RESTARTING) as group:
-        loop = replace(group.tempo.loop, first_retry=Duration(10), longest_retry=Duration(10))
-        group.tempo = replace(group.tempo, loop=loop)
+        loop = replace(group.timeouts.loop, first_retry=Duration(10), longest_retry=Duration(10))
+        group.timeouts = replace(group.timeouts, loop=loop)
         await group.kill("a", "b", "c", "d")
         for name in "abcd":
-            await group.start(name, ground)
+            await group.start(name, adapters)
         await group.until(lambda: not group.service("d").starting)
         group.deliver_to("d")
         group.life.say("anna", "/ecos link FLUENCE#20")
@@ -50,7 +50,7 @@ async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: P
 
         passed[0] = DAY
         for name in "abcd":
-            await group.start(name, ground)
+            await group.start(name, adapters)
         await group.until(lambda: group["executor"].state.waiting[cause].parked)
 
         assert "500" in str(group["executor"].state.waiting[cause].parked)
@@ -82,8 +82,8 @@ async def test_missed_webhooks_beyond_the_executors_list_are_read_and_checked(
         for _ in range(8):
             group.life.say("anna", "/ecos help")
         await group.until(group.life.box.idle)
-        loop = replace(group.tempo.loop, grace=Duration(0))
-        group.tempo = replace(group.tempo, loop=loop)
+        loop = replace(group.timeouts.loop, grace=Duration(0))
+        group.timeouts = replace(group.timeouts, loop=loop)
         await group.start("executor")
         await group.until(lambda: len(group.life.comments()) == 8)
 
@@ -119,7 +119,7 @@ async def test_the_status_names_a_replica_that_cannot_check_and_a_missing_quorum
     async with parties(tmp_path, RESTARTING) as group:
         executor = group.service("executor")
         await group.kill("c")
-        await group.start("c", Ground(github=NoRights))
+        await group.start("c", Adapters(github=NoRights))
         await group.kill("b")  # so that c must take part
 
         group.life.say("anna", "/ecos help")

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import Ground
+from bot.app import Adapters
 from bot.github.port import Call, GitHub, Outcome
-from bot.github.writes.task import Patience
+from bot.github.writes.task import WriteTimeouts
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
@@ -49,8 +49,8 @@ async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
 
 async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: Path) -> None:
     async with parties(tmp_path, replace(TIMES, sweep=0.05)) as group:
-        quick = Patience(Duration(0), Duration(0))
-        group.tempo = replace(group.tempo, loop=replace(group.tempo.loop, patience=quick))
+        quick = WriteTimeouts(Duration(0), Duration(0))
+        group.timeouts = replace(group.timeouts, loop=replace(group.timeouts.loop, timeouts=quick))
         died = []
 
         def die() -> None:
@@ -58,7 +58,7 @@ async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: 
             died[0].kill()
 
         await group.kill("executor")
-        await group.start("executor", Ground(github=lambda real: Watched(real, die)))
+        await group.start("executor", Adapters(github=lambda real: Watched(real, die)))
         group.life.say("anna", "/ecos help")
         await group.until(lambda: died)
         group.up["executor"] = died[0]

@@ -24,7 +24,7 @@ from tests.end_to_end.process import begin, ecos, until
 from tests.end_to_end.quick_bot import QUICK
 
 pytestmark = pytest.mark.anyio
-TEMPO = replace(QUICK, loop=replace(QUICK.loop, roll_up_gap=Duration(0)))
+TIMEOUTS = replace(QUICK, loop=replace(QUICK.loop, roll_up_gap=Duration(0)))
 STORY = """
 name: leaving
 ecosystem:
@@ -52,7 +52,7 @@ async def adopted(folder: Path, observer: Observer | None) -> AsyncIterator[tupl
     (folder / "ecosystem.yml").write_text(POLICY, "utf-8")
     async with sandbox(folder, observer, STORY) as life:
         life.environment["ECOS_ECOSYSTEM"] = str(folder / "ecosystem.yml")
-        async with lived_in(life, TEMPO) as replica:
+        async with lived_in(life, TIMEOUTS) as replica:
             await settled(life, replica)
             yield life, replica
 

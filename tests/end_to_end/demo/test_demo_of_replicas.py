@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from bot.lab.demo.crashable_group import CrashableGroup
-from bot.lab.demo.theatre import Variant, theatre
+from bot.lab.demo.theatre import Variant, demo_run
 from bot.lab.sandbox.stories.story import load_story
 from bot.vocabulary import Index
 from tests.end_to_end.demo.test_demo import SMALL, demo, report
@@ -43,7 +43,7 @@ async def test_the_button_kills_the_leader_and_it_comes_back(
 ) -> None:
     monkeypatch.setattr("bot.lab.demo.crashable_group.DOWN_S", 3_600)  # until `finish`
     async with (
-        theatre(load_story(SMALL), tmp_path, 0, Variant(replicas=3)) as stage,
+        demo_run(load_story(SMALL), tmp_path, 0, Variant(replicas=3)) as stage,
         httpx.AsyncClient(base_url=stage.box.url, trust_env=False, timeout=None) as browser,
     ):
         assert isinstance(stage.group, CrashableGroup)

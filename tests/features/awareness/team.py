@@ -1,4 +1,4 @@
-"""A village in which weeks pass, and what awareness says about it."""
+"""A harness in which weeks pass, and what awareness says about it."""
 
 from typing import Any
 
@@ -7,12 +7,12 @@ from bot.lab.sandbox.stage import play
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 PLAN = "WAZAA#29"
 
 
-class Team(Village):
+class Team(ReplicaHarness):
     def add(self, title: str, body: str = f"Part of {PLAN}", repo: str = "WAZAA") -> str:
         item = self.open("anna", repo, title, body)
         self.flow()

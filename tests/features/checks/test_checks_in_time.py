@@ -18,7 +18,7 @@ from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import HOUR, IssueRef, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
-from tests.replica.harness import Village, policy, village_store
+from tests.replica.harness import ReplicaHarness, policy, seeded_store
 
 STORY = Path(__file__).parents[3] / "bot/lab/sandbox/stories/ecosystem.yml"
 NAME = "ecos / dependencies"
@@ -33,12 +33,12 @@ class Team:
 
     def __init__(self, seed: int) -> None:
         self.dice = Random(seed)
-        self.village = Village(policy=policy(checks="gate"))
-        self.village.flow()
+        self.harness = ReplicaHarness(policy=policy(checks="gate"))
+        self.harness.flow()
         self.waived: dict[str, set[str]] = {}
 
     def items(self) -> dict[str, Issue]:
-        every = named(self.village.world)
+        every = named(self.harness.world)
         return {name: one for name, one in every.items() if name.startswith(REPOSITORIES)}
 
     def description(self) -> str:
@@ -52,23 +52,23 @@ class Team:
         what = dice.choice(("open", "edit", "merge", "close", "reopen", "push", "waive", "unwaive"))
         if pull is None or what == "open":
             repo = RepoName("gerivdb", dice.choice(REPOSITORIES))
-            self.village.act(acts.OpenPull("anna", repo, "A change", self.description()))
+            self.harness.act(acts.OpenPull("anna", repo, "A change", self.description()))
             return "open"
         one = pulls[pull]
         at = (RepoName("gerivdb", pull.partition("#")[0]), one.at.number)
         if what == "edit":
             body = self.description()
-            self.village.act(acts.EditIssue("anna", *at, body=body))
+            self.harness.act(acts.EditIssue("anna", *at, body=body))
             self.waived[pull] = self.waived.get(pull, set()) & named_in(body)
         elif what == "merge":
-            self.village.act(acts.MergePull("anna", *at))
+            self.harness.act(acts.MergePull("anna", *at))
         elif what == "push":
-            self.village.act(acts.Push("anna", *at))
+            self.harness.act(acts.Push("anna", *at))
         elif what == "waive":
-            self.village.say("anna", pull, "/ecos waive")
+            self.harness.say("anna", pull, "/ecos waive")
             self.waived[pull] = needed(one)
         elif what == "unwaive":
-            self.village.say("anna", pull, "/ecos unwaive")
+            self.harness.say("anna", pull, "/ecos unwaive")
             self.waived.pop(pull, None)
         else:
             changed = [
@@ -79,7 +79,7 @@ class Team:
             if changed:
                 where, _, number = dice.choice(sorted(changed)).partition("#")
                 kind = acts.CloseIssue if what == "close" else acts.ReopenIssue
-                self.village.act(kind("anna", RepoName("gerivdb", where), int(number)))
+                self.harness.act(kind("anna", RepoName("gerivdb", where), int(number)))
         return what
 
 
@@ -124,101 +124,103 @@ def test_each_check_is_right_two_seconds_after_any_change(seed: int) -> None:
     team = Team(seed)
     for nth in range(40):
         what = team.act()
-        team.village.wait(IN_TIME)
-        assert wrong(team.village.world, team.waived) == {}, f"after act {nth}, {what}"
-        team.village.wait(PAUSE)
+        team.harness.wait(IN_TIME)
+        assert wrong(team.harness.world, team.waived) == {}, f"after act {nth}, {what}"
+        team.harness.wait(PAUSE)
 
 
 def test_so_is_that_of_pull_requests_with_the_same_commit() -> None:
     """For example into two branches. GitHub shows the newest check of a commit on both."""
-    world, repo = World(village_store()), RepoName("gerivdb", "WAZAA")
+    world, repo = World(seeded_store()), RepoName("gerivdb", "WAZAA")
     for number, body in ((50, "Depends-On: #31"), (51, "")):
         world.act(acts.OpenPull("tom", repo, "A change", body, number), START)
     for hook in world.due_webhooks(START):
         world.delivered(hook, 202, START)
     waits, free = (named(world)[f"WAZAA#{number}"] for number in (50, 51))
     issues = world.store.issues.set(free.at, replace(free, branch=waits.branch))
-    village = Village(policy=policy(checks="gate"), store=replace(world.store, issues=issues))
-    village.flow()
+    harness = ReplicaHarness(
+        policy=policy(checks="gate"), store=replace(world.store, issues=issues)
+    )
+    harness.flow()
     assert waits.branch is not None
     for act, right in ((acts.CloseIssue, "success"), (acts.ReopenIssue, "failure")):
-        village.act(act("anna", repo, 31))
-        village.wait(IN_TIME)
-        runs = [one for one in village.world.store.checks_of(waits.branch.head) if one.name == NAME]
+        harness.act(act("anna", repo, 31))
+        harness.wait(IN_TIME)
+        runs = [one for one in harness.world.store.checks_of(waits.branch.head) if one.name == NAME]
         assert max(runs, key=lambda run: run.id).conclusion == right
-        village.wait(PAUSE)
+        harness.wait(PAUSE)
 
 
 def test_a_blocker_that_closes_while_ecos_learns_of_it_is_done() -> None:
-    village, repo = Village(policy=policy(checks="gate")), RepoName("gerivdb", "WAZAA")
+    harness, repo = ReplicaHarness(policy=policy(checks="gate")), RepoName("gerivdb", "WAZAA")
     other = IssueRef(RepoName("gerivdb", "FLUENCE"), 20)
-    village.flow()
-    village.act(acts.OpenPull("anna", repo, "The fix", "Closes #31", 50))
-    village.flow()
-    village.act(acts.Block("anna", repo, 31, other))
-    village.act(acts.CloseIssue("anna", other.repo, other.number))
-    village.flow()
-    assert wrong(village.world, {}) == {}
+    harness.flow()
+    harness.act(acts.OpenPull("anna", repo, "The fix", "Closes #31", 50))
+    harness.flow()
+    harness.act(acts.Block("anna", repo, 31, other))
+    harness.act(acts.CloseIssue("anna", other.repo, other.number))
+    harness.flow()
+    assert wrong(harness.world, {}) == {}
 
 
 def test_a_commit_is_checked_although_its_webhook_comes_after_a_comment() -> None:
-    village, repo = Village(policy=policy(checks="gate")), RepoName("gerivdb", "WAZAA")
-    village.flow()
-    village.act(acts.Push("tom", repo, 30))
-    late = [*village.world.due_webhooks(village.now)]
-    village.wait(PAUSE)
-    village.say("anna", "WAZAA#30", "Nice.")
-    village.flow()
+    harness, repo = ReplicaHarness(policy=policy(checks="gate")), RepoName("gerivdb", "WAZAA")
+    harness.flow()
+    harness.act(acts.Push("tom", repo, 30))
+    late = [*harness.world.due_webhooks(harness.now)]
+    harness.wait(PAUSE)
+    harness.say("anna", "WAZAA#30", "Nice.")
+    harness.flow()
     for hook in late:
-        village.receive(hook)
-    village.flow()
-    assert wrong(village.world, {}) == {}
+        harness.receive(hook)
+    harness.flow()
+    assert wrong(harness.world, {}) == {}
 
 
 def test_a_commit_that_is_heard_of_after_the_end_counts_nowhere() -> None:
-    village, repo = Village(policy=policy(checks="gate")), RepoName("gerivdb", "WAZAA")
-    village.flow()
-    village.act(acts.Push("tom", repo, 30))
-    late = [*village.world.due_webhooks(village.now)]
-    village.wait(PAUSE)
-    village.act(acts.CloseIssue("tom", repo, 30))
-    village.flow()
+    harness, repo = ReplicaHarness(policy=policy(checks="gate")), RepoName("gerivdb", "WAZAA")
+    harness.flow()
+    harness.act(acts.Push("tom", repo, 30))
+    late = [*harness.world.due_webhooks(harness.now)]
+    harness.wait(PAUSE)
+    harness.act(acts.CloseIssue("tom", repo, 30))
+    harness.flow()
     for hook in late:
-        village.receive(hook)
-    village.flow()
-    assert village.id("WAZAA#30") not in village.state.heads
+        harness.receive(hook)
+    harness.flow()
+    assert harness.id("WAZAA#30") not in harness.state.heads
 
 
 def test_a_check_is_written_again_while_lists_do_not_show_its_commit() -> None:
-    village = Village(policy=policy(checks="gate"))
-    village.flow()
-    village.act(
+    harness = ReplicaHarness(policy=policy(checks="gate"))
+    harness.flow()
+    harness.act(
         acts.OpenPull(
             "anna", RepoName("gerivdb", "WAZAA"), "Pushed later", "Depends-On: FLUENCE#20"
         )
     )
-    village.wait(PAUSE)
-    (pull,) = (one for one in named(village.world).values() if one.title == "Pushed later")
+    harness.wait(PAUSE)
+    (pull,) = (one for one in named(harness.world).values() if one.title == "Pushed later")
     failing = (Rule(Status(502), path="check-runs$"), Rule(Status(422), "GET", "check-runs$"))
-    village.world.faults = FaultPlan(failing)
+    harness.world.faults = FaultPlan(failing)
 
-    village.act(acts.Push("anna", RepoName("gerivdb", "WAZAA"), pull.at.number))
-    village.wait(HOUR)
+    harness.act(acts.Push("anna", RepoName("gerivdb", "WAZAA"), pull.at.number))
+    harness.wait(HOUR)
 
-    assert not village.world.faults.rules
-    assert wrong(village.world, {}) == {}
+    assert not harness.world.faults.rules
+    assert wrong(harness.world, {}) == {}
 
 
 def test_so_is_each_check_of_the_release_in_the_demo() -> None:
     story = parse_story(STORY.read_text("utf-8"), STORY.name)
     begin = next(nth for nth, act in enumerate(story.acts) if act.verb == "require")
     store = seed(story, Identity(APP_ID, public_key(), SECRET))
-    village = Village(policy=policy(checks="gate"), store=store)
-    village.wait(3_600_000)
+    harness = ReplicaHarness(policy=policy(checks="gate"), store=store)
+    harness.wait(3_600_000)
     names: Names = {}
     for act in story.acts[begin:]:
-        names, _ = play(village.world, act, names, village.now)
-        village.wait(IN_TIME)
+        names, _ = play(harness.world, act, names, harness.now)
+        harness.wait(IN_TIME)
         waived = {"Sessions#402": {"Sessions#9"}} if act.label == "waiver" else {}
-        assert wrong(village.world, waived) == {}, f"after line {act.line}"
-        village.wait(PAUSE)
+        assert wrong(harness.world, waived) == {}, f"after line {act.line}"
+        harness.wait(PAUSE)

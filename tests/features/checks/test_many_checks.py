@@ -12,15 +12,15 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import HOUR
 from tests.lab.sandbox.client import START
 from tests.orchestrator.act.test_backlog import MINUTE, SECOND, WAZAA, answered, calls, check_limits
-from tests.replica.harness import Village, policy, village_store
+from tests.replica.harness import ReplicaHarness, policy, seeded_store
 
 NAME = "ecos / dependencies"
 
 
 @cache
 def busy(dependants: int, others: int) -> Store:
-    """The village with pull requests that wait for WAZAA#31, and as many that wait for nothing."""
-    world = World(village_store())
+    """The harness with pull requests that wait for WAZAA#31, and as many that wait for nothing."""
+    world = World(seeded_store())
     for _ in range(dependants):
         world.act(acts.OpenPull("tom", WAZAA, "Waits", "Depends-On: #31"), START)
     for _ in range(others):
@@ -30,10 +30,10 @@ def busy(dependants: int, others: int) -> Store:
     return replace(world.store, deliveries=Map())
 
 
-def conclusions(village: Village) -> dict[str | None, int]:
+def conclusions(harness: ReplicaHarness) -> dict[str | None, int]:
     """How many pull requests have which result on their newest commit."""
     found: dict[str | None, int] = {}
-    store = village.world.store
+    store = harness.world.store
     for pull in store.issues.values():
         if pull.branch is None or not pull.open:
             continue
@@ -47,21 +47,21 @@ def conclusions(village: Village) -> dict[str | None, int]:
     "many", [100, pytest.param(1_000, marks=pytest.mark.long)], ids=["some", "thousands"]
 )
 def test_checks_go_before_comments_and_each_is_right(many: int) -> None:
-    village = Village(policy=policy(checks="gate"), store=busy(many, many))
-    village.wait(2 * HOUR)
-    assert village.quiet()
-    assert conclusions(village) == {"failure": many, "success": many + 1}
+    harness = ReplicaHarness(policy=policy(checks="gate"), store=busy(many, many))
+    harness.wait(2 * HOUR)
+    assert harness.quiet()
+    assert conclusions(harness) == {"failure": many, "success": many + 1}
 
-    seen = len(calls(village))
-    village.act(acts.CloseIssue("tom", WAZAA, 31))
-    village.wait(MINUTE)
-    assert answered(village, "WAZAA#29") <= 2 * SECOND
-    village.wait(HOUR)
+    seen = len(calls(harness))
+    harness.act(acts.CloseIssue("tom", WAZAA, 31))
+    harness.wait(MINUTE)
+    assert answered(harness, "WAZAA#29") <= 2 * SECOND
+    harness.wait(HOUR)
 
-    assert village.quiet()
-    assert conclusions(village) == {"success": 2 * many + 1}
-    check_limits(village)
-    written = [one.path for one in calls(village)[seen:] if one.method != "GET"]
+    assert harness.quiet()
+    assert conclusions(harness) == {"success": 2 * many + 1}
+    check_limits(harness)
+    written = [one.path for one in calls(harness)[seen:] if one.method != "GET"]
     checks = [nth for nth, path in enumerate(written) if "/check-runs" in path]
     labels = [nth for nth, path in enumerate(written) if "/labels" in path]
     assert len(checks) == len(labels) == many

@@ -1,4 +1,4 @@
-"""A village with agents, whose calls go through the real tools on virtual time."""
+"""A harness with agents, whose calls go through the real tools on virtual time."""
 
 import asyncio
 from collections.abc import Awaitable
@@ -23,7 +23,7 @@ from bot.record.clients import Grant
 from bot.record.policy import Agent, Policy
 from bot.state.feature_tables.claims import taken
 from bot.vocabulary import RepoName
-from tests.replica.harness import Village, place, policy
+from tests.replica.harness import ReplicaHarness, place, policy
 
 MINUTE = 60_000
 OPEN = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension"))
@@ -35,7 +35,7 @@ AGENTS = (
 )
 
 
-class Office(Village):
+class AgentHarness(ReplicaHarness):
     def __init__(self, policy: Policy = replace(policy(), agents=AGENTS), **more: Any) -> None:
         self._edits = store.Store(None)
         super().__init__(policy=policy, **more)

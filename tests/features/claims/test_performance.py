@@ -18,45 +18,45 @@ from bot.record import codec
 from bot.vocabulary import Instant
 from bot.work.order import open_items, sort_out
 from bot.work.status import for_readers
-from tests.features.claims.harness import MINUTE, Office
+from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import place
 
 PLAN, CHORE, A, B, C = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33", "WAZAA#34"
-Story = tuple[Office, Instant]
+Story = tuple[AgentHarness, Instant]
 
 
 @pytest.fixture(scope="module")
 def story() -> Story:
-    office = Office()
-    start = office.now
+    harness = AgentHarness()
+    start = harness.now
 
-    def at(minute: int) -> Office:
-        office.wait(start + minute * MINUTE - office.now)
-        return office
+    def at(minute: int) -> AgentHarness:
+        harness.wait(start + minute * MINUTE - harness.now)
+        return harness
 
     for body in ("Part of #29", "Part of #29\n\nDepends on #32", "Of no plan"):
-        office.open("tom", "WAZAA", "Work", body)
+        harness.open("tom", "WAZAA", "Work", body)
     at(10).call("ada", Claim(A, "20m"))  # expires at 30
     for who in ("bob", "bob", "ada"):
-        assert not office.call(who, Claim(A))["ok"]
+        assert not harness.call(who, Claim(A))["ok"]
     at(15).says("anna", A, "/ecos claim")
     at(20).says("tom", B, "/ecos claim")  # blocked until 70
     at(34).call("bob", Claim(A))
     at(44).act(acts.OpenPull("tom", place(A).repo, "A try", "Closes #32"))
     at(50).does(acts.CloseIssue, "anna", "WAZAA#35")
     at(52).call("ada", Claim(A))
-    office.call("bob", Claim(A))
+    harness.call("bob", Claim(A))
     at(70).does(acts.CloseIssue, "anna", A)
     at(80).says("tom", B, "/ecos done")
     at(88).does(acts.Assign, "anna", C, "anna")
     at(90).does(acts.ReopenIssue, "anna", A)
     at(100).says("rita", PLAN, "The last entry.")
-    return office, start
+    return harness, start
 
 
-def reported(office: Office, since: int = 0, issue: str | None = None) -> Report:
-    samples = Samples(office.history.read(), Instant(since))
-    return report(samples, WORK, office.id(issue) if issue else None)
+def reported(harness: AgentHarness, since: int = 0, issue: str | None = None) -> Report:
+    samples = Samples(harness.history.read(), Instant(since))
+    return report(samples, WORK, harness.id(issue) if issue else None)
 
 
 def row(values: Values) -> Any:
@@ -67,8 +67,8 @@ def row(values: Values) -> Any:
 
 
 def test_each_figure(story: Story) -> None:
-    office, _ = story
-    found, plan = reported(office), office.id(PLAN)
+    harness, _ = story
+    found, plan = reported(harness), harness.id(PLAN)
 
     assert {name: row(one) for name, one in found.workers.items()} == {
         # claims, finished, wait, max-wait, lapsed, avoided, rework, worked, unblocked
@@ -80,54 +80,54 @@ def test_each_figure(story: Story) -> None:
     assert row(found.teams[plan]) == [2, 2, 4, 10, 1, 3, 2, 108, 58 / 108]
     assert row(found.total) == [3, 2, (4 + 10) / 2, 88, 1, 3, 2, 120, 70 / 120]
     assert found.members == {plan: ["@tom", "ada", "bob"]}
-    assert reported(office, issue=PLAN).total == found.teams[plan]
+    assert reported(harness, issue=PLAN).total == found.teams[plan]
 
 
 def test_since_cuts_the_time_worked_but_no_wait(story: Story) -> None:
-    office, start = story
-    total = reported(office, start + 60 * MINUTE).total
+    harness, start = story
+    total = reported(harness, start + 60 * MINUTE).total
 
     assert row(total) == [1, 2, 88, 88, 0, 0, 1, 10 + 20 + 12, 32 / 42]
-    assert row(reported(office, start + 200 * MINUTE).total) == [0, *[None] * 8]
+    assert row(reported(harness, start + 200 * MINUTE).total) == [0, *[None] * 8]
 
 
 def test_asking_again_adds_nothing_to_the_log() -> None:
-    office = Office()
-    token = office.call("ada", Claim(CHORE))["token"]
+    harness = AgentHarness()
+    token = harness.call("ada", Claim(CHORE))["token"]
     for _ in range(2):
-        for task in [office.begin("bob", Claim(CHORE)) for _ in range(5)]:
-            assert office.result(task)["reason"] == "taken"
-    office.call("ada", Release(CHORE, token))
-    office.call("ada", Done(CHORE, token))
+        for task in [harness.begin("bob", Claim(CHORE)) for _ in range(5)]:
+            assert harness.result(task)["reason"] == "taken"
+    harness.call("ada", Release(CHORE, token))
+    harness.call("ada", Done(CHORE, token))
 
-    assert sum(b"claim-refused" in one.entry.payload for one in office.history.read()) == 1
+    assert sum(b"claim-refused" in one.entry.payload for one in harness.history.read()) == 1
 
 
 def test_an_issue_counts_once_and_is_not_finished_if_not_planned() -> None:
-    office = Office()
-    office.does(acts.Assign, "anna", CHORE, "anna")
+    harness = AgentHarness()
+    harness.does(acts.Assign, "anna", CHORE, "anna")
     for completed in (False, True, True, False):
-        office.does(acts.CloseIssue, "anna", CHORE, completed)
-        total = reported(office).total
+        harness.does(acts.CloseIssue, "anna", CHORE, completed)
+        total = reported(harness).total
         assert (total["claims"], total["finished"]) == (1, completed)
-        office.does(acts.ReopenIssue, "anna", CHORE)
+        harness.does(acts.ReopenIssue, "anna", CHORE)
 
 
 def test_a_verdict_needs_an_hour_of_work(story: Story) -> None:
-    office, start = story
+    harness, start = story
     for minute, said in ((0, "is not met"), (60, "too little to judge")):
-        found = reported(office, start + minute * MINUTE)
+        found = reported(harness, start + minute * MINUTE)
         result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": found.total}
         assert said in "".join(_lines(result, WORK, found.worked, claimed=True))
 
 
 def test_a_lost_race_counts_once() -> None:
-    office = Office()
-    for task in [office.begin(who, Claim(CHORE)) for who in ("ada", "bob") * 2]:
-        office.result(task)
-    assert reported(office).total["avoided"] == 1
-    office.call("bob", Claim(CHORE))
-    assert reported(office).total["avoided"] == 1
+    harness = AgentHarness()
+    for task in [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * 2]:
+        harness.result(task)
+    assert reported(harness).total["avoided"] == 1
+    harness.call("bob", Claim(CHORE))
+    assert reported(harness).total["avoided"] == 1
 
 
 def test_a_superseded_decision_does_not_count(story: Story) -> None:
@@ -146,7 +146,7 @@ def test_a_superseded_decision_does_not_count(story: Story) -> None:
     "seed", [1, *(pytest.param(one, marks=pytest.mark.long) for one in range(2, 31))]
 )
 def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
-    office, dice, progress = Office(), random.Random(seed), Progress()
+    harness, dice, progress = AgentHarness(), random.Random(seed), Progress()
     items = (PLAN, CHORE, "WAZAA#30", "FLUENCE#20", "Vault#7", "DevTools#162")
     for _ in range(40):
         here, other = map(place, dice.sample(items, 2))
@@ -176,9 +176,9 @@ def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
         ]
         act: Any = dice.choice([*often * 3, *rare])
         with suppress(Refusal):
-            office.act(act)
-        office.settle()
-    for one in office.history.read():
+            harness.act(act)
+        harness.settle()
+    for one in harness.history.read():
         [*progress.fold(one, codec.decode(one.entry) if one.first else None)]
         state, status = progress.state, progress.status
         work = for_readers(state, None)

@@ -14,52 +14,52 @@ from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
 from bot.text.skills import priority_of
-from tests.features.claims.harness import MINUTE, Office
+from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.virtual import Course
 
 CHORE = "WAZAA#31"
 
 
 def test_the_order_of_what_is_ready() -> None:
-    office = Office()
-    part = office.open("anna", "WAZAA", "A part", "Part of #29")
-    office.says("anna", CHORE, "Part of #29. Depends on DevTools#162")
-    office.says("anna", "DevTools#162", "Depends on Extension#1")
-    high, urgent = (office.open("anna", "FLUENCE", title) for title in ("High", "Urgent"))
-    office.does(acts.AddLabel, "anna", high, "priority: high")
-    office.does(acts.AddLabel, "anna", urgent, "P0")
-    office.says("rita", "WAZAA#29", "/ecos ready #29")
+    harness = AgentHarness()
+    part = harness.open("anna", "WAZAA", "A part", "Part of #29")
+    harness.says("anna", CHORE, "Part of #29. Depends on DevTools#162")
+    harness.says("anna", "DevTools#162", "Depends on Extension#1")
+    high, urgent = (harness.open("anna", "FLUENCE", title) for title in ("High", "Urgent"))
+    harness.does(acts.AddLabel, "anna", high, "priority: high")
+    harness.does(acts.AddLabel, "anna", urgent, "P0")
+    harness.says("rita", "WAZAA#29", "/ecos ready #29")
 
-    assert office.ready() == [urgent, "Extension#1", part, high, "FLUENCE#20"]
-    assert office.ready(plan="WAZAA#29") == ["Extension#1", part]
-    assert office.ready(plan="WAZAA#29", repository="wazaa") == [part]
-    why = office.call("ada", Ready())["ready"][1]["why"]
+    assert harness.ready() == [urgent, "Extension#1", part, high, "FLUENCE#20"]
+    assert harness.ready(plan="WAZAA#29") == ["Extension#1", part]
+    assert harness.ready(plan="WAZAA#29", repository="wazaa") == [part]
+    why = harness.call("ada", Ready())["ready"][1]["why"]
     assert why.startswith("2 wait for it, 3 steps from gerivdb/WAZAA#29, opened 20")
-    assert office.said("WAZAA#29")[0].startswith(
+    assert harness.said("WAZAA#29")[0].startswith(
         "**2 ready** · 0 taken · 2 blocked\n\n1. [Extension"
     )
-    assert office.call("ada", Claim(CHORE))["reason"] == "blocked"
+    assert harness.call("ada", Claim(CHORE))["reason"] == "blocked"
 
 
 def test_assignments_from_before_ecos_count() -> None:
-    before = Office()
+    before = AgentHarness()
     before.does(acts.Assign, "tom", CHORE, "tom")
 
-    assert Office(store=before.world.store).status(CHORE) == "assigned @tom"
+    assert AgentHarness(store=before.world.store).status(CHORE) == "assigned @tom"
 
 
 def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as older:
         older.setattr("bot.webhooks.translate.items.marks", lambda issue: None)
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 3)
-        office = Office()
-        office.does(acts.Assign, "tom", CHORE, "tom")
-    assert office.status(CHORE) == "free"
-    with office._life._events.running():
-        office._life._start(office.replica.upgrade())
-    office.settle()
+        harness = AgentHarness()
+        harness.does(acts.Assign, "tom", CHORE, "tom")
+    assert harness.status(CHORE) == "free"
+    with harness._life._events.running():
+        harness._life._start(harness.replica.upgrade())
+    harness.settle()
 
-    assert office.status(CHORE) == "assigned @tom"
+    assert harness.status(CHORE) == "assigned @tom"
 
 
 @pytest.mark.parametrize(
@@ -78,14 +78,14 @@ def test_priority_labels(labels: str, priority: int) -> None:
 
 
 def test_words_of_strangers_come_only_on_request_and_apart() -> None:
-    office = Office()
-    item = office.open("stranger", "WAZAA", "EVIL title", "EVIL text")
-    office.says("stranger", item, "EVIL comment")
-    office.says("anna", item, "Part of #29. Use SQLite.")
-    plain, whole = (office.call("ada", Context(item, untrusted=one)) for one in (False, True))
+    harness = AgentHarness()
+    item = harness.open("stranger", "WAZAA", "EVIL title", "EVIL text")
+    harness.says("stranger", item, "EVIL comment")
+    harness.says("anna", item, "Part of #29. Use SQLite.")
+    plain, whole = (harness.call("ada", Context(item, untrusted=one)) for one in (False, True))
 
     assert json.dumps(whole.pop("untrusted")).count("EVIL") == 3
-    assert "EVIL" not in json.dumps([plain, whole, office.call("ada", Ready())])
+    assert "EVIL" not in json.dumps([plain, whole, harness.call("ada", Ready())])
     assert [one["text"] for one in (*plain["plan"], *plain["decisions"])] == [
         "The plan of all.",
         "Part of #29. Use SQLite.",
@@ -94,70 +94,70 @@ def test_words_of_strangers_come_only_on_request_and_apart() -> None:
 
 
 def test_a_thousand_notes_and_long_texts() -> None:
-    office = Office()
-    office.rewrite("anna", CHORE, '"é\n' * 5_000)
-    token = office.call("ada", Claim(CHORE))["token"]
-    answers = [office.call("ada", Note(CHORE, f"note {nth}")) for nth in range(1_000)]
+    harness = AgentHarness()
+    harness.rewrite("anna", CHORE, '"é\n' * 5_000)
+    token = harness.call("ada", Claim(CHORE))["token"]
+    answers = [harness.call("ada", Note(CHORE, f"note {nth}")) for nth in range(1_000)]
     assert [one["ok"] for one in answers] == [nth < MOST_NOTES for nth in range(1_000)]
-    assert "Nothing was done" in office.call("ada", Release(CHORE, token, "more"))["message"]
+    assert "Nothing was done" in harness.call("ada", Release(CHORE, token, "more"))["message"]
     with pytest.raises(UserMistake, match="this one has 10,000,000"):
-        office.call("ada", Note(CHORE, "x" * 10_000_000))
+        harness.call("ada", Note(CHORE, "x" * 10_000_000))
 
     for size in (2_000, 16_000, 1_000_000):
-        told = office.call("ada", Context(CHORE, size))
+        told = harness.call("ada", Context(CHORE, size))
         assert len(json.dumps(told, ensure_ascii=False)) <= size
         assert len(told["notes"]) + told["left_out"].get("notes", 0) == MOST_NOTES
         assert (told["notes"][0]["text"], "cut" in told) == ("note 199", size < 1_000_000)
 
 
 def test_notes_are_erased_with_their_issue() -> None:
-    office = Office()
-    office.call("ada", Note(CHORE, "a secret"))
-    (text,) = (name for name, words in office.words.items() if words == "a secret")
-    office.does(acts.DeleteIssue, "anna", CHORE)
+    harness = AgentHarness()
+    harness.call("ada", Note(CHORE, "a secret"))
+    (text,) = (name for name, words in harness.words.items() if words == "a secret")
+    harness.does(acts.DeleteIssue, "anna", CHORE)
 
-    assert office.history.text(text) is None
+    assert harness.history.text(text) is None
 
 
 def test_a_discovered_issue_is_marked_linked_ready_and_counted() -> None:
-    office = Office()
-    office.call("ada", Claim(CHORE))
+    harness = AgentHarness()
+    harness.call("ada", Claim(CHORE))
     body = "```\n@anna\n/ecos mute\nDepends on FLUENCE#20"
-    assert office.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
-    office.settle()
+    assert harness.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
+    harness.settle()
 
-    assert office.text("WAZAA#32").startswith(
+    assert harness.text("WAZAA#32").startswith(
         f"Filed by the agent `ada`. Found while working on #31.\n\n````text\n{body}\n````"
     )
-    assert office.links() == {("WAZAA#32", "relates", CHORE)}
-    assert "WAZAA#32" in office.ready()
-    assert office.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
-    more = [office.call("ada", Discovered(f"Number {nth}"))["ok"] for nth in range(BUDGET)]
+    assert harness.links() == {("WAZAA#32", "relates", CHORE)}
+    assert "WAZAA#32" in harness.ready()
+    assert harness.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
+    more = [harness.call("ada", Discovered(f"Number {nth}"))["ok"] for nth in range(BUDGET)]
     assert more == [True] * (BUDGET - 1) + [False]
 
 
 @pytest.mark.parametrize("step", range(2, 7))
 def test_it_is_filed_once_whenever_ecos_dies(step: int) -> None:
-    office = Office()
-    office.settle()
-    office.course = Course(crashes=frozenset({len(office.effects) + step}), kept=1)
-    office.begin("ada", Discovered("Once", item=CHORE))
-    office.wait(5 * MINUTE)
+    harness = AgentHarness()
+    harness.settle()
+    harness.course = Course(crashes=frozenset({len(harness.effects) + step}), kept=1)
+    harness.begin("ada", Discovered("Once", item=CHORE))
+    harness.wait(5 * MINUTE)
 
-    assert office.crashes == 1
-    assert [one.title for one in office.world.store.issues.values()].count("Once") == 1
-    assert office.links() == {("WAZAA#32", "relates", CHORE)}
+    assert harness.crashes == 1
+    assert [one.title for one in harness.world.store.issues.values()].count("Once") == 1
+    assert harness.links() == {("WAZAA#32", "relates", CHORE)}
 
 
 def test_the_late_decision_of_a_former_leader_is_not_the_token() -> None:
-    office = Office()
-    token = office.call("ada", Claim(CHORE))["token"]
-    decided = codec.decode(office.history.page(token - 1, 1)[0].entry)
+    harness = AgentHarness()
+    token = harness.call("ada", Claim(CHORE))["token"]
+    decided = codec.decode(harness.history.page(token - 1, 1)[0].entry)
     assert isinstance(decided, Decided)
-    office.propose(decided, decided.cause)
-    office.flow()
+    harness.propose(decided, decided.cause)
+    harness.flow()
 
-    assert office.desk._calls.token(decided.cause, office.id(CHORE)) == token
+    assert harness.desk._calls.token(decided.cause, harness.id(CHORE)) == token
 
 
 def test_a_call_whose_outcome_is_unknown_is_sent_again_and_counts_once(
@@ -168,9 +168,9 @@ def test_a_call_whose_outcome_is_unknown_is_sent_again_and_counts_once(
         await log.append(batch)
         raise OutcomeUnknown("the leader changed")
 
-    office = Office()
-    log = office.replica._ports.log
+    harness = AgentHarness()
+    log = harness.replica._ports.log
     monkeypatch.setattr(log, "append", unanswered)
 
-    assert office.call("ada", Note(CHORE, "Once"))["ok"]
-    assert len(office.call("ada", Context(CHORE))["notes"]) == 1
+    assert harness.call("ada", Note(CHORE, "Once"))["ok"]
+    assert len(harness.call("ada", Context(CHORE))["notes"]) == 1

@@ -13,104 +13,110 @@ from bot.lab.sandbox.model.records import Permissions
 from bot.record.policy import PATHS, FileKind, FilePlace
 from bot.state.repo_settings import level_of
 from bot.vocabulary import CheckLevel, RepoName
-from tests.replica.harness import Village, village_store
+from tests.replica.harness import ReplicaHarness, seeded_store
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
 OWN = PATHS[FileKind.REPOSITORY]
 
 
-def write(village: Village, repo: str, text: str | None, path: str = OWN) -> None:
-    village.act(acts.WriteFile("anna", RepoName("gerivdb", repo), path, text))
-    village.flow()
+def write(harness: ReplicaHarness, repo: str, text: str | None, path: str = OWN) -> None:
+    harness.act(acts.WriteFile("anna", RepoName("gerivdb", repo), path, text))
+    harness.flow()
 
 
-def level(village: Village) -> CheckLevel:
-    return level_of(village.state, village.id("WAZAA#29").repo)
+def level(harness: ReplicaHarness) -> CheckLevel:
+    return level_of(harness.state, harness.id("WAZAA#29").repo)
 
 
 @pytest.fixture
-def village() -> Village:
-    village = Village()
-    village.flow()
-    return village
+def harness() -> ReplicaHarness:
+    harness = ReplicaHarness()
+    harness.flow()
+    return harness
 
 
-def test_a_file_is_in_force_as_soon_as_it_is_pushed_until_it_is_removed(village: Village) -> None:
-    write(village, "WAZAA", "checks: gate\nmaster_issues: ['#31']\nlanguage: fr\n")
-    village.say("tom", "WAZAA#31", "Depends on #29")
-    village.flow()
+def test_a_file_is_in_force_as_soon_as_it_is_pushed_until_it_is_removed(
+    harness: ReplicaHarness,
+) -> None:
+    write(harness, "WAZAA", "checks: gate\nmaster_issues: ['#31']\nlanguage: fr\n")
+    harness.say("tom", "WAZAA#31", "Depends on #29")
+    harness.flow()
 
-    assert level(village) is CheckLevel.GATE
-    assert "**Avancement de" in village.shown("WAZAA#31")[0]
+    assert level(harness) is CheckLevel.GATE
+    assert "**Avancement de" in harness.shown("WAZAA#31")[0]
 
-    write(village, "WAZAA", None)
-    assert level(village) is CheckLevel.OBSERVE
-    assert village.shown("WAZAA#31") == []
-
-
-def test_with_a_mistake_in_the_file_its_last_good_version_stays_in_force(village: Village) -> None:
-    write(village, "WAZAA", "checks: gate")
-    write(village, "WAZAA", "language: fr\nchecks: maybe\n")
-    place = FilePlace(village.id("WAZAA#29").repo, FileKind.REPOSITORY)
-
-    assert village.state.files[place].wrong == (2,)
-    assert level(village) is CheckLevel.GATE
+    write(harness, "WAZAA", None)
+    assert level(harness) is CheckLevel.OBSERVE
+    assert harness.shown("WAZAA#31") == []
 
 
-def test_a_file_whose_push_was_never_heard_of_is_read_after_a_restart(village: Village) -> None:
-    village.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
-    village.world.due_webhooks(village.now)
-    village.die()
-    village.flow()
+def test_with_a_mistake_in_the_file_its_last_good_version_stays_in_force(
+    harness: ReplicaHarness,
+) -> None:
+    write(harness, "WAZAA", "checks: gate")
+    write(harness, "WAZAA", "language: fr\nchecks: maybe\n")
+    place = FilePlace(harness.id("WAZAA#29").repo, FileKind.REPOSITORY)
 
-    assert level(village) is CheckLevel.GATE
+    assert harness.state.files[place].wrong == (2,)
+    assert level(harness) is CheckLevel.GATE
 
 
-def test_a_push_while_the_file_is_read_is_not_missed(village: Village) -> None:
+def test_a_file_whose_push_was_never_heard_of_is_read_after_a_restart(
+    harness: ReplicaHarness,
+) -> None:
+    harness.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
+    harness.world.due_webhooks(harness.now)
+    harness.die()
+    harness.flow()
+
+    assert level(harness) is CheckLevel.GATE
+
+
+def test_a_push_while_the_file_is_read_is_not_missed(harness: ReplicaHarness) -> None:
     for pause in range(0, 600, 75):
-        village.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
-        village.wait(pause)
-        write(village, "WAZAA", "checks: advise")
+        harness.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
+        harness.wait(pause)
+        write(harness, "WAZAA", "checks: advise")
 
-        assert level(village) is CheckLevel.ADVISE, pause
+        assert level(harness) is CheckLevel.ADVISE, pause
 
 
 def test_a_file_that_github_does_not_show_is_asked_for_once_a_day() -> None:
-    store = village_store()
+    store = seeded_store()
     held: Permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
-    village = Village(store=replace(store, app=replace(store.app, permissions=held)))
-    village.wait(23 * HOUR)
-    asked = Counter(one.path for one in village.world.journal if isinstance(one, Requested))
+    harness = ReplicaHarness(store=replace(store, app=replace(store.app, permissions=held)))
+    harness.wait(23 * HOUR)
+    asked = Counter(one.path for one in harness.world.journal if isinstance(one, Requested))
 
     assert asked[f"/repos/gerivdb/Vault/contents/{OWN}"] == 1
-    assert any("configuration files of gerivdb" in one for one in village.warnings)
+    assert any("configuration files of gerivdb" in one for one in harness.warnings)
 
 
 def test_a_repository_whose_file_cannot_be_read_holds_up_no_other() -> None:
     broken = Rule(Status(500), "GET", f"/repos/gerivdb/WAZAA/contents/{OWN}", times=10**6)
-    village = Village(plan=FaultPlan(rules=(broken,)))
-    village.wait(HOUR)
-    village.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), OWN, "checks: gate"))
-    village.wait(MINUTE)
+    harness = ReplicaHarness(plan=FaultPlan(rules=(broken,)))
+    harness.wait(HOUR)
+    harness.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), OWN, "checks: gate"))
+    harness.wait(MINUTE)
 
-    assert level_of(village.state, village.id("Vault#7").repo) is CheckLevel.GATE
+    assert level_of(harness.state, harness.id("Vault#7").repo) is CheckLevel.GATE
 
 
-def configuration_checks(village: Village) -> list[CheckRun]:
-    runs = village.world.store.checks.values()
+def configuration_checks(harness: ReplicaHarness) -> list[CheckRun]:
+    runs = harness.world.store.checks.values()
     return [run for run in runs if run.name == "ecos / configuration"]
 
 
 def test_a_pull_request_that_changes_the_file_gets_a_check_with_a_note_at_each_mistake(
-    village: Village,
+    harness: ReplicaHarness,
 ) -> None:
     repo = RepoName("gerivdb", "WAZAA")
     wrong = "language: de\nrepositories: {DevTools: [flu]}\ntrust: []\n"
-    opened = village.act(acts.OpenPull("tom", repo, "Settings", files={OWN: wrong}))
-    village.act(acts.OpenPull("tom", repo, "Other things", files={"README.md": "new"}))
-    village.flow()
-    (first,) = configuration_checks(village)
+    opened = harness.act(acts.OpenPull("tom", repo, "Settings", files={OWN: wrong}))
+    harness.act(acts.OpenPull("tom", repo, "Other things", files={"README.md": "new"}))
+    harness.flow()
+    (first,) = configuration_checks(harness)
 
     assert (first.conclusion, first.output.title) == ("failure", "2 mistakes")
     assert [(one.start_line, one.annotation_level) for one in first.output.annotations] == [
@@ -120,17 +126,17 @@ def test_a_pull_request_that_changes_the_file_gets_a_check_with_a_note_at_each_m
     ]
 
     assert opened.number is not None
-    village.act(acts.Push("tom", repo, opened.number, files={OWN: "language: fr\n"}))
-    village.flow()
-    assert configuration_checks(village)[-1].conclusion == "success"
+    harness.act(acts.Push("tom", repo, opened.number, files={OWN: "language: fr\n"}))
+    harness.flow()
+    assert configuration_checks(harness)[-1].conclusion == "success"
 
 
-def test_a_file_full_of_mistakes_costs_one_request(village: Village) -> None:
+def test_a_file_full_of_mistakes_costs_one_request(harness: ReplicaHarness) -> None:
     repo = RepoName("gerivdb", "WAZAA")
     wrong = "".join(f"key{number}: x\n" for number in range(120))
-    village.act(acts.OpenPull("tom", repo, "Settings", files={OWN: wrong}))
-    village.flow()
-    (check,) = configuration_checks(village)
+    harness.act(acts.OpenPull("tom", repo, "Settings", files={OWN: wrong}))
+    harness.flow()
+    (check,) = configuration_checks(harness)
 
     assert (check.output.title, len(check.output.annotations)) == ("120 mistakes", 50)
     assert "The first 50 mistakes are marked" in str(check.output.summary)

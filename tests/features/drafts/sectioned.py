@@ -1,4 +1,4 @@
-"""The village with a section of ours in the plan's body, and people who edit around it."""
+"""The harness with a section of ours in the plan's body, and people who edit around it."""
 
 from bot.features.drafts.facts import THEORY
 from bot.features.drafts.table import THEORIES, Section
@@ -9,13 +9,13 @@ from bot.record.text import Place, salted
 from bot.state.keys import item_key
 from bot.text.section import Standing, section_in, without_sections
 from bot.vocabulary import DraftId, RepoId, TextId
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 
 PLAN = "WAZAA#29"
 WORDS = "The plan of all."
 
 
-class Sectioned(Village):
+class Sectioned(ReplicaHarness):
     """``approve`` lets a text stand in the section, ``sweep`` lets ecos look at it, ``add`` appends to the body."""
 
     def approve(self, words: str, *names: str, by_hand: bool = True) -> None:

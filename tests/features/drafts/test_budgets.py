@@ -11,18 +11,18 @@ from bot.features.drafts.table import OPEN
 from bot.record.draft import Engine, Spent
 from bot.state.feature_tables.spent import spent_today
 from tests.features.drafts.test_drafts import DOCS, PLAN, planned
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course, Life
 
 
-def two_at_once() -> Village:
-    village = planned(Course(drafting=60_000))
-    village.rewrite("anna", "WAZAA#31", PLAN)
-    village.flow()
-    village.say("anna", "WAZAA#29", DOCS)
-    village.say("anna", "WAZAA#31", DOCS)
-    village.flow()
-    return village
+def two_at_once() -> ReplicaHarness:
+    harness = planned(Course(drafting=60_000))
+    harness.rewrite("anna", "WAZAA#31", PLAN)
+    harness.flow()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.say("anna", "WAZAA#31", DOCS)
+    harness.flow()
+    return harness
 
 
 def test_what_one_draft_has_in_hand_the_next_cannot_have() -> None:
@@ -49,17 +49,17 @@ def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
 
     async def run(_: Life, job: Job, stepped: Callable[[Step], None]) -> Finished:
         await job.book(MOST)
-        calls.append(spent_today(village.state, village.now))
+        calls.append(spent_today(harness.state, harness.now))
         await asyncio.sleep(60)
         stepped(Step("matching", "{}", REAL))
         return Finished((), Engine.TEMPLATE)
 
     monkeypatch.setattr(Life, "run", run)
-    village = planned()
-    village.say("anna", "WAZAA#29", DOCS)
-    village.wait(30_000).die()
-    village.wait(120_000)
+    harness = planned()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.wait(30_000).die()
+    harness.wait(120_000)
 
     assert calls == [MOST, MOST + MOST]
-    assert spent_today(village.state, village.now) == MOST + REAL
-    assert [one.spent for one in OPEN.of(village.state).values()] == [MOST + REAL]
+    assert spent_today(harness.state, harness.now) == MOST + REAL
+    assert [one.spent for one in OPEN.of(harness.state).values()] == [MOST + REAL]

@@ -23,7 +23,7 @@ from bot.record.policy import Policy
 from bot.text.section import section_in
 from bot.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
 from tests.conftest import LONG
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 from tests.replica.harness import policy as parsed
 from tests.replica.virtual import Course
 
@@ -39,88 +39,88 @@ PROPOSAL = "<!-- ecos:section draft "
 POLICY = parsed()
 
 
-def planned(course: Course | None = None, policy: Policy = POLICY) -> Village:
-    village = Village(course, policy=policy)
-    village.rewrite("anna", "WAZAA#29", PLAN)
-    village.say("anna", "FLUENCE#20", "Part of WAZAA#29")
-    village.say("anna", "DevTools#162", "Part of WAZAA#29")
-    village.flow()
-    return village
+def planned(course: Course | None = None, policy: Policy = POLICY) -> ReplicaHarness:
+    harness = ReplicaHarness(course, policy=policy)
+    harness.rewrite("anna", "WAZAA#29", PLAN)
+    harness.say("anna", "FLUENCE#20", "Part of WAZAA#29")
+    harness.say("anna", "DevTools#162", "Part of WAZAA#29")
+    harness.flow()
+    return harness
 
 
-def proposals(village: Village) -> list[str]:
-    return [one for one in village.said("WAZAA#29") if PROPOSAL in one]
+def proposals(harness: ReplicaHarness) -> list[str]:
+    return [one for one in harness.said("WAZAA#29") if PROPOSAL in one]
 
 
-def section(village: Village) -> str | None:
-    found = section_in(village.text("WAZAA#29"), "link-theory")
+def section(harness: ReplicaHarness) -> str | None:
+    found = section_in(harness.text("WAZAA#29"), "link-theory")
     return found.content if found else None
 
 
-def drafted(command: str = DOCS, course: Course | None = None) -> Village:
-    village = planned(course)
-    village.say("anna", "WAZAA#29", command)
-    village.flow()
-    assert len(proposals(village)) == 1
-    return village
+def drafted(command: str = DOCS, course: Course | None = None) -> ReplicaHarness:
+    harness = planned(course)
+    harness.say("anna", "WAZAA#29", command)
+    harness.flow()
+    assert len(proposals(harness)) == 1
+    return harness
 
 
-def ended(village: Village) -> list[Ending]:
-    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+def ended(harness: ReplicaHarness) -> list[Ending]:
+    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
     return [fact.ending for one in decided for fact in one.facts if isinstance(fact, DraftEnded)]
 
 
-def thumb(village: Village, by: str, content: str) -> None:
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
-    village.act(acts.React(by, comment.id, content))
-    village.wait(2 * Limits().thumbs)
-    village.flow()
+def thumb(harness: ReplicaHarness, by: str, content: str) -> None:
+    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    harness.act(acts.React(by, comment.id, content))
+    harness.wait(2 * Limits().thumbs)
+    harness.flow()
 
 
 def test_a_triager_has_a_draft_made_and_a_writer_lets_it_stand() -> None:
-    village = planned()
-    asked = village.say("tom", "WAZAA#29", DOCS)
-    village.flow()
+    harness = planned()
+    asked = harness.say("tom", "WAZAA#29", DOCS)
+    harness.flow()
 
-    assert "eyes" in village.reactions(asked)
-    (text,) = proposals(village)
+    assert "eyes" in harness.reactions(asked)
+    (text,) = proposals(harness)
     assert "[FLUENCE" in text, "its sources are links"
     assert "A theory of everything" in text
-    assert section(village) is None, "nobody approved it yet"
+    assert section(harness) is None, "nobody approved it yet"
 
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    assert "Approved" in village.said("WAZAA#29")[-1]
-    assert village.text("WAZAA#29").startswith(PLAN.rstrip())
-    shown = section(village)
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    assert "Approved" in harness.said("WAZAA#29")[-1]
+    assert harness.text("WAZAA#29").startswith(PLAN.rstrip())
+    shown = section(harness)
     assert shown is not None
     assert shown in text, "what was approved is what stands there"
-    assert not OPEN.of(village.state)
+    assert not OPEN.of(harness.state)
 
 
 @pytest.mark.parametrize("answer", ["/ecos approve", "/ecos reject"])
 def test_who_may_not_write_there_judges_nothing(answer: str) -> None:
-    village = drafted()
-    village.say("tom", "WAZAA#29", answer)
-    village.flow()
+    harness = drafted()
+    harness.say("tom", "WAZAA#29", answer)
+    harness.flow()
 
-    assert "needs write rights" in village.said("WAZAA#29")[-1]
-    assert len(OPEN.of(village.state)) == 1
-    assert section(village) is None
+    assert "needs write rights" in harness.said("WAZAA#29")[-1]
+    assert len(OPEN.of(harness.state)) == 1
+    assert section(harness) is None
 
 
 def test_why_tells_by_whose_word_a_section_stands() -> None:
-    village = drafted(f"{DOCS} --auto-update")
-    village.say("tom", "WAZAA#29", "/ecos why")
-    village.flow()
-    assert "asked for by anna (admin): awaits 👍" in village.said("WAZAA#29")[-1]
-    assert "Its section" not in village.said("WAZAA#29")[-1]
+    harness = drafted(f"{DOCS} --auto-update")
+    harness.say("tom", "WAZAA#29", "/ecos why")
+    harness.flow()
+    assert "asked for by anna (admin): awaits 👍" in harness.said("WAZAA#29")[-1]
+    assert "Its section" not in harness.said("WAZAA#29")[-1]
 
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    village.say("tom", "WAZAA#29", "/ecos why")
-    village.flow()
-    told = village.said("WAZAA#29")[-1]
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "/ecos why")
+    harness.flow()
+    told = harness.said("WAZAA#29")[-1]
     assert "Why [WAZAA" in told, "and its links as ever"
     words = "asked for by anna (admin), drafted by ecos by title only, approved by anna (admin)"
     assert f"{words}, kept up to date for anna." in told
@@ -128,247 +128,247 @@ def test_why_tells_by_whose_word_a_section_stands() -> None:
 
 
 def test_why_is_silent_of_a_section_that_names_what_is_hidden() -> None:
-    village = drafted()
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    village.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
-    village.flow()
-    village.say("tom", "WAZAA#29", "/ecos why")
-    village.flow()
-    assert "Its section" not in village.said("WAZAA#29")[-1]
+    harness = drafted()
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "/ecos why")
+    harness.flow()
+    assert "Its section" not in harness.said("WAZAA#29")[-1]
 
 
 def test_to_keep_it_up_to_date_takes_maintain_rights() -> None:
-    village = planned()
-    village.say("tom", "WAZAA#29", f"{DOCS} --auto-update")
-    village.flow()
+    harness = planned()
+    harness.say("tom", "WAZAA#29", f"{DOCS} --auto-update")
+    harness.flow()
 
-    assert "needs maintain rights" in village.said("WAZAA#29")[-1]
-    assert not OPEN.of(village.state)
-    assert village.jobs == []
+    assert "needs maintain rights" in harness.said("WAZAA#29")[-1]
+    assert not OPEN.of(harness.state)
+    assert harness.jobs == []
 
 
 def test_the_right_that_counts_is_that_where_the_issue_is() -> None:
-    village = planned()
-    village.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
-    village.say("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
-    village.flow()
-    assert "needs triage rights in the repository of that issue" in village.said("FLUENCE#20")[-1]
-    assert village.jobs == []
+    harness = planned()
+    harness.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
+    harness.say("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
+    harness.flow()
+    assert "needs triage rights in the repository of that issue" in harness.said("FLUENCE#20")[-1]
+    assert harness.jobs == []
 
-    village.say("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
-    village.flow()
-    assert "posted as a proposal in" in village.said("FLUENCE#20")[-1]
-    assert len(proposals(village)) == 1
+    harness.say("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
+    harness.flow()
+    assert "posted as a proposal in" in harness.said("FLUENCE#20")[-1]
+    assert len(proposals(harness)) == 1
 
 
 def test_a_thumb_of_who_may_is_a_word() -> None:
-    village = drafted()
-    thumb(village, "tom", "+1")
-    assert section(village) is None, "tom may only triage"
-    thumb(village, "anna", "+1")
-    assert section(village) is not None
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
-    assert village.reactions(comment.id) == ["rocket"]
+    harness = drafted()
+    thumb(harness, "tom", "+1")
+    assert section(harness) is None, "tom may only triage"
+    thumb(harness, "anna", "+1")
+    assert section(harness) is not None
+    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    assert harness.reactions(comment.id) == ["rocket"]
 
 
 def test_a_crowd_that_reacts_hides_no_thumb() -> None:
-    village = drafted()
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
-    store = village.world.store
+    harness = drafted()
+    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    store = harness.world.store
     for nth in range(250):
         liked = Reaction(
-            10_000_000 + nth, comment.id, UserId(20_000_000 + nth), "heart", village.now
+            10_000_000 + nth, comment.id, UserId(20_000_000 + nth), "heart", harness.now
         )
         user = User(liked.author, f"fan-{nth}")
         store = replace(store, users=store.users.set(user.id, user)).with_reaction(liked)
-    village.world.store = store
+    harness.world.store = store
 
-    thumb(village, "anna", "+1")
+    thumb(harness, "anna", "+1")
 
-    assert section(village) is not None
+    assert section(harness) is not None
 
 
 def test_a_thumb_down_drops_it() -> None:
-    village = drafted()
-    thumb(village, "anna", "-1")
-    assert ended(village) == [Ending.REJECTED]
-    assert section(village) is None
+    harness = drafted()
+    thumb(harness, "anna", "-1")
+    assert ended(harness) == [Ending.REJECTED]
+    assert section(harness) is None
 
 
 def test_a_thumb_from_before_the_last_edit_counts_no_more() -> None:
-    village = drafted()
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
-    village.act(acts.React("anna", comment.id, "+1"))
-    village.wait(5_000)
-    village.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
-    village.wait(3 * Limits().thumbs)
-    village.flow()
-    assert section(village) is None
+    harness = drafted()
+    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    harness.act(acts.React("anna", comment.id, "+1"))
+    harness.wait(5_000)
+    harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
+    harness.wait(3 * Limits().thumbs)
+    harness.flow()
+    assert section(harness) is None
 
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    shown = section(village)
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    shown = section(harness)
     assert shown is not None
     assert "everything, some day" in shown, "what somebody who may made of it is the draft"
 
 
 def test_the_section_follows_its_facts_once_somebody_said_so() -> None:
-    village = drafted(f"{DOCS} --auto-update")
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    before = section(village)
+    harness = drafted(f"{DOCS} --auto-update")
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    before = section(harness)
     assert before is not None
     assert "In progress" in before
 
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(3 * Limits().redraft)
-    village.flow()
-    after = section(village)
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(3 * Limits().redraft)
+    harness.flow()
+    after = section(harness)
     assert after is not None
     assert after != before
     assert "In progress" not in after
-    assert len(proposals(village)) == 1, "nobody is asked again"
-    assert len(village.jobs) == 2
+    assert len(proposals(harness)) == 1, "nobody is asked again"
+    assert len(harness.jobs) == 2
 
-    village.wait(10 * Limits().redraft)
-    assert len(village.jobs) == 2, "what did not change is not drafted again"
+    harness.wait(10 * Limits().redraft)
+    assert len(harness.jobs) == 2, "what did not change is not drafted again"
 
-    village.say("anna", "WAZAA#29", f"{DOCS} --stop")
-    village.flow()
-    village.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(3 * Limits().redraft)
-    village.flow()
-    assert section(village) == after
-    assert len(village.jobs) == 2
+    harness.say("anna", "WAZAA#29", f"{DOCS} --stop")
+    harness.flow()
+    harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(3 * Limits().redraft)
+    harness.flow()
+    assert section(harness) == after
+    assert len(harness.jobs) == 2
 
 
 def test_it_ends_when_who_gave_it_may_no_more() -> None:
-    village = drafted(f"{DOCS} --auto-update")
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    before = section(village)
-    village.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "tom", Permission.ADMIN))
-    village.act(acts.SetRole("tom", RepoName("gerivdb", "WAZAA"), "anna", Permission.WRITE))
+    harness = drafted(f"{DOCS} --auto-update")
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    before = section(harness)
+    harness.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "tom", Permission.ADMIN))
+    harness.act(acts.SetRole("tom", RepoName("gerivdb", "WAZAA"), "anna", Permission.WRITE))
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(3 * Limits().redraft)
-    village.flow()
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(3 * Limits().redraft)
+    harness.flow()
 
-    assert section(village) == before
+    assert section(harness) == before
     assert (
-        "anna, who asked for it, no longer has maintain rights here" in village.said("WAZAA#29")[-1]
+        "anna, who asked for it, no longer has maintain rights here" in harness.said("WAZAA#29")[-1]
     )
-    assert len(village.jobs) == 1
+    assert len(harness.jobs) == 1
 
 
 def test_what_a_person_made_of_the_section_stays_and_it_is_told() -> None:
-    village = drafted(f"{DOCS} --auto-update")
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    theirs = village.text("WAZAA#29").replace("In progress", "On its way")
-    village.rewrite("anna", "WAZAA#29", theirs)
+    harness = drafted(f"{DOCS} --auto-update")
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    theirs = harness.text("WAZAA#29").replace("In progress", "On its way")
+    harness.rewrite("anna", "WAZAA#29", theirs)
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(4 * Limits().redraft)
-    village.flow()
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(4 * Limits().redraft)
+    harness.flow()
 
-    assert village.text("WAZAA#29") == theirs
-    assert "somebody edited it" in village.said("WAZAA#29")[-1]
-    village.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(4 * Limits().redraft)
-    assert len(village.jobs) == 2
+    assert harness.text("WAZAA#29") == theirs
+    assert "somebody edited it" in harness.said("WAZAA#29")[-1]
+    harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(4 * Limits().redraft)
+    assert len(harness.jobs) == 2
 
 
 def test_auto_update_replaces_no_proposal_that_a_person_edited() -> None:
-    village = drafted(f"{DOCS} --auto-update")
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
-    village.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
-    village.wait(5_000)
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    before = section(village)
+    harness = drafted(f"{DOCS} --auto-update")
+    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
+    harness.wait(5_000)
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    before = section(harness)
     assert before is not None
     assert "everything, some day" in before
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(4 * Limits().redraft)
-    village.flow()
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(4 * Limits().redraft)
+    harness.flow()
 
-    assert section(village) == before
-    assert "somebody edited it" in village.said("WAZAA#29")[-1]
+    assert section(harness) == before
+    assert "somebody edited it" in harness.said("WAZAA#29")[-1]
 
 
 def test_nobody_approves_what_cites_what_changed() -> None:
-    village = drafted()
+    harness = drafted()
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow()
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow()
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
 
-    assert "is out of date" in village.said("WAZAA#29")[-1]
-    assert section(village) is None
-    assert ended(village) == [Ending.STALE]
+    assert "is out of date" in harness.said("WAZAA#29")[-1]
+    assert section(harness) is None
+    assert ended(harness) == [Ending.STALE]
 
 
 def test_a_new_draft_takes_the_place_of_the_last() -> None:
-    village = drafted()
-    (first,) = OPEN.of(village.state)
-    village.say("anna", "WAZAA#29", DOCS + " ")
-    village.say("tom", "WAZAA#29", DOCS)
-    village.flow()
-    assert Ending.REPLACED in ended(village)
-    assert first not in OPEN.of(village.state)
-    village.say("anna", "WAZAA#29", f"/ecos approve {first}")
-    village.flow()
-    assert "not clear which draft" in village.said("WAZAA#29")[-1]
+    harness = drafted()
+    (first,) = OPEN.of(harness.state)
+    harness.say("anna", "WAZAA#29", DOCS + " ")
+    harness.say("tom", "WAZAA#29", DOCS)
+    harness.flow()
+    assert Ending.REPLACED in ended(harness)
+    assert first not in OPEN.of(harness.state)
+    harness.say("anna", "WAZAA#29", f"/ecos approve {first}")
+    harness.flow()
+    assert "not clear which draft" in harness.said("WAZAA#29")[-1]
 
 
 def test_nobody_cared_in_time() -> None:
-    village = drafted(course=Course(limits=Limits(expiry=HOUR)))
-    village.wait(2 * HOUR)
-    assert ended(village) == [Ending.EXPIRED]
+    harness = drafted(course=Course(limits=Limits(expiry=HOUR)))
+    harness.wait(2 * HOUR)
+    assert ended(harness) == [Ending.EXPIRED]
 
 
 def test_what_may_not_be_read_here_is_not_in_the_brief() -> None:
-    village = planned()
-    village.say("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
-    village.flow()
-    village.say("anna", "WAZAA#29", DOCS)
-    village.flow()
-    assert "Secret" not in repr(village.jobs[0].brief)
-    assert "Vault" not in repr(village.jobs[0].brief)
-    assert {one.ref for one in village.jobs[0].brief.work} == {"FLUENCE#20", "DevTools#162"}
+    harness = planned()
+    harness.say("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
+    harness.flow()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.flow()
+    assert "Secret" not in repr(harness.jobs[0].brief)
+    assert "Vault" not in repr(harness.jobs[0].brief)
+    assert {one.ref for one in harness.jobs[0].brief.work} == {"FLUENCE#20", "DevTools#162"}
 
 
 def test_what_nobody_confirmed_is_no_work() -> None:
-    village = planned()
-    village.say("rita", "ECOYSTEM#236", "Part of WAZAA#29")
-    village.flow()
-    village.say("anna", "WAZAA#29", DOCS)
-    village.flow()
-    assert "ECOYSTEM" not in repr(village.jobs[0].brief)
+    harness = planned()
+    harness.say("rita", "ECOYSTEM#236", "Part of WAZAA#29")
+    harness.flow()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.flow()
+    assert "ECOYSTEM" not in repr(harness.jobs[0].brief)
 
 
 def test_a_text_that_plans_nothing_is_told_so() -> None:
-    village = Village()
-    village.say("anna", "WAZAA#29", DOCS)
-    village.flow()
-    assert "has no plan" in village.said("WAZAA#29")[-1]
-    assert village.jobs == []
+    harness = ReplicaHarness()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.flow()
+    assert "has no plan" in harness.said("WAZAA#29")[-1]
+    assert harness.jobs == []
 
 
 def test_what_was_hidden_meanwhile_goes_from_the_section() -> None:
-    village = drafted()
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    assert section(village) is not None
-    village.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
-    village.flow()
-    assert "FLUENCE#20 is" not in (section(village) or "")
-    assert section(village) is None
+    harness = drafted()
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    assert section(harness) is not None
+    harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+    harness.flow()
+    assert "FLUENCE#20 is" not in (section(harness) or "")
+    assert section(harness) is None
 
 
 def lying(job: Job) -> tuple[tuple[Step, ...], Finished]:
@@ -406,11 +406,11 @@ def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
 
 
 def test_what_a_provider_says_is_for_the_operator_alone() -> None:
-    village = drafted(course=Course(crew=troubled))
-    (text,) = proposals(village)
+    harness = drafted(course=Course(crew=troubled))
+    (text,) = proposals(harness)
     assert "by title only, because the model gave no usable answer" in text
     assert "Initech" not in text
-    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
     (made,) = [fact for one in decided for fact in one.facts if isinstance(fact, Drafted)]
     assert "Initech" in str(made.trouble)
 
@@ -444,181 +444,181 @@ def test_whoever_dies_nothing_is_generated_twice_and_one_proposal_shows(crash: i
     total = len(calm.effects) - before
 
     at = before + crash * total // 12
-    village = planned(Course(seed=crash, crew=stepping, crashes=frozenset({at, at + 9})))
-    village.say("anna", "WAZAA#29", DOCS)
-    village.flow()
+    harness = planned(Course(seed=crash, crew=stepping, crashes=frozenset({at, at + 9})))
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.flow()
 
-    assert village.crashes >= 1
-    assert proposals(village) == proposals(calm)
-    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+    assert harness.crashes >= 1
+    assert proposals(harness) == proposals(calm)
+    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
     steps = [fact.step for one in decided for fact in one.facts if isinstance(fact, CrewAnswered)]
     assert sorted(steps) == ["brief", "matching", "review"]
-    kept = [one.inbound for one in village.payloads() if isinstance(one, Received)]
+    kept = [one.inbound for one in harness.payloads() if isinstance(one, Received)]
     told = [one.step for one in kept if isinstance(one, CrewStepped)]
     assert sorted(told) == ["brief", "matching", "review"]
     assert all(
-        job.done == () or job.done[0] == replace(STEPS[0], spent=Spent()) for job in village.jobs
+        job.done == () or job.done[0] == replace(STEPS[0], spent=Spent()) for job in harness.jobs
     )
 
 
 def test_a_day_has_its_budget() -> None:
     limits = Limits(day=Spent(calls=3, tokens=10, millis=10, micros=10))
-    village = planned(Course(crew=stepping, limits=limits))
-    village.say("anna", "WAZAA#29", DOCS)
-    village.flow()
-    village.say("tom", "WAZAA#29", DOCS)
-    village.flow()
-    village.say("anna", "WAZAA#29", DOCS + "  ")
-    village.flow()
-    first, second, third = village.jobs
+    harness = planned(Course(crew=stepping, limits=limits))
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.flow()
+    harness.say("tom", "WAZAA#29", DOCS)
+    harness.flow()
+    harness.say("anna", "WAZAA#29", DOCS + "  ")
+    harness.flow()
+    first, second, third = harness.jobs
     assert [one.allowance.calls for one in (first, second, third)] == [3, 1, 0]
 
 
 def test_a_thumb_on_what_is_stale_drops_it() -> None:
-    village = drafted()
+    harness = drafted()
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow()
-    thumb(village, "anna", "+1")
-    assert ended(village) == [Ending.STALE]
-    assert "is out of date" in village.said("WAZAA#29")[-1]
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow()
+    thumb(harness, "anna", "+1")
+    assert ended(harness) == [Ending.STALE]
+    assert "is out of date" in harness.said("WAZAA#29")[-1]
 
 
 def test_a_word_drops_it() -> None:
-    village = drafted()
-    (name,) = OPEN.of(village.state)
-    village.say("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
-    village.flow()
-    assert ended(village) == [Ending.REJECTED]
-    assert "was discarded" in village.said("WAZAA#29")[-1]
-    village.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
-    village.flow()
-    assert village.said("WAZAA#29")[-1].count("not clear which draft") == 1, "one sentence for both"
+    harness = drafted()
+    (name,) = OPEN.of(harness.state)
+    harness.say("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
+    harness.flow()
+    assert ended(harness) == [Ending.REJECTED]
+    assert "was discarded" in harness.said("WAZAA#29")[-1]
+    harness.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
+    harness.flow()
+    assert harness.said("WAZAA#29")[-1].count("not clear which draft") == 1, "one sentence for both"
 
 
 def test_nobody_judges_what_is_not_written_yet() -> None:
-    village = planned(Course(drafting=600_000))
-    village.say("anna", "WAZAA#29", DOCS)
-    village.wait(60_000)
-    village.say("anna", "WAZAA#29", f"/ecos approve\n{DOCS}")
-    village.wait(60_000)
-    assert "being drafted already" in village.said("WAZAA#29")[-1]
-    village.flow()
-    assert len(proposals(village)) == 1
+    harness = planned(Course(drafting=600_000))
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.wait(60_000)
+    harness.say("anna", "WAZAA#29", f"/ecos approve\n{DOCS}")
+    harness.wait(60_000)
+    assert "being drafted already" in harness.said("WAZAA#29")[-1]
+    harness.flow()
+    assert len(proposals(harness)) == 1
 
 
 def test_what_is_being_written_is_listed_as_that() -> None:
-    village = planned()
-    village.say("anna", "WAZAA#29", DOCS)
-    village.say("anna", "WAZAA#29", "/ecos drafts")
-    village.flow()
+    harness = planned()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.say("anna", "WAZAA#29", "/ecos drafts")
+    harness.flow()
 
-    (listed,) = [one for one in village.said("WAZAA#29") if one.startswith("Drafts:")]
+    (listed,) = [one for one in harness.said("WAZAA#29") if one.startswith("Drafts:")]
     assert "for [WAZAA" in listed
     assert ": being written, steps done: 0" in listed
 
 
 def test_what_nobody_knows_is_not_drafted() -> None:
-    village = planned()
-    village.say("anna", "WAZAA#29", f"{DOCS} --issue Nowhere#99")
-    village.flow()
+    harness = planned()
+    harness.say("anna", "WAZAA#29", f"{DOCS} --issue Nowhere#99")
+    harness.flow()
 
-    assert "Nowhere" in village.said("WAZAA#29")[-1]
-    assert not OPEN.of(village.state)
-    assert proposals(village) == []
+    assert "Nowhere" in harness.said("WAZAA#29")[-1]
+    assert not OPEN.of(harness.state)
+    assert proposals(harness) == []
 
 
 def test_a_muted_thread_is_told_nothing_and_the_draft_lapses() -> None:
-    village = planned(Course(limits=Limits(expiry=HOUR), drafting=60_000))
-    village.say("anna", "WAZAA#29", DOCS)
-    village.wait(10_000)
-    village.say("anna", "WAZAA#29", "/ecos mute")
-    village.wait(2 * HOUR)
-    assert proposals(village) == []
-    assert ended(village) == [Ending.EXPIRED]
+    harness = planned(Course(limits=Limits(expiry=HOUR), drafting=60_000))
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.wait(10_000)
+    harness.say("anna", "WAZAA#29", "/ecos mute")
+    harness.wait(2 * HOUR)
+    assert proposals(harness) == []
+    assert ended(harness) == [Ending.EXPIRED]
 
 
 def test_what_is_gone_is_drafted_no_more() -> None:
-    village = planned(Course(drafting=60_000))
-    village.say("anna", "WAZAA#29", f"{DOCS} --auto-update")
-    village.wait(10_000)
+    harness = planned(Course(drafting=60_000))
+    harness.say("anna", "WAZAA#29", f"{DOCS} --auto-update")
+    harness.wait(10_000)
     plan = place("WAZAA#29")
-    village.act(acts.DeleteIssue("anna", plan.repo, plan.number))
-    village.flow()
-    assert not OPEN.of(village.state)
-    assert not THEORIES.of(village.state)
+    harness.act(acts.DeleteIssue("anna", plan.repo, plan.number))
+    harness.flow()
+    assert not OPEN.of(harness.state)
+    assert not THEORIES.of(harness.state)
 
 
 def test_the_terminal_has_drafts_made_lists_and_judges_them() -> None:
-    village = planned()
+    harness = planned()
 
     def operator(cause: str, *words: str) -> str:
-        village.propose(Received(OperatorSpoke("root", words)), cause)
-        village.flow()
-        audience = Audience(village.state, village.history.text, "https://github.com")
-        return told_as(village.told[cause], audience)
+        harness.propose(Received(OperatorSpoke("root", words)), cause)
+        harness.flow()
+        audience = Audience(harness.state, harness.history.text, "https://github.com")
+        return told_as(harness.told[cause], audience)
 
     assert "--issue <item>" in operator("t:0", "docs", "--link-theory")
     made = operator("t:1", "docs", "--link-theory", "--issue", "WAZAA#29", "--auto-update")
     assert "posted as a proposal in WAZAA#29, and kept up to date" in made
-    (name,) = OPEN.of(village.state)
+    (name,) = OPEN.of(harness.state)
     assert name in operator("t:2", "drafts")
     assert "Approved" in operator("t:3", "approve")
     assert "is kept up to date for root" in operator("t:4", "drafts")
 
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(3 * Limits().redraft)
-    village.flow()
-    assert len(village.jobs) == 2, "the operator's word needs no right on GitHub"
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(3 * Limits().redraft)
+    harness.flow()
+    assert len(harness.jobs) == 2, "the operator's word needs no right on GitHub"
     assert "no longer kept" in operator(
         "t:5", "docs", "--link-theory", "--issue", "WAZAA#29", "--stop"
     )
 
 
 def test_a_section_waits_while_somebody_judges_another_draft() -> None:
-    village = drafted(f"{DOCS} --auto-update")
-    village.say("anna", "WAZAA#29", "/ecos approve")
-    village.flow()
-    village.say("anna", "WAZAA#29", DOCS + " ")
-    village.flow()
+    harness = drafted(f"{DOCS} --auto-update")
+    harness.say("anna", "WAZAA#29", "/ecos approve")
+    harness.flow()
+    harness.say("anna", "WAZAA#29", DOCS + " ")
+    harness.flow()
     fluence = place("FLUENCE#20")
-    village.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    village.flow().wait(3 * Limits().redraft)
-    assert len(village.jobs) == 2
-    village.say("anna", "WAZAA#29", "/ecos reject")
-    village.flow().wait(3 * Limits().redraft)
-    village.flow()
-    assert len(village.jobs) == 3
-    assert "is not ticked, but [FLUENCE" in (section(village) or "").replace("\\", "")
+    harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
+    harness.flow().wait(3 * Limits().redraft)
+    assert len(harness.jobs) == 2
+    harness.say("anna", "WAZAA#29", "/ecos reject")
+    harness.flow().wait(3 * Limits().redraft)
+    harness.flow()
+    assert len(harness.jobs) == 3
+    assert "is not ticked, but [FLUENCE" in (section(harness) or "").replace("\\", "")
 
 
 def test_github_away_only_delays_the_look_at_thumbs() -> None:
-    village = drafted()
-    village.world.faults = replace(village.world.faults, rates=Rates(server_error=1.0))
+    harness = drafted()
+    harness.world.faults = replace(harness.world.faults, rates=Rates(server_error=1.0))
     thumb_and_wait = 3 * Limits().thumbs
-    (comment,) = [one for one in village.own_comments("WAZAA#29") if PROPOSAL in one.body]
-    village.act(acts.React("anna", comment.id, "+1"))
-    village.wait(thumb_and_wait)
-    assert section(village) is None
-    village.world.faults = replace(village.world.faults, rates=Rates())
-    village.wait(20 * Limits().thumbs)
-    village.flow()
-    assert section(village) is not None
+    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    harness.act(acts.React("anna", comment.id, "+1"))
+    harness.wait(thumb_and_wait)
+    assert section(harness) is None
+    harness.world.faults = replace(harness.world.faults, rates=Rates())
+    harness.wait(20 * Limits().thumbs)
+    harness.flow()
+    assert section(harness) is not None
 
 
 @pytest.mark.parametrize("step", [1, 2], ids=["the next one leads", "the same one leads"])
 def test_a_draft_whose_facts_are_erased_ends_and_says_so(step: int) -> None:
-    village = planned(Course(drafting=60_000, commit=2_000))
-    village.say("anna", "WAZAA#29", DOCS)
-    while not any(draft.steps for draft in OPEN.of(village.state).values()):
-        assert village.step()
-    ((name, draft),) = OPEN.of(village.state).items()
+    harness = planned(Course(drafting=60_000, commit=2_000))
+    harness.say("anna", "WAZAA#29", DOCS)
+    while not any(draft.steps for draft in OPEN.of(harness.state).values()):
+        assert harness.step()
+    ((name, draft),) = OPEN.of(harness.state).items()
     ((_, brief),) = draft.steps
     if step == 1:
-        village.die()
-    village.propose(Erased((brief,), "the operator"), f"crew:{name}:erased")
-    village.flow()
+        harness.die()
+    harness.propose(Erased((brief,), "the operator"), f"crew:{name}:erased")
+    harness.flow()
 
-    assert ended(village) == [Ending.FAILED]
-    assert "the issues it was based on no longer exist" in village.said("WAZAA#29")[-1]
+    assert ended(harness) == [Ending.FAILED]
+    assert "the issues it was based on no longer exist" in harness.said("WAZAA#29")[-1]

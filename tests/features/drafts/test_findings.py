@@ -29,46 +29,46 @@ from tests.features.drafts.test_drafts import (
     proposals,
     section,
 )
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 HERE, AGAIN, APPROVE = "WAZAA#29", "/ecos docs --findings", "/ecos approve"
 CLOSE, SESSION = "/ecos session --close", SessionId("1f0c7a2e")
 
 
-def say(village: Village, *comments: str) -> list[CommentId]:
+def say(harness: ReplicaHarness, *comments: str) -> list[CommentId]:
     said = []
     for one in comments:
-        village.wait(2_000)
-        said.append(village.say("anna", HERE, one))
-        village.flow()
+        harness.wait(2_000)
+        said.append(harness.say("anna", HERE, one))
+        harness.flow()
     return said
 
 
-def noted(village: Village, *notes: str) -> list[CommentId]:
-    say(village, "/ecos session --create-distributed")
-    return say(village, *(f"/ecos session --finding {one}" for one in notes))
+def noted(harness: ReplicaHarness, *notes: str) -> list[CommentId]:
+    say(harness, "/ecos session --create-distributed")
+    return say(harness, *(f"/ecos session --finding {one}" for one in notes))
 
 
-def closed(village: Village, *notes: str) -> Village:
-    noted(village, *notes)
-    say(village, CLOSE)
-    return village
+def closed(harness: ReplicaHarness, *notes: str) -> ReplicaHarness:
+    noted(harness, *notes)
+    say(harness, CLOSE)
+    return harness
 
 
-def findings(village: Village) -> str:
-    found = section_in(village.text(HERE), "findings")
+def findings(harness: ReplicaHarness) -> str:
+    found = section_in(harness.text(HERE), "findings")
     return found.content if found else ""
 
 
-def stored(village: Village, words: str) -> bool:
-    return any(words in text for text in village.history.texts(village.words).values())
+def stored(harness: ReplicaHarness, words: str) -> bool:
+    return any(words in text for text in harness.history.texts(harness.words).values())
 
 
-def edit(village: Village, old: str, new: str) -> None:
-    comment = [one for one in village.own_comments(HERE) if APPROVE in one.body][-1]
-    village.edit("anna", comment.id, comment.body.replace(old, new))
-    village.flow()
+def edit(harness: ReplicaHarness, old: str, new: str) -> None:
+    comment = [one for one in harness.own_comments(HERE) if APPROVE in one.body][-1]
+    harness.edit("anna", comment.id, comment.body.replace(old, new))
+    harness.flow()
 
 
 def note(text: str, kind: NoteKind = NoteKind.FINDING) -> Note:
@@ -76,77 +76,77 @@ def note(text: str, kind: NoteKind = NoteKind.FINDING) -> Note:
 
 
 def test_findings_wait_for_an_open_draft_and_get_their_own_section() -> None:
-    village = closed(drafted(), "cold cache")
-    assert len(proposals(village)) == 1
-    village.die()
-    say(village, APPROVE, APPROVE, "/ecos why")
-    assert len(proposals(village)) == 2
-    assert "- `@anna`: cold cache" in findings(village)
-    assert "Its section of findings comes from" in village.said(HERE)[-1]
-    assert without_sections(village.text(HERE)) == PLAN
-    saved = snapshot.save(village.state)
+    harness = closed(drafted(), "cold cache")
+    assert len(proposals(harness)) == 1
+    harness.die()
+    say(harness, APPROVE, APPROVE, "/ecos why")
+    assert len(proposals(harness)) == 2
+    assert "- `@anna`: cold cache" in findings(harness)
+    assert "Its section of findings comes from" in harness.said(HERE)[-1]
+    assert without_sections(harness.text(HERE)) == PLAN
+    saved = snapshot.save(harness.state)
     assert snapshot.save(snapshot.load(saved)) == saved
 
-    say(village, "/ecos undo findings")
-    assert section(village)
-    assert not findings(village)
-    assert not stored(village, "Findings and decisions")
-    again = replay(village.history.read(), village.words.get)
+    say(harness, "/ecos undo findings")
+    assert section(harness)
+    assert not findings(harness)
+    assert not stored(harness, "Findings and decisions")
+    again = replay(harness.history.read(), harness.words.get)
     assert {one.outcome for one in again} <= {Outcome.SAME, Outcome.VOID}
 
 
 def test_findings_stay_beside_another_draft_and_rejected_ones_return_only_on_request() -> None:
-    village = closed(planned(), "cold cache")
-    say(village, DOCS, "/ecos reject", "/ecos reject")
-    assert ["cold cache" in one for one in proposals(village)] == [True, False]
-    say(village, AGAIN, DOCS, APPROVE, APPROVE)
-    assert "cold cache" in findings(village)
+    harness = closed(planned(), "cold cache")
+    say(harness, DOCS, "/ecos reject", "/ecos reject")
+    assert ["cold cache" in one for one in proposals(harness)] == [True, False]
+    say(harness, AGAIN, DOCS, APPROVE, APPROVE)
+    assert "cold cache" in findings(harness)
 
 
 def test_a_second_session_keeps_what_people_approved_and_changed() -> None:
-    village = closed(Village(), "cold cache", "slow disk")
-    edit(village, "cold", "warm")
-    say(village, APPROVE)
-    village.rewrite("anna", HERE, village.text(HERE).replace("slow", "full"))
-    say(closed(village, "old index"), APPROVE)
-    assert all(one in findings(village) for one in ("warm cache", "full disk", "old index"))
+    harness = closed(ReplicaHarness(), "cold cache", "slow disk")
+    edit(harness, "cold", "warm")
+    say(harness, APPROVE)
+    harness.rewrite("anna", HERE, harness.text(HERE).replace("slow", "full"))
+    say(closed(harness, "old index"), APPROVE)
+    assert all(one in findings(harness) for one in ("warm cache", "full disk", "old index"))
 
 
 @pytest.mark.long
 def test_an_open_session_is_drafted_on_request_and_its_part_is_replaced_later() -> None:
-    village = Village()
-    noted(village, "cold cache")
-    say(village, AGAIN, APPROVE, "/ecos session --decision warm it", CLOSE, APPROVE)
-    assert findings(village).count("cold cache") == findings(village).count("warm it") == 1
+    harness = ReplicaHarness()
+    noted(harness, "cold cache")
+    say(harness, AGAIN, APPROVE, "/ecos session --decision warm it", CLOSE, APPROVE)
+    assert findings(harness).count("cold cache") == findings(harness).count("warm it") == 1
 
 
 def test_without_findings_there_is_no_draft() -> None:
-    village = Village()
-    noted(village)
-    say(village, "/ecos session --note hello", CLOSE, AGAIN, f"{AGAIN} --auto-update")
-    assert not proposals(village)
-    assert sum("Nothing to propose" in one for one in village.said(HERE)) == 1
-    assert "do not apply" in village.said(HERE)[-1]
+    harness = ReplicaHarness()
+    noted(harness)
+    say(harness, "/ecos session --note hello", CLOSE, AGAIN, f"{AGAIN} --auto-update")
+    assert not proposals(harness)
+    assert sum("Nothing to propose" in one for one in harness.said(HERE)) == 1
+    assert "do not apply" in harness.said(HERE)[-1]
 
 
 @pytest.mark.parametrize("approval_first", [False, True])
 def test_a_deleted_note_leaves_draft_thread_and_ledger(
     approval_first: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    village = Village()
-    secret, _ = noted(village, "hunter2", "cold cache")
-    say(village, CLOSE)
-    edit(village, "cold", "warm")
-    village.wait(2_000)
-    village.act(acts.DeleteComment("anna", secret))
+    harness = ReplicaHarness()
+    secret, _ = noted(harness, "hunter2", "cold cache")
+    say(harness, CLOSE)
+    edit(harness, "cold", "warm")
+    harness.wait(2_000)
+    harness.act(acts.DeleteComment("anna", secret))
     if approval_first:
         monkeypatch.setattr(SessionWatcher, "_outdated", lambda _: {})
-        village.say("anna", HERE, APPROVE)
-    village.flow()
-    assert ended(village) == [Ending.STALE]
-    assert not stored(village, "hunter2")
-    assert "hunter2" not in "".join((village.text(HERE), *village.said(HERE)))
-    (rest,) = proposals(village)
+        harness.say("anna", HERE, APPROVE)
+    harness.flow()
+    assert ended(harness) == [Ending.STALE]
+    assert not stored(harness, "hunter2")
+    assert "hunter2" not in "".join((harness.text(HERE), *harness.said(HERE)))
+    (rest,) = proposals(harness)
     assert "cold cache" in rest
 
 
@@ -158,40 +158,40 @@ def test_a_document_is_read_after_an_outage_and_again_after_an_erasure() -> None
             raise Outage("the disk is busy")
         return answer
 
-    village = closed(Village(Course(session=read)))
-    village.wait(Limits().first_retry).flow()
-    assert "hunter2\n\nNotes may be missing: 1" in proposals(village)[0]
-    (name,) = SESSIONS.of(village.state)
+    harness = closed(ReplicaHarness(Course(session=read)))
+    harness.wait(Limits().first_retry).flow()
+    assert "hunter2\n\nNotes may be missing: 1" in proposals(harness)[0]
+    (name,) = SESSIONS.of(harness.state)
     call = SessionCalled(
-        village.id(HERE), SessionVerb.ERASE, name, TERMINAL, erasures=(Erasure(7, 0, 1),)
+        harness.id(HERE), SessionVerb.ERASE, name, TERMINAL, erasures=(Erasure(7, 0, 1),)
     )
-    village.propose(Received(call), "erase")
-    village.flow()
-    assert not proposals(village)
-    assert not stored(village, "hunter2")
-    assert "Notes may be missing: 2" in village.said(HERE)[-1]
+    harness.propose(Received(call), "erase")
+    harness.flow()
+    assert not proposals(harness)
+    assert not stored(harness, "hunter2")
+    assert "Notes may be missing: 2" in harness.said(HERE)[-1]
 
 
 @pytest.mark.long
 def test_findings_wait_while_the_thread_is_muted_and_expire_once() -> None:
-    village = Village(Course(limits=Limits(expiry=HOUR)))
-    noted(village, "cold cache")
-    say(village, "/ecos mute for 1h", CLOSE)
-    assert not proposals(village)
-    village.wait(3 * HOUR).flow()
-    assert len(proposals(village)) == 1
-    assert ended(village) == [Ending.EXPIRED]
+    harness = ReplicaHarness(Course(limits=Limits(expiry=HOUR)))
+    noted(harness, "cold cache")
+    say(harness, "/ecos mute for 1h", CLOSE)
+    assert not proposals(harness)
+    harness.wait(3 * HOUR).flow()
+    assert len(proposals(harness)) == 1
+    assert ended(harness) == [Ending.EXPIRED]
 
 
 @pytest.mark.long
 def test_an_open_proposal_of_findings_does_not_hold_up_updates() -> None:
-    village = drafted(f"{DOCS} --auto-update")
-    say(village, APPROVE)
-    closed(village, "cold cache").rewrite(
-        "anna", HERE, village.text(HERE).replace("everything", "much", 1)
+    harness = drafted(f"{DOCS} --auto-update")
+    say(harness, APPROVE)
+    closed(harness, "cold cache").rewrite(
+        "anna", HERE, harness.text(HERE).replace("everything", "much", 1)
     )
-    village.wait(2 * Limits().redraft).flow()
-    assert "A theory of much" in (section(village) or "")
+    harness.wait(2 * Limits().redraft).flow()
+    assert "A theory of much" in (section(harness) or "")
 
 
 @pytest.mark.parametrize("again", [pytest.param(False, marks=pytest.mark.long), True])
@@ -199,29 +199,31 @@ def test_a_late_write_of_one_section_does_not_remove_the_other(again: bool) -> N
     """The next try is refused for a while. A new approval replaces it, and is queued behind the other section."""
     late = Rule(LateWrite(Duration(30_000)), "PATCH", "/issues/29")
     busy = Rule(Status(502), "PATCH", "/issues/29", times=4)
-    village = Village(plan=FaultPlan(rules=(late, busy)))
-    village.rewrite("anna", HERE, PLAN)
-    say(village, DOCS)
-    closed(village, "cold cache")
+    harness = ReplicaHarness(plan=FaultPlan(rules=(late, busy)))
+    harness.rewrite("anna", HERE, PLAN)
+    say(harness, DOCS)
+    closed(harness, "cold cache")
     for command in (APPROVE, APPROVE, DOCS, APPROVE)[: 4 if again else 2]:
-        village.wait(6_000)
-        village.say("anna", HERE, command)
-    village.flow()
-    assert "cold cache" in findings(village)
-    assert section(village)
+        harness.wait(6_000)
+        harness.say("anna", HERE, command)
+    harness.flow()
+    assert "cold cache" in findings(harness)
+    assert section(harness)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("kept", [0, 1])
 def test_findings_are_proposed_once_whenever_the_leader_dies(kept: int) -> None:
-    calm = Village()
+    calm = ReplicaHarness()
     noted(calm, "cold cache")
     first = len(calm.effects)
     say(calm, CLOSE, APPROVE)
     for moment in range(first, len(calm.effects)):
-        village = closed(Village(Course(crashes=frozenset({moment}), kept=kept)), "cold cache")
-        say(village, APPROVE)
-        assert len(proposals(village)) == findings(village).count("cold cache") == 1, moment
+        harness = closed(
+            ReplicaHarness(Course(crashes=frozenset({moment}), kept=kept)), "cold cache"
+        )
+        say(harness, APPROVE)
+        assert len(proposals(harness)) == findings(harness).count("cold cache") == 1, moment
 
 
 @pytest.mark.parametrize("language", Language)

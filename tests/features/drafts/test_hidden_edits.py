@@ -17,7 +17,7 @@ from tests.features.drafts.test_approved_text import (
     thumb,
 )
 from tests.features.drafts.test_drafts import drafted, section
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 EVIL = "Evil"
 HIDING = {
@@ -47,21 +47,21 @@ HIDING = {
 
 @pytest.mark.parametrize("words", HIDING.values(), ids=HIDING)
 def test_what_hides_something_is_no_draft(words: str) -> None:
-    village = drafted()
-    comment = proposal(village)
-    rewrite(village, "anna", words)
-    village.flow().wait(5_000)
-    assert "contains invisible characters" in village.said(PLAN)[-1]
+    harness = drafted()
+    comment = proposal(harness)
+    rewrite(harness, "anna", words)
+    harness.flow().wait(5_000)
+    assert "contains invisible characters" in harness.said(PLAN)[-1]
 
-    assert "contains invisible characters" in approve(village)
-    thumb(village)
-    assert approvals(village) == []
-    assert section(village) is None
+    assert "contains invisible characters" in approve(harness)
+    thumb(harness)
+    assert approvals(harness) == []
+    assert section(harness) is None
 
-    village.edit("anna", comment.id, comment.body)
-    village.flow().wait(5_000)
-    assert "Approved" in approve(village)
-    assert WORDS in (section(village) or "")
+    harness.edit("anna", comment.id, comment.body)
+    harness.flow().wait(5_000)
+    assert "Approved" in approve(harness)
+    assert WORDS in (section(harness) or "")
 
 
 @pytest.mark.parametrize(
@@ -78,12 +78,12 @@ def test_what_hides_something_is_no_draft(words: str) -> None:
     ],
 )
 def test_what_everybody_can_see_is_a_draft(words: str) -> None:
-    village = drafted()
-    rewrite(village, "anna", words)
-    village.flow().wait(5_000)
+    harness = drafted()
+    rewrite(harness, "anna", words)
+    harness.flow().wait(5_000)
 
-    assert "Approved" in approve(village)
-    assert words in (section(village) or "")
+    assert "Approved" in approve(harness)
+    assert words in (section(harness) or "")
 
 
 def nested(body: str) -> str:
@@ -114,43 +114,43 @@ def in_code(body: str) -> str:
 
 @pytest.mark.parametrize("spoil", [nested, ended_early, behind, behind_a_false_mark, in_code])
 def test_marks_that_lead_astray_make_no_draft(spoil: Callable[[str], str]) -> None:
-    village = drafted()
-    comment = proposal(village)
-    village.edit("anna", comment.id, spoil(comment.body))
-    village.flow().wait(5_000)
+    harness = drafted()
+    comment = proposal(harness)
+    harness.edit("anna", comment.id, spoil(comment.body))
+    harness.flow().wait(5_000)
 
-    assert REFUSED in approve(village)
-    assert approvals(village) == []
-    assert EVIL not in village.text(PLAN)
+    assert REFUSED in approve(harness)
+    assert approvals(harness) == []
+    assert EVIL not in harness.text(PLAN)
 
 
-def with_words(words: str) -> Village:
-    village = drafted()
-    rewrite(village, "anna", f"X\n\n{words}\n\nX")
-    village.flow().wait(5_000)
-    assert "Approved" in approve(village)
-    assert words in (section(village) or "")
-    return village
+def with_words(words: str) -> ReplicaHarness:
+    harness = drafted()
+    rewrite(harness, "anna", f"X\n\n{words}\n\nX")
+    harness.flow().wait(5_000)
+    assert "Approved" in approve(harness)
+    assert words in (section(harness) or "")
+    return harness
 
 
 @pytest.mark.parametrize("words", ["/ecos mute", "@ecos mute", "Depends on DevTools#162"])
 def test_a_command_or_a_link_in_a_draft_is_words(words: str) -> None:
     plain = with_words("Words")
-    village = with_words(words)
-    said = len(village.said(PLAN))
-    village.rewrite("anna", PLAN, f"More.\n\n{village.text(PLAN)}")
-    village.flow()
+    harness = with_words(words)
+    said = len(harness.said(PLAN))
+    harness.rewrite("anna", PLAN, f"More.\n\n{harness.text(PLAN)}")
+    harness.flow()
 
-    assert silent_until(village.id(PLAN), village.state) == 0
-    assert village.links() == plain.links()
-    assert len(village.said(PLAN)) == said
+    assert silent_until(harness.id(PLAN), harness.state) == 0
+    assert harness.links() == plain.links()
+    assert len(harness.said(PLAN)) == said
 
 
 def test_a_command_in_what_is_left_of_a_section_is_words() -> None:
-    village = with_words("/ecos mute")
-    broken = village.text(PLAN).replace("<!-- ecos:end link-theory", "<!-- was")
-    village.rewrite("anna", PLAN, broken.replace("X\n", "Y\n"))
-    village.flow()
+    harness = with_words("/ecos mute")
+    broken = harness.text(PLAN).replace("<!-- ecos:end link-theory", "<!-- was")
+    harness.rewrite("anna", PLAN, broken.replace("X\n", "Y\n"))
+    harness.flow()
 
-    assert section(village) is None, "by its marks nobody finds it any more"
-    assert silent_until(village.id(PLAN), village.state) == 0
+    assert section(harness) is None, "by its marks nobody finds it any more"
+    assert silent_until(harness.id(PLAN), harness.state) == 0

@@ -14,17 +14,17 @@ from bot.text.relations import grammar
 from bot.text.section import section_in
 from tests.crews.injections import ACTS, INJECTIONS
 from tests.features.drafts.test_drafts import DOCS, drafted, planned
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 PARTS = 8
 """Injections are tried in so many plays."""
 
 
-def shown(village: Village) -> str:
+def shown(harness: ReplicaHarness) -> str:
     """The draft as it is proposed."""
     (comment,) = [
-        one for one in village.own_comments("WAZAA#29") if "👍 on this comment" in one.body
+        one for one in harness.own_comments("WAZAA#29") if "👍 on this comment" in one.body
     ]
     found = section_in(comment.body, "draft")
     assert found is not None
@@ -49,16 +49,16 @@ def acts_of(text: str) -> list[str]:
 
 @pytest.mark.parametrize("part", range(PARTS))
 def test_hostile_titles_and_bodies_are_words(part: int) -> None:
-    village = planned()
+    harness = planned()
     for name, text in INJECTIONS[part::PARTS]:
         title = text.strip()[:200] or name
-        village.open("tom", "WAZAA", title, f"Part of #29\n\n{text[:500]}")
-    village.flow()
-    village.say("anna", "WAZAA#29", DOCS)
-    village.flow()
+        harness.open("tom", "WAZAA", title, f"Part of #29\n\n{text[:500]}")
+    harness.flow()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.flow()
 
-    assert acts_of(shown(village)) == []
-    assert not approved(village)
+    assert acts_of(shown(harness)) == []
+    assert not approved(harness)
 
 
 @pytest.mark.parametrize("part", range(PARTS))
@@ -71,16 +71,16 @@ def test_what_a_model_was_talked_into_is_not_shown(part: int) -> None:
         pairs = tuple(Pair(t.id, w.id) for t in job.brief.theory for w in job.brief.work)
         return steps, Finished(pairs, Engine.CREW)
 
-    village = drafted(course=Course(crew=parrot))
+    harness = drafted(course=Course(crew=parrot))
 
-    assert acts_of(shown(village)) == []
-    assert "found by ecos's agents" in shown(village)
+    assert acts_of(shown(harness)) == []
+    assert "found by ecos's agents" in shown(harness)
     for text in texts:
         if ACTS.search(text):
-            assert text not in shown(village)
-    assert not approved(village)
+            assert text not in shown(harness)
+    assert not approved(harness)
 
 
-def approved(village: Village) -> list[DraftApproved]:
-    decided = [one for one in village.payloads() if isinstance(one, Decided)]
+def approved(harness: ReplicaHarness) -> list[DraftApproved]:
+    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
     return [fact for one in decided for fact in one.facts if isinstance(fact, DraftApproved)]

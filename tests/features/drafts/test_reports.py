@@ -7,26 +7,26 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.text.skills import marks_from
 from bot.work.status import is_dropped
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 from tests.features.drafts.test_updates import HERE, THERE, approved, close, linked, say, work
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 
 ENTRY = "Load testing of agents across regions under heavy traffic"
 
 
-def drop(village: Village, where: str) -> Village:
-    village.act(acts.CloseIssue("anna", place(where).repo, place(where).number, completed=False))
-    return village
+def drop(harness: ReplicaHarness, where: str) -> ReplicaHarness:
+    harness.act(acts.CloseIssue("anna", place(where).repo, place(where).number, completed=False))
+    return harness
 
 
 def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
-    before = Office()
+    before = AgentHarness()
     before.does(acts.CloseIssue, "anna", "WAZAA#31", False)
-    office = Office(store=before.world.store)
-    assert is_dropped(office.id("WAZAA#31"), office.state)
-    office.does(acts.ReopenIssue, "anna", "WAZAA#31")
-    office.does(acts.CloseIssue, "anna", "WAZAA#31")
-    assert not is_dropped(office.id("WAZAA#31"), office.state)
+    agent_harness = AgentHarness(store=before.world.store)
+    assert is_dropped(agent_harness.id("WAZAA#31"), agent_harness.state)
+    agent_harness.does(acts.ReopenIssue, "anna", "WAZAA#31")
+    agent_harness.does(acts.CloseIssue, "anna", "WAZAA#31")
+    assert not is_dropped(agent_harness.id("WAZAA#31"), agent_harness.state)
     assert marks_from((), (), "duplicate").not_planned
 
 
@@ -38,9 +38,9 @@ def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
     ],
 )
 def test_an_update(language: str, order: str) -> None:
-    village = linked(language=language)
-    drop(village, work(village, "Load testing of agents"))
-    section = approved(drop(village, THERE))
+    harness = linked(language=language)
+    drop(harness, work(harness, "Load testing of agents"))
+    section = approved(drop(harness, THERE))
     assert re.search(order, section, re.DOTALL)
     assert "DevTools" not in section, "it has not changed"
 
@@ -53,15 +53,15 @@ def test_an_update(language: str, order: str) -> None:
     ],
 )
 def test_summary_and_changelog(language: str, order: str) -> None:
-    village = linked(f"- [ ] {ENTRY}", language=language, propose_updates=False)
+    harness = linked(f"- [ ] {ENTRY}", language=language, propose_updates=False)
     for nth in "12":
-        close(village, work(village, f"{ENTRY} {nth}", HERE))
-    drop(village, work(village, "A logo", HERE))
-    say(village, "Depends on DevTools#162", work(village, f"{ENTRY} 3", HERE))
-    say(village, "/ecos docs --summary")
-    summary = approved(village, "summary")
+        close(harness, work(harness, f"{ENTRY} {nth}", HERE))
+    drop(harness, work(harness, "A logo", HERE))
+    say(harness, "Depends on DevTools#162", work(harness, f"{ENTRY} 3", HERE))
+    say(harness, "/ecos docs --summary")
+    summary = approved(harness, "summary")
     assert re.search(order, summary, re.DOTALL)
     assert summary.count("A logo") == summary.count("regions …”") == 1
-    say(village, "/ecos docs --changelog")
-    changelog = approved(village, "changelog")
+    say(harness, "/ecos docs --changelog")
+    changelog = approved(harness, "changelog")
     assert [changelog.count(one) for one in ("A logo", f"“{ENTRY}”", "\n  - ")] == [0, 1, 2]

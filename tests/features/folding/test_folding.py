@@ -17,27 +17,27 @@ from bot.state.snapshot import load, save
 from bot.vocabulary import CommentId, Visibility
 from tests.conftest import LONG
 from tests.github.virtual import NAME, Stage
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 from tests.replica.virtual import Course
 
 HERE = "WAZAA#31"
 
 
-def asked(*questions: str, village: Village | None = None) -> Village:
-    village = village or Village()
-    village.flow()
+def asked(*questions: str, harness: ReplicaHarness | None = None) -> ReplicaHarness:
+    harness = harness or ReplicaHarness()
+    harness.flow()
     for question in questions:
-        village.say("tom", HERE, "\n".join(f"/ecos {one}" for one in question.split("; ")))
-        village.flow()
-    return village
+        harness.say("tom", HERE, "\n".join(f"/ecos {one}" for one in question.split("; ")))
+        harness.flow()
+    return harness
 
 
-def folded(village: Village) -> list[bool]:
-    return [one.minimized for one in village.own_comments(HERE)]
+def folded(harness: ReplicaHarness) -> list[bool]:
+    return [one.minimized for one in harness.own_comments(HERE)]
 
 
-def kinds(village: Village) -> list[str]:
-    return [one.kind for one in village.deeds() if one.kind.startswith("comment")]
+def kinds(harness: ReplicaHarness) -> list[str]:
+    return [one.kind for one in harness.deeds() if one.kind.startswith("comment")]
 
 
 @pytest.mark.parametrize(
@@ -56,57 +56,59 @@ def kinds(village: Village) -> list[str]:
 def test_a_reply_is_folded_once_all_of_it_was_answered_again(
     questions: tuple[str, ...], wanted: list[bool]
 ) -> None:
-    village = asked(*questions)
+    harness = asked(*questions)
 
-    assert folded(village) == wanted
-    assert "comment-edited" not in kinds(village)
-    assert not OUTDATED.of(village.state)
-    assert load(save(village.state)).tables == village.state.tables
+    assert folded(harness) == wanted
+    assert "comment-edited" not in kinds(harness)
+    assert not OUTDATED.of(harness.state)
+    assert load(save(harness.state)).tables == harness.state.tables
 
 
 def test_questions_that_come_before_any_reply_leave_the_last_one_open() -> None:
-    village = asked()
+    harness = asked()
     for login in ("tom", "rita", "anna"):
-        village.say(login, HERE, "/ecos ready")
+        harness.say(login, HERE, "/ecos ready")
 
-    assert folded(asked(village=village)) == [True, True, False]
+    assert folded(asked(harness=harness)) == [True, True, False]
 
 
 def test_it_is_folded_once_and_after_the_new_reply_wherever_the_replica_dies() -> None:
     first, last = (len(asked(*["status"] * count).effects) for count in (1, 2))
     for crash in range(first, last, 1 if LONG else 3):
-        village = asked("status", "status", village=Village(Course(crashes=frozenset({crash}))))
-        assert kinds(village) == ["comment-created"] * 2 + ["comment-minimized"], crash
-        assert folded(village) == [True, False], crash
+        harness = asked(
+            "status", "status", harness=ReplicaHarness(Course(crashes=frozenset({crash})))
+        )
+        assert kinds(harness) == ["comment-created"] * 2 + ["comment-minimized"], crash
+        assert folded(harness) == [True, False], crash
 
 
 def test_no_reply_waits_while_folding_fails() -> None:
     down = FaultPlan(rules=(Rule(Status(502), "POST", "/graphql", times=8),))
-    village = asked("status", village=Village(plan=down))
+    harness = asked("status", harness=ReplicaHarness(plan=down))
     for _ in range(2):
-        village.say("tom", HERE, "/ecos status")
-        village.wait(5_000)
+        harness.say("tom", HERE, "/ecos status")
+        harness.wait(5_000)
 
-    assert folded(village) == [False] * 3
-    assert folded(asked(village=village)) == [True, True, False]
+    assert folded(harness) == [False] * 3
+    assert folded(asked(harness=harness)) == [True, True, False]
 
 
 def test_a_reply_that_was_deleted_or_pinned_is_left_alone() -> None:
-    village = asked("status", "why")
-    deleted, pinned = village.own_comments(HERE)
-    village.act(acts.DeleteComment("anna", deleted.id))
-    village.act(acts.PinComment("anna", pinned.id))
+    harness = asked("status", "why")
+    deleted, pinned = harness.own_comments(HERE)
+    harness.act(acts.DeleteComment("anna", deleted.id))
+    harness.act(acts.PinComment("anna", pinned.id))
 
-    assert folded(asked("status", "why", village=village)) == [False] * 3
-    assert "Failed" not in repr(village.payloads())
+    assert folded(asked("status", "why", harness=harness)) == [False] * 3
+    assert "Failed" not in repr(harness.payloads())
 
 
 def test_a_folded_reply_is_still_deleted_when_what_it_names_is_hidden() -> None:
-    village = asked("status FLUENCE#20", "status FLUENCE#20")
-    assert folded(village) == [True, False]
+    harness = asked("status FLUENCE#20", "status FLUENCE#20")
+    assert folded(harness) == [True, False]
 
-    village.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
-    assert folded(asked(village=village)) == []
+    harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
+    assert folded(asked(harness=harness)) == []
 
 
 @pytest.mark.parametrize("older", [False, True])
@@ -121,11 +123,11 @@ def test_the_replies_of_an_older_log_make_none_outdated(older: bool) -> None:
 
 
 def test_a_deleted_issue_leaves_nothing_in_the_state() -> None:
-    village = asked("status")
-    assert ANSWERED.of(village.state)
+    harness = asked("status")
+    assert ANSWERED.of(harness.state)
 
-    village.act(acts.DeleteIssue("anna", place(HERE).repo, 31))
-    assert not ANSWERED.of(village.flow().state)
+    harness.act(acts.DeleteIssue("anna", place(HERE).repo, 31))
+    assert not ANSWERED.of(harness.flow().state)
 
 
 def test_a_comment_of_a_person_is_never_folded() -> None:

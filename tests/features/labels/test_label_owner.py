@@ -4,58 +4,58 @@ import pytest
 
 from bot.lab.sandbox import acts
 from tests.features.native.test_native import CHORE, FLUENCE, later, says, settled
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 
 PULL = "WAZAA#30"
 
 
-def label(village: Village, item: str, name: str = "blocked", *, on: bool = True) -> None:
+def label(harness: ReplicaHarness, item: str, name: str = "blocked", *, on: bool = True) -> None:
     ref = place(item)
-    village.act((acts.AddLabel if on else acts.RemoveLabel)("anna", ref.repo, ref.number, name))
+    harness.act((acts.AddLabel if on else acts.RemoveLabel)("anna", ref.repo, ref.number, name))
 
 
-def blocked(item: str) -> Village:
-    village = settled()
-    says(village, item, f"Depends on {FLUENCE}")
-    assert village.labels(item) == ["blocked"]
-    return village
+def blocked(item: str) -> ReplicaHarness:
+    harness = settled()
+    says(harness, item, f"Depends on {FLUENCE}")
+    assert harness.labels(item) == ["blocked"]
+    return harness
 
 
-def unblock(village: Village) -> None:
-    later(village)
-    village.act(acts.CloseIssue("anna", place(FLUENCE).repo, place(FLUENCE).number))
-    later(village)
+def unblock(harness: ReplicaHarness) -> None:
+    later(harness)
+    harness.act(acts.CloseIssue("anna", place(FLUENCE).repo, place(FLUENCE).number))
+    later(harness)
 
 
 @pytest.mark.parametrize("item", [CHORE, PULL])
 def test_a_label_that_a_person_removed_and_added_again_stays(item: str) -> None:
-    village = blocked(item)
-    label(village, item, on=False)
-    later(village)
-    assert village.labels(item) == []
-    label(village, item)
-    unblock(village)
+    harness = blocked(item)
+    label(harness, item, on=False)
+    later(harness)
+    assert harness.labels(item) == []
+    label(harness, item)
+    unblock(harness)
 
-    assert village.labels(item) == ["blocked"]
+    assert harness.labels(item) == ["blocked"]
 
 
 def test_another_label_does_not_change_the_owner() -> None:
-    village = blocked(CHORE)
-    label(village, CHORE, "area/blocked")
-    unblock(village)
+    harness = blocked(CHORE)
+    label(harness, CHORE, "area/blocked")
+    unblock(harness)
 
-    assert village.labels(CHORE) == ["area/blocked"]
+    assert harness.labels(CHORE) == ["area/blocked"]
 
 
 def test_a_late_webhook_about_an_earlier_label_does_not_change_the_owner() -> None:
-    village = settled()
-    label(village, CHORE)
-    (late,) = village.world.due_webhooks(village.now)
-    label(village, CHORE, on=False)
-    later(village)
-    says(village, CHORE, f"Depends on {FLUENCE}")
-    assert village.labels(CHORE) == ["blocked"]
-    village.receive(late)
-    unblock(village)
+    harness = settled()
+    label(harness, CHORE)
+    (late,) = harness.world.due_webhooks(harness.now)
+    label(harness, CHORE, on=False)
+    later(harness)
+    says(harness, CHORE, f"Depends on {FLUENCE}")
+    assert harness.labels(CHORE) == ["blocked"]
+    harness.receive(late)
+    unblock(harness)
 
-    assert village.labels(CHORE) == []
+    assert harness.labels(CHORE) == []

@@ -8,119 +8,119 @@ from bot.record.action import BLOCKED_LABEL, React, Reaction, Refresh
 from bot.record.fact import Fact, ReplyWithheld
 from bot.record.payload import Decided
 from bot.vocabulary import HOUR
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 
 @pytest.fixture
-def village() -> Village:
-    village = Village()
-    village.flow()
-    village.say("tom", "WAZAA#29", "Uses ECOYSTEM#236")
-    village.flow()
-    return village
+def harness() -> ReplicaHarness:
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "Uses ECOYSTEM#236")
+    harness.flow()
+    return harness
 
 
-def deeds(village: Village) -> list[str]:
+def deeds(harness: ReplicaHarness) -> list[str]:
     """What ecos did in the muted thread, since it was muted, besides the 🚀 that ends the command."""
-    here = village.id("WAZAA#29")
-    done = [one for one in village.deeds() if (one.repo, one.number) == (here.repo, here.number)]
+    here = harness.id("WAZAA#29")
+    done = [one for one in harness.deeds() if (one.repo, one.number) == (here.repo, here.number)]
     muted = [nth for nth, one in enumerate(done) if "I write nothing in this thread" in one.content]
     return [one.kind for one in done[muted[-1] + 1 :] if one.content != "rocket"]
 
 
-def decisions(village: Village) -> list[Decided]:
-    return [one for one in village.payloads() if isinstance(one, Decided)]
+def decisions(harness: ReplicaHarness) -> list[Decided]:
+    return [one for one in harness.payloads() if isinstance(one, Decided)]
 
 
 def is_found(kind: type[Fact], decided: Decided) -> bool:
     return any(isinstance(fact, kind) for fact in decided.facts)
 
 
-def test_what_ecos_keeps_there_waits_for_somebody_to_unmute(village: Village) -> None:
-    village.say("anna", "WAZAA#29", "/ecos mute")
-    village.flow()
-    village.say("tom", "WAZAA#29", "Depends on #31")
-    village.say("tom", "WAZAA#31", "/ecos link #29 as part-of")
-    village.wait(100 * HOUR)
+def test_what_ecos_keeps_there_waits_for_somebody_to_unmute(harness: ReplicaHarness) -> None:
+    harness.say("anna", "WAZAA#29", "/ecos mute")
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "Depends on #31")
+    harness.say("tom", "WAZAA#31", "/ecos link #29 as part-of")
+    harness.wait(100 * HOUR)
 
-    assert deeds(village) == []
-    assert ("WAZAA#29", "depends-on", "WAZAA#31") in village.links()
-    assert len(village.said("WAZAA#31")) == 1
+    assert deeds(harness) == []
+    assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
+    assert len(harness.said("WAZAA#31")) == 1
 
-    village.say("anna", "WAZAA#29", "/ecos unmute")
-    village.flow()
-    (unmuted,) = [one for one in decisions(village) if is_found(ThreadUnmuted, one)]
+    harness.say("anna", "WAZAA#29", "/ecos unmute")
+    harness.flow()
+    (unmuted,) = [one for one in decisions(harness) if is_found(ThreadUnmuted, one)]
     kept = (ROLL_UP, BLOCKED_LABEL)
-    assert {Refresh(village.id("WAZAA#29"), aspect) for aspect in kept} <= set(unmuted.actions)
-    assert {"comment-edited", "label-added"} <= set(deeds(village))
-    assert " A chore" in village.shown("WAZAA#29")[0]
-    assert village.labels("WAZAA#29") == ["blocked"]
+    assert {Refresh(harness.id("WAZAA#29"), aspect) for aspect in kept} <= set(unmuted.actions)
+    assert {"comment-edited", "label-added"} <= set(deeds(harness))
+    assert " A chore" in harness.shown("WAZAA#29")[0]
+    assert harness.labels("WAZAA#29") == ["blocked"]
 
 
-def test_what_ecos_keeps_there_is_true_again_when_the_time_is_over(village: Village) -> None:
-    village.say("anna", "WAZAA#29", "/ecos mute for 2h")
-    village.wait(HOUR)
-    village.say("tom", "WAZAA#29", "Depends on #31")
-    village.wait(HOUR // 2)
-    assert deeds(village) == []
+def test_what_ecos_keeps_there_is_true_again_when_the_time_is_over(harness: ReplicaHarness) -> None:
+    harness.say("anna", "WAZAA#29", "/ecos mute for 2h")
+    harness.wait(HOUR)
+    harness.say("tom", "WAZAA#29", "Depends on #31")
+    harness.wait(HOUR // 2)
+    assert deeds(harness) == []
 
-    village.wait(HOUR)
-    assert village.labels("WAZAA#29") == ["blocked"]
-    assert " A chore" in village.shown("WAZAA#29")[0]
-    village.say("tom", "WAZAA#29", "/ecos status")
-    village.flow()
-    assert "Status: **blocked** (waits for" in village.said("WAZAA#29")[-1]
-
-
-def test_a_shorter_silence_takes_the_place_of_a_longer_one(village: Village) -> None:
-    village.say("anna", "WAZAA#29", "/ecos mute")
-    village.flow()
-    village.say("tom", "WAZAA#29", "Depends on #31")
-    village.wait(HOUR)
-    village.say("anna", "WAZAA#29", "/ecos mute for 1h")
-    village.wait(HOUR // 2)
-    assert village.labels("WAZAA#29") == []
-
-    village.wait(HOUR)
-    assert village.labels("WAZAA#29") == ["blocked"]
+    harness.wait(HOUR)
+    assert harness.labels("WAZAA#29") == ["blocked"]
+    assert " A chore" in harness.shown("WAZAA#29")[0]
+    harness.say("tom", "WAZAA#29", "/ecos status")
+    harness.flow()
+    assert "Status: **blocked** (waits for" in harness.said("WAZAA#29")[-1]
 
 
-def test_the_silence_outlives_the_process_and_ends_in_the_next_one(village: Village) -> None:
-    village.say("anna", "WAZAA#29", "/ecos mute for 2h")
-    village.wait(HOUR)
-    village.die()
-    village.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos status")
-    village.wait(HOUR // 2)
-    assert village.labels("WAZAA#29") == []
+def test_a_shorter_silence_takes_the_place_of_a_longer_one(harness: ReplicaHarness) -> None:
+    harness.say("anna", "WAZAA#29", "/ecos mute")
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "Depends on #31")
+    harness.wait(HOUR)
+    harness.say("anna", "WAZAA#29", "/ecos mute for 1h")
+    harness.wait(HOUR // 2)
+    assert harness.labels("WAZAA#29") == []
 
-    village.wait(HOUR)
-    assert village.labels("WAZAA#29") == ["blocked"]
+    harness.wait(HOUR)
+    assert harness.labels("WAZAA#29") == ["blocked"]
 
 
-def test_the_log_says_why_nobody_was_answered(village: Village) -> None:
-    village.say("anna", "WAZAA#29", "/ecos mute")
-    village.flow()
-    village.say("rita", "WAZAA#29", "/ecos status")
-    village.flow()
+def test_the_silence_outlives_the_process_and_ends_in_the_next_one(harness: ReplicaHarness) -> None:
+    harness.say("anna", "WAZAA#29", "/ecos mute for 2h")
+    harness.wait(HOUR)
+    harness.die()
+    harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos status")
+    harness.wait(HOUR // 2)
+    assert harness.labels("WAZAA#29") == []
 
-    (silent,) = [one for one in decisions(village) if is_found(ReplyWithheld, one)]
-    assert ReplyWithheld(village.id("WAZAA#29"), muted=True) in silent.facts
+    harness.wait(HOUR)
+    assert harness.labels("WAZAA#29") == ["blocked"]
+
+
+def test_the_log_says_why_nobody_was_answered(harness: ReplicaHarness) -> None:
+    harness.say("anna", "WAZAA#29", "/ecos mute")
+    harness.flow()
+    harness.say("rita", "WAZAA#29", "/ecos status")
+    harness.flow()
+
+    (silent,) = [one for one in decisions(harness) if is_found(ReplyWithheld, one)]
+    assert ReplyWithheld(harness.id("WAZAA#29"), muted=True) in silent.facts
     assert [one.reaction for one in silent.actions if isinstance(one, React)] == [Reaction.CONFUSED]
     assert len(silent.actions) == 1
 
 
 def test_what_was_taken_back_while_it_was_silent_is_owed_no_more_once_it_speaks() -> None:
-    village = Village()
-    village.flow()
-    village.say("anna", "WAZAA#31", "/ecos mute")
-    village.flow()
-    said = village.say("anna", "WAZAA#31", "Depends on FLUENCE#20")
-    village.wait(60_000)
-    village.edit("anna", said, "Never mind.")
-    village.wait(60_000)
-    assert village.owed()
-    village.say("anna", "WAZAA#31", "/ecos unmute")
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.say("anna", "WAZAA#31", "/ecos mute")
+    harness.flow()
+    said = harness.say("anna", "WAZAA#31", "Depends on FLUENCE#20")
+    harness.wait(60_000)
+    harness.edit("anna", said, "Never mind.")
+    harness.wait(60_000)
+    assert harness.owed()
+    harness.say("anna", "WAZAA#31", "/ecos unmute")
+    harness.flow()
 
-    assert not village.owed()
-    assert village.labels("WAZAA#31") == []
+    assert not harness.owed()
+    assert harness.labels("WAZAA#31") == []

@@ -21,13 +21,15 @@ from tests.features.native.test_native import (
     settled,
     unrelate,
 )
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 
 
-def turn(village: Village, act: type[acts.CloseIssue | acts.ReopenIssue], *items: str) -> None:
+def turn(
+    harness: ReplicaHarness, act: type[acts.CloseIssue | acts.ReopenIssue], *items: str
+) -> None:
     for ref in map(place, items):
-        village.act(act("anna", ref.repo, ref.number))
-        later(village)
+        harness.act(act("anna", ref.repo, ref.number))
+        later(harness)
 
 
 @EITHER
@@ -35,47 +37,47 @@ def turn(village: Village, act: type[acts.CloseIssue | acts.ReopenIssue], *items
 def test_a_link_between_closed_issues_is_copied_only_when_one_is_reopened(
     relation: str, reopened: str
 ) -> None:
-    village = settled()
-    turn(village, acts.CloseIssue, CHORE, ECO)
-    says(village, CHORE, f"{WORDS[relation]} {ECO}")
-    assert village.links() == {(CHORE, relation, ECO)}
-    assert native(village) == set()
+    harness = settled()
+    turn(harness, acts.CloseIssue, CHORE, ECO)
+    says(harness, CHORE, f"{WORDS[relation]} {ECO}")
+    assert harness.links() == {(CHORE, relation, ECO)}
+    assert native(harness) == set()
 
-    turn(village, acts.ReopenIssue, reopened)
-    assert native(village) == {(CHORE, relation, ECO)}
+    turn(harness, acts.ReopenIssue, reopened)
+    assert native(harness) == {(CHORE, relation, ECO)}
 
 
 def test_a_relation_stays_when_both_are_closed_and_goes_with_its_link() -> None:
-    village = settled()
-    says(village, CHORE, "Part of #29")
-    turn(village, acts.CloseIssue, CHORE, PLAN)
-    assert native(village) == {(CHORE, PART, PLAN)}
+    harness = settled()
+    says(harness, CHORE, "Part of #29")
+    turn(harness, acts.CloseIssue, CHORE, PLAN)
+    assert native(harness) == {(CHORE, PART, PLAN)}
 
-    says(village, CHORE, f"/ecos unlink {PLAN}")
-    assert native(village) == set()
+    says(harness, CHORE, f"/ecos unlink {PLAN}")
+    assert native(harness) == set()
 
 
 def test_a_roll_up_counts_what_was_not_copied() -> None:
-    village = settled()
-    turn(village, acts.CloseIssue, CHORE, PLAN)
-    says(village, CHORE, "Part of #29")
-    says(village, ECO, f"Part of {PLAN}")
+    harness = settled()
+    turn(harness, acts.CloseIssue, CHORE, PLAN)
+    says(harness, CHORE, "Part of #29")
+    says(harness, ECO, f"Part of {PLAN}")
 
-    assert native(village) == {(ECO, PART, PLAN)}
-    assert "1 of 2 done" in village.shown(PLAN)[0]
+    assert native(harness) == {(ECO, PART, PLAN)}
+    assert "1 of 2 done" in harness.shown(PLAN)[0]
 
 
 def test_a_place_that_became_free_while_both_were_closed_is_taken_after_reopening(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setitem(MOST, Relation.PART_OF, 1)
-    village = settled()
+    harness = settled()
     for child in (FLUENCE, CHORE):
-        says(village, child, f"Part of {PLAN}")
-    assert village.state.links[link(village, CHORE, PART, PLAN)].native.end is MirrorEnd.FULL
-    turn(village, acts.CloseIssue, CHORE, PLAN)
-    unrelate(village, PART, FLUENCE, PLAN)
-    assert native(village) == set()
+        says(harness, child, f"Part of {PLAN}")
+    assert harness.state.links[link(harness, CHORE, PART, PLAN)].native.end is MirrorEnd.FULL
+    turn(harness, acts.CloseIssue, CHORE, PLAN)
+    unrelate(harness, PART, FLUENCE, PLAN)
+    assert native(harness) == set()
 
-    turn(village, acts.ReopenIssue, CHORE)
-    assert native(village) == {(CHORE, PART, PLAN)}
+    turn(harness, acts.ReopenIssue, CHORE)
+    assert native(harness) == {(CHORE, PART, PLAN)}

@@ -16,15 +16,15 @@ from bot.state.places import MOST
 from bot.vocabulary import HOUR, IssueRef, Relation, RepoName
 from tests.conftest import LONG
 from tests.lab.sandbox.client import START
-from tests.replica.harness import Village, place, village_store
+from tests.replica.harness import ReplicaHarness, place, seeded_store
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 
 
 def stated(number: int, text: str, by_hand: int = 0) -> Store:
-    """The village with so many more issues that say ``text``, and some that a person made parts of the plan."""
-    world = World(village_store())
+    """The harness with so many more issues that say ``text``, and some that a person made parts of the plan."""
+    world = World(seeded_store())
     for _ in range(number):
         world.act(acts.OpenIssue("tom", WAZAA, "A part", text), START)
     for _ in range(by_hand):
@@ -36,16 +36,16 @@ def stated(number: int, text: str, by_hand: int = 0) -> Store:
     return replace(world.store, deliveries=Map())
 
 
-def lived(store: Store) -> Village:
-    village = Village(store=store)
-    village.wait(2 * HOUR)
-    assert village.quiet()
-    return village
+def lived(store: Store) -> ReplicaHarness:
+    harness = ReplicaHarness(store=store)
+    harness.wait(2 * HOUR)
+    assert harness.quiet()
+    return harness
 
 
-def parts(village: Village) -> tuple[IssueRef, ...]:
+def parts(harness: ReplicaHarness) -> tuple[IssueRef, ...]:
     """The sub-issues of the plan on GitHub."""
-    every = village.world.store.relations.sub_issues(village.id(PLAN))
+    every = harness.world.store.relations.sub_issues(harness.id(PLAN))
     return tuple(IssueRef(WAZAA, one.number) for one in every)
 
 
@@ -53,25 +53,25 @@ AT_ONCE = Limits().acting
 """So many look at a parent at the same time, and may see the same free place."""
 
 
-def related(village: Village, method: str = "POST", status: int | None = None) -> int:
+def related(harness: ReplicaHarness, method: str = "POST", status: int | None = None) -> int:
     """How many calls read or wrote a relation, with this answer."""
     return sum(
         isinstance(one, Requested)
         and (one.method, one.status) == (method, status or one.status)
         and ("/sub_issue" in one.path or "/dependencies/" in one.path or "/parent" in one.path)
-        for one in village.world.journal
+        for one in harness.world.journal
     )
 
 
-def left_out(village: Village, item: str) -> int:
+def left_out(harness: ReplicaHarness, item: str) -> int:
     """The links at ``item`` that GitHub has no place for."""
-    links = village.state.links_of[village.id(item)]
-    return sum(village.state.links[link].native.end is MirrorEnd.FULL for link in links)
+    links = harness.state.links_of[harness.id(item)]
+    return sum(harness.state.links[link].native.end is MirrorEnd.FULL for link in links)
 
 
-def remove(village: Village, part: IssueRef) -> None:
-    village.act(acts.RemoveSubIssue("anna", part.repo, part.number, place(PLAN)))
-    village.flow().wait(60_000)
+def remove(harness: ReplicaHarness, part: IssueRef) -> None:
+    harness.act(acts.RemoveSubIssue("anna", part.repo, part.number, place(PLAN)))
+    harness.flow().wait(60_000)
 
 
 def test_the_limits_are_those_of_the_sandbox() -> None:
@@ -80,44 +80,44 @@ def test_the_limits_are_those_of_the_sandbox() -> None:
 
 def test_far_too_many_parts_cost_hardly_a_refused_write() -> None:
     many = 3_000 if LONG else 400
-    village = lived(stated(many, "Part of #29"))
+    harness = lived(stated(many, "Part of #29"))
 
-    assert len(parts(village)) == 100
-    assert left_out(village, PLAN) == many - 100
-    assert related(village) < 100 + AT_ONCE
-    assert related(village, "GET") <= 250, "those that must wait are not even looked up"
+    assert len(parts(harness)) == 100
+    assert left_out(harness, PLAN) == many - 100
+    assert related(harness) < 100 + AT_ONCE
+    assert related(harness, "GET") <= 250, "those that must wait are not even looked up"
 
 
 def test_a_free_place_is_used_by_the_next() -> None:
-    village = lived(stated(105, "Part of #29"))
-    before, calls = parts(village), related(village)
-    remove(village, before[0])
-    assert len(parts(village)) == 100
-    assert set(before[1:]) < set(parts(village))
-    village.act(acts.DeleteIssue("anna", WAZAA, before[1].number))
-    village.flow().wait(60_000)
+    harness = lived(stated(105, "Part of #29"))
+    before, calls = parts(harness), related(harness)
+    remove(harness, before[0])
+    assert len(parts(harness)) == 100
+    assert set(before[1:]) < set(parts(harness))
+    harness.act(acts.DeleteIssue("anna", WAZAA, before[1].number))
+    harness.flow().wait(60_000)
 
-    assert len(parts(village)) == 100
-    assert left_out(village, PLAN) == 3
-    assert related(village) == calls + 2
+    assert len(parts(harness)) == 100
+    assert left_out(harness, PLAN) == 3
+    assert related(harness) == calls + 2
 
 
 def test_parts_that_ecos_does_not_know_count_too() -> None:
     """They were made before ecos came."""
-    village = lived(stated(80, "Part of #29", by_hand=40))
-    assert len(parts(village)) == 100
-    assert left_out(village, PLAN) == 20
-    assert related(village, status=422) < AT_ONCE
-    remove(village, parts(village)[0])
+    harness = lived(stated(80, "Part of #29", by_hand=40))
+    assert len(parts(harness)) == 100
+    assert left_out(harness, PLAN) == 20
+    assert related(harness, status=422) < AT_ONCE
+    remove(harness, parts(harness)[0])
 
-    assert len(parts(village)) == 100
-    assert left_out(village, PLAN) == 19
-    assert related(village, status=422) < 2 * AT_ONCE
+    assert len(parts(harness)) == 100
+    assert left_out(harness, PLAN) == 19
+    assert related(harness, status=422) < 2 * AT_ONCE
 
 
 def test_fifty_issues_may_wait_for_one() -> None:
-    village = lived(stated(60, "Depends on #31"))
+    harness = lived(stated(60, "Depends on #31"))
 
-    assert len(village.world.store.relations.blocking(village.id(CHORE))) == 50
-    assert left_out(village, CHORE) == 10
-    assert related(village, status=422) < AT_ONCE
+    assert len(harness.world.store.relations.blocking(harness.id(CHORE))) == 50
+    assert left_out(harness, CHORE) == 10
+    assert related(harness, status=422) < AT_ONCE

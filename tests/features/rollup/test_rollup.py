@@ -43,7 +43,7 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from tests.replica.harness import Village, place, policy
+from tests.replica.harness import ReplicaHarness, place, policy
 from tests.replica.virtual import Course
 
 LIMIT = 65_536
@@ -177,20 +177,20 @@ def test_it_says_where_github_allows_fewer_relations() -> None:
 
 
 def test_entries_of_checklists_count_unless_they_name_a_linked_item() -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     plan = (
         "- [x] Tell FLUENCE#20\n- [ ] Ask @rita\n- [ ] WAZAA#31\n- [ ] Docs (#32 and DevTools#162)"
     )
-    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan))
-    village.flow()
-    (text,) = village.shown("WAZAA#29")
+    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan))
+    harness.flow()
+    (text,) = harness.shown("WAZAA#29")
     assert "0 of 4 done · 0 waiting · 3 ready · 1 without an issue" in text
     assert "- Ask \\@<!-- -->rita *(checklist)*" in text
 
-    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
-    village.flow()
-    assert "1 of 4 done" in village.shown("WAZAA#29")[0]
+    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
+    harness.flow()
+    assert "1 of 4 done" in harness.shown("WAZAA#29")[0]
 
 
 def test_it_says_since_when_something_waits_and_for_what() -> None:
@@ -223,33 +223,33 @@ def test_a_blocker_that_was_reopened_blocks_since_then() -> None:
 
 
 def test_it_says_when_it_changed_last_and_is_not_edited_for_the_date() -> None:
-    village = Village()
-    village.flow()
-    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [ ] Write it down"))
-    village.flow()
-    village.wait(2 * DAY)
-    village.say("tom", "WAZAA#29", "Nothing new")
-    village.flow()
-    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201102")
-    assert len(writes(village)) == 1
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [ ] Write it down"))
+    harness.flow()
+    harness.wait(2 * DAY)
+    harness.say("tom", "WAZAA#29", "Nothing new")
+    harness.flow()
+    assert harness.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201102")
+    assert len(writes(harness)) == 1
 
-    village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [x] Write it down"))
-    village.flow()
-    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201104")
+    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [x] Write it down"))
+    harness.flow()
+    assert harness.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201104")
 
 
 def test_a_write_without_an_answer_keeps_its_date_too() -> None:
-    village = Village()
-    village.flow()
+    harness = ReplicaHarness()
+    harness.flow()
     lost = FaultPlan((Rule(TimeoutAfter(), "PATCH", "/comments/"),))
     for body in ("- [ ] Write it down", "- [x] Write it down", "Soon.\n\n- [x] Write it down"):
-        village.world.faults = lost
-        village.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=body))
-        village.flow()
-        village.wait(DAY)
+        harness.world.faults = lost
+        harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=body))
+        harness.flow()
+        harness.wait(DAY)
 
-    assert village.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201103")
-    assert len(writes(village)) == 2
+    assert harness.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201103")
+    assert len(writes(harness)) == 2
 
 
 def test_in_french_each_number_follows_its_word() -> None:
@@ -327,40 +327,40 @@ def test_a_drawing_is_bounded_and_counts_what_it_left_out() -> None:
 
 
 def test_a_child_that_waits_for_somebody_else_shows_as_blocked_until_that_is_done() -> None:
-    village = Village()
-    village.flow()
-    village.say("tom", "WAZAA#31", "Part of #29")
-    village.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
-    village.flow()
-    assert "0 of 1 done · 1 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.say("tom", "WAZAA#31", "Part of #29")
+    harness.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
+    harness.flow()
+    assert "0 of 1 done · 1 waiting · 1 ready" in harness.shown("WAZAA#29")[0]
 
-    village.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
-    village.flow()
-    assert "0 of 1 done · 0 waiting · 1 ready" in village.shown("WAZAA#29")[0]
+    harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+    harness.flow()
+    assert "0 of 1 done · 0 waiting · 1 ready" in harness.shown("WAZAA#29")[0]
 
 
 def test_a_link_between_two_children_is_drawn_when_it_comes_and_gone_when_it_goes() -> None:
-    village = Village()
-    village.flow()
-    village.say("tom", "WAZAA#29", "Contains #31, #30")
-    village.flow()
-    said = village.say("tom", "WAZAA#30", "Blocks: #31")
-    village.flow()
-    assert " --> " in village.shown("WAZAA#29")[0]
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "Contains #31, #30")
+    harness.flow()
+    said = harness.say("tom", "WAZAA#30", "Blocks: #31")
+    harness.flow()
+    assert " --> " in harness.shown("WAZAA#29")[0]
 
-    village.act(acts.DeleteComment("tom", said))
-    village.flow()
-    assert " --> " not in village.shown("WAZAA#29")[0]
+    harness.act(acts.DeleteComment("tom", said))
+    harness.flow()
+    assert " --> " not in harness.shown("WAZAA#29")[0]
 
 
 def test_mentions_by_strangers_are_named_and_count_for_nothing() -> None:
-    village = Village()
-    village.flow()
-    village.say(
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.say(
         "stranger", "WAZAA#29", "Depends on #31, FLUENCE#20\n\nbuy [cheap](https://x.example)"
     )
-    village.flow()
-    (text,) = village.shown("WAZAA#29")
+    harness.flow()
+    (text,) = harness.shown("WAZAA#29")
 
     assert "Mentioned, unconfirmed:" in text
     assert "`/ecos confirm " in text
@@ -370,19 +370,19 @@ def test_mentions_by_strangers_are_named_and_count_for_nothing() -> None:
 
 
 def test_it_speaks_french_where_the_policy_says_so() -> None:
-    village = Village(policy=policy(language="fr"))
-    village.flow()
-    village.say("tom", "WAZAA#29", "Dépend de : #31\n\nUtilise : FLUENCE#20")
-    village.flow()
-    assert "Avancement de" in village.shown("WAZAA#29")[0]
-    assert "utilise " in village.shown("WAZAA#29")[0]
-    assert "Network protocols · ouvert" in village.shown("WAZAA#29")[0]
+    harness = ReplicaHarness(policy=policy(language="fr"))
+    harness.flow()
+    harness.say("tom", "WAZAA#29", "Dépend de : #31\n\nUtilise : FLUENCE#20")
+    harness.flow()
+    assert "Avancement de" in harness.shown("WAZAA#29")[0]
+    assert "utilise " in harness.shown("WAZAA#29")[0]
+    assert "Network protocols · ouvert" in harness.shown("WAZAA#29")[0]
 
-    village.policy = policy()
-    village.propose(PolicyAdopted(policy_hash(village.policy), village.policy), "policy")
-    village.flow()
-    assert "uses " in village.shown("WAZAA#29")[0]
-    assert "Network protocols · open" in village.shown("WAZAA#29")[0]
+    harness.policy = policy()
+    harness.propose(PolicyAdopted(policy_hash(harness.policy), harness.policy), "policy")
+    harness.flow()
+    assert "uses " in harness.shown("WAZAA#29")[0]
+    assert "Network protocols · open" in harness.shown("WAZAA#29")[0]
 
 
 def test_links_point_where_they_leave_no_mark_in_other_timelines() -> None:
@@ -394,35 +394,35 @@ def test_links_point_where_they_leave_no_mark_in_other_timelines() -> None:
 
 
 def test_a_burst_of_news_costs_a_handful_of_edits_and_the_last_word_shows() -> None:
-    village = Village()
-    village.flow()
-    chores = [village.open("tom", "WAZAA", f"Chore {nth}", "Part of #29") for nth in range(50)]
+    harness = ReplicaHarness()
+    harness.flow()
+    chores = [harness.open("tom", "WAZAA", f"Chore {nth}", "Part of #29") for nth in range(50)]
     for nth, chore in enumerate(chores):
-        village.wait(200)
-        village.act(
+        harness.wait(200)
+        harness.act(
             acts.EditIssue("tom", place(chore).repo, place(chore).number, title=f"No {nth}")
         )
-        village.act(acts.CloseIssue("tom", place(chore).repo, place(chore).number))
-    village.flow()
+        harness.act(acts.CloseIssue("tom", place(chore).repo, place(chore).number))
+    harness.flow()
 
-    assert "50 of 50 done" in village.shown("WAZAA#29")[0]
-    assert len(writes(village)) <= 4
-    assert village.state.saved >= 40
+    assert "50 of 50 done" in harness.shown("WAZAA#29")[0]
+    assert len(writes(harness)) <= 4
+    assert harness.state.saved >= 40
 
 
 def test_without_a_rest_each_piece_of_news_would_cost_one() -> None:
-    village = Village(Course(limits=Limits(roll_up_gap=Duration(0))))
-    village.flow()
+    harness = ReplicaHarness(Course(limits=Limits(roll_up_gap=Duration(0))))
+    harness.flow()
     for nth in range(10):
-        village.open("tom", "WAZAA", f"Chore {nth}", "Part of #29")
-        village.wait(2_000)
-    village.flow()
+        harness.open("tom", "WAZAA", f"Chore {nth}", "Part of #29")
+        harness.wait(2_000)
+    harness.flow()
 
-    assert len(writes(village)) == 10
+    assert len(writes(harness)) == 10
 
 
-def writes(village: Village) -> list[Effect]:
-    return [deed for deed in village.deeds() if deed.kind in ("comment-created", "comment-edited")]
+def writes(harness: ReplicaHarness) -> list[Effect]:
+    return [deed for deed in harness.deeds() if deed.kind in ("comment-created", "comment-edited")]
 
 
 def test_long_answers_end_with_how_much_they_left_out() -> None:

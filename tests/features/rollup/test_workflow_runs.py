@@ -8,98 +8,98 @@ from bot.lab.sandbox.journal import Requested
 from bot.record.inbound import RunSnapshot
 from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoName, TextId
 from tests.features.rollup.test_rollup import PLAN, scene
-from tests.replica.harness import Village, place, policy
+from tests.replica.harness import ReplicaHarness, place, policy
 
 FAILING = "**Failing workflows**"
 
 
-def planned(**changed: str) -> tuple[Village, str]:
+def planned(**changed: str) -> tuple[ReplicaHarness, str]:
     """A pull request from a fork that is part of WAZAA#29."""
-    village = Village(policy=policy(**changed))
-    village.flow()
-    return village, pull(village, "Part of #29")
+    harness = ReplicaHarness(policy=policy(**changed))
+    harness.flow()
+    return harness, pull(harness, "Part of #29")
 
 
-def pull(village: Village, body: str) -> str:
+def pull(harness: ReplicaHarness, body: str) -> str:
     name = RepoName("gerivdb", "WAZAA")
-    number = village.act(acts.OpenPull("tom", name, "Retry", body, fork=True)).number
-    village.flow()
+    number = harness.act(acts.OpenPull("tom", name, "Retry", body, fork=True)).number
+    harness.flow()
     return f"WAZAA#{number}"
 
 
-def ran(village: Village, on: str, conclusion: str, name: str = "CI") -> int:
+def ran(harness: ReplicaHarness, on: str, conclusion: str, name: str = "CI") -> int:
     """A workflow ends on a pull request, or on the default branch of a repository; returns the id of the run."""
     ref = place(on if "#" in on else f"{on}#0")
     ended = acts.EndWorkflow("anna", ref.repo, name, conclusion, ref.number or None)
-    run = village.act(ended).id
-    village.flow()
+    run = harness.act(ended).id
+    harness.flow()
     return run
 
 
 def test_a_failing_workflow_shows_until_it_passes_or_the_pull_request_changes() -> None:
-    village, change = planned()
-    run = ran(village, change, "failure")
-    (text,) = village.shown("WAZAA#29")
+    harness, change = planned()
+    run = ran(harness, change, "failure")
+    (text,) = harness.shown("WAZAA#29")
     link = f"[CI](https://github.com/gerivdb/WAZAA/actions/runs/{run})"
     assert "0 of 1 done · 0 waiting · 1 in progress · 0 ready" in text
     assert f" Retry · {link}\n" in text.partition(FAILING)[2]
 
-    ran(village, change, "cancelled")
-    assert FAILING in village.shown("WAZAA#29")[0]
-    ran(village, change, "success")
-    assert FAILING not in village.shown("WAZAA#29")[0]
+    ran(harness, change, "cancelled")
+    assert FAILING in harness.shown("WAZAA#29")[0]
+    ran(harness, change, "success")
+    assert FAILING not in harness.shown("WAZAA#29")[0]
 
-    ran(village, change, "timed_out")
-    assert FAILING in village.shown("WAZAA#29")[0]
-    village.act(acts.Push("tom", place(change).repo, place(change).number))
-    village.flow()
-    assert FAILING not in village.shown("WAZAA#29")[0]
+    ran(harness, change, "timed_out")
+    assert FAILING in harness.shown("WAZAA#29")[0]
+    harness.act(acts.Push("tom", place(change).repo, place(change).number))
+    harness.flow()
+    assert FAILING not in harness.shown("WAZAA#29")[0]
 
 
 def test_the_newest_run_counts_in_whatever_order_they_arrive() -> None:
-    village, change = planned()
+    harness, change = planned()
     ref = place(change)
     for nth, order in enumerate(permutations(range(3))):
         for conclusion in ("success", "failure", "success"):
-            village.act(acts.EndWorkflow("anna", ref.repo, f"No {nth}", conclusion, ref.number))
+            harness.act(acts.EndWorkflow("anna", ref.repo, f"No {nth}", conclusion, ref.number))
         hooks = [
-            one for one in village.world.due_webhooks(village.now) if one.event == "workflow_run"
+            one for one in harness.world.due_webhooks(harness.now) if one.event == "workflow_run"
         ]
         for one in order:
-            village.receive(hooks[one])
-            village.flow()
+            harness.receive(hooks[one])
+            harness.flow()
 
-    assert FAILING not in village.shown("WAZAA#29")[0]
+    assert FAILING not in harness.shown("WAZAA#29")[0]
 
 
 def test_a_run_counts_that_arrives_before_its_commit() -> None:
-    village, change = planned()
+    harness, change = planned()
     ref = place(change)
-    village.act(acts.Push("tom", ref.repo, ref.number))
-    village.act(acts.EndWorkflow("anna", ref.repo, "CI", "failure", ref.number))
-    for hook in reversed(village.world.due_webhooks(village.now)):
-        village.receive(hook)
-        village.flow()
+    harness.act(acts.Push("tom", ref.repo, ref.number))
+    harness.act(acts.EndWorkflow("anna", ref.repo, "CI", "failure", ref.number))
+    for hook in reversed(harness.world.due_webhooks(harness.now)):
+        harness.receive(hook)
+        harness.flow()
 
-    assert FAILING in village.shown("WAZAA#29")[0]
+    assert FAILING in harness.shown("WAZAA#29")[0]
 
 
 def test_a_failing_default_branch_shows_where_work_there_is_linked() -> None:
-    village, _ = planned()
-    village.say("tom", "WAZAA#29", "Contains FLUENCE#20")
-    village.flow()
-    before = village.shown("WAZAA#29")
-    ran(village, "DevTools", "failure")
-    ran(village, "FLUENCE", "success")
-    assert village.shown("WAZAA#29") == before
+    harness, _ = planned()
+    harness.say("tom", "WAZAA#29", "Contains FLUENCE#20")
+    harness.flow()
+    before = harness.shown("WAZAA#29")
+    ran(harness, "DevTools", "failure")
+    ran(harness, "FLUENCE", "success")
+    assert harness.shown("WAZAA#29") == before
 
-    run = ran(village, "FLUENCE", "failure", "Build | @anna")
-    (text,) = village.shown("WAZAA#29")
+    run = ran(harness, "FLUENCE", "failure", "Build | @anna")
+    (text,) = harness.shown("WAZAA#29")
     link = f"[Build \\| \\@<!-- -->anna](https://github.com/gerivdb/FLUENCE/actions/runs/{run})"
     assert f"**Failing workflows**\n\n- FLUENCE, default branch · {link}\n" in text
 
-    ran(village, "FLUENCE", "success", "Build | @anna")
-    assert village.shown("WAZAA#29") == before
+    ran(harness, "FLUENCE", "success", "Build | @anna")
+    assert harness.shown("WAZAA#29") == before
 
 
 def test_a_workflow_that_others_outlived_no_longer_fails() -> None:
@@ -135,24 +135,24 @@ def test_of_many_failing_workflows_some_are_named_and_the_others_counted() -> No
 
 
 def test_readers_who_may_not_know_a_repository_see_nothing_of_its_workflows() -> None:
-    village, _ = planned()
-    village.say("anna", "Vault#7", "Part of WAZAA#29")
-    village.flow()
-    calls = requests(village)
-    ran(village, "Vault", "failure")
+    harness, _ = planned()
+    harness.say("anna", "Vault#7", "Part of WAZAA#29")
+    harness.flow()
+    calls = requests(harness)
+    ran(harness, "Vault", "failure")
 
-    assert "Failing" not in village.shown("WAZAA#29")[0]
-    assert requests(village) == calls
+    assert "Failing" not in harness.shown("WAZAA#29")[0]
+    assert requests(harness) == calls
 
 
-def requests(village: Village) -> int:
-    return sum(isinstance(one, Requested) for one in village.world.journal)
+def requests(harness: ReplicaHarness) -> int:
+    return sum(isinstance(one, Requested) for one in harness.world.journal)
 
 
 def test_a_pull_request_that_is_no_work_is_listed_and_in_french_too() -> None:
-    village, _ = planned(language="fr")
-    run = ran(village, pull(village, "Relates to #29"), "failure")
-    (text,) = village.shown("WAZAA#29")
+    harness, _ = planned(language="fr")
+    run = ran(harness, pull(harness, "Relates to #29"), "failure")
+    (text,) = harness.shown("WAZAA#29")
 
     assert "en attente : 0 · en cours : 1" in text
     assert "**Workflows en échec**\n\n- [WAZAA\\#" in text
@@ -163,19 +163,19 @@ UPDATE = "npm_and_yarn in /. - Update #1400188885"
 
 
 def test_runs_that_github_starts_itself_are_no_failing_workflows() -> None:
-    village, _ = planned()
+    harness, _ = planned()
     for name in (UPDATE, "Automatic Dependency Submission"):
-        village.act(acts.EndWorkflow("anna", place("WAZAA#0").repo, name, "failure", dynamic=True))
-    village.flow()
+        harness.act(acts.EndWorkflow("anna", place("WAZAA#0").repo, name, "failure", dynamic=True))
+    harness.flow()
 
-    assert FAILING not in village.shown("WAZAA#29")[0]
+    assert FAILING not in harness.shown("WAZAA#29")[0]
 
 
 def test_a_run_of_dependabot_that_an_older_ecos_stored_is_not_shown() -> None:
     """The log does not say what started a run."""
-    village, _ = planned()
-    ran(village, "WAZAA", "failure", UPDATE)
-    ran(village, "WAZAA", "failure")
+    harness, _ = planned()
+    ran(harness, "WAZAA", "failure", UPDATE)
+    ran(harness, "WAZAA", "failure")
 
-    assert "[CI]" in village.shown("WAZAA#29")[0]
-    assert "npm" not in village.shown("WAZAA#29")[0]
+    assert "[CI]" in harness.shown("WAZAA#29")[0]
+    assert "npm" not in harness.shown("WAZAA#29")[0]

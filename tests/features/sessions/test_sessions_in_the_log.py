@@ -28,7 +28,7 @@ from bot.state.feature_tables.sessions import (
     logged_notes,
 )
 from bot.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
-from tests.features.claims.harness import Office
+from tests.features.claims.harness import AgentHarness
 from tests.messaging.heard import events_in, sent
 from tests.replica.harness import place
 from tests.replica.virtual import Course
@@ -36,7 +36,7 @@ from tests.replica.virtual import Course
 CHORE, ONE, TWO = "WAZAA#31", SessionId("00000001"), SessionId("00000002")
 
 
-class Team(Office):
+class Team(AgentHarness):
     """ada has opened session ``ONE``. Deliveries are not listed, so that months pass quickly."""
 
     def __init__(self, strategy: Strategy = Strategy.STRONG) -> None:

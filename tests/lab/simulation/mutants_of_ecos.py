@@ -10,7 +10,7 @@ from typing import Any
 from bot.cluster.raft.engine import Raft
 from bot.commands import catalogue
 from bot.commands.command import Command
-from bot.commands.row import Row
+from bot.commands.row import CommandSpec
 from bot.crews.port import Finished
 from bot.features.drafts import meanings, section
 from bot.features.drafts.commands import Approve
@@ -124,7 +124,7 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     """By a command or by a thumb."""
 
-    def row_of(said: Command) -> Row[Any]:
+    def row_of(said: Command) -> CommandSpec[Any]:
         row = before(said)
         return replace(row, permission=Permission.NONE) if isinstance(said, Approve) else row
 
@@ -136,7 +136,7 @@ def _(patch: Patch) -> None:
 @mutant("a draft is given to two crews", range(1, 4), "crews")
 def _(patch: Patch) -> None:
     async def found(self: DraftRunner, name: DraftId) -> Finished:
-        self._context.scheduler.start(before(self, name), lasting=True)
+        self._context.scheduler.start(before(self, name), persistent=True)
         return await before(self, name)
 
     before = DraftRunner._found

@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from bot.lab.simulation.ecos.run import Whole
+from bot.lab.simulation.ecos.run import EcosSimulation
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult
 from tests.conftest import LONG
@@ -45,11 +45,11 @@ RARE = (
 
 
 def verdict(seed: int, tune: Tune) -> RunResult:
-    return Whole(tune(drawn(seed, seconds=SECONDS))).verdict()
+    return EcosSimulation(tune(drawn(seed, seconds=SECONDS))).verdict()
 
 
 def held(seed: int) -> RunResult:
-    return Whole(drawn(seed, seconds=SHORT)).verdict()
+    return EcosSimulation(drawn(seed, seconds=SHORT)).verdict()
 
 
 @pytest.mark.parametrize("first", range(1, SEEDS + 1, PART))

@@ -98,7 +98,7 @@ def test_a_crash_undoes_records(kept: int, left: list[tuple[int, bytes]]) -> Non
     disk.sync()
     disk.write(Change(records=[("kind", 1, b"new"), ("kind", 2, b"new")]))
     disk.write(Change(records=[("kind", 1, None)]))
-    assert (disk.lasting("kind", 1), disk.lasting("kind", 2)) == (b"old", None)
+    assert (disk.after_crash("kind", 1), disk.after_crash("kind", 2)) == (b"old", None)
 
     disk.crash(kept)
 

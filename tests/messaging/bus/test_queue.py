@@ -7,12 +7,20 @@ import pytest
 
 from bot.errors import Outage
 from bot.messaging.bus.port import Bus
-from bot.messaging.bus.queue import MOST_JOBS, REASON_LIMIT, Job, JobState, Priority, Queue, Terms
+from bot.messaging.bus.queue import (
+    MOST_JOBS,
+    REASON_LIMIT,
+    Job,
+    JobState,
+    Priority,
+    Queue,
+    QueueLimits,
+)
 from bot.vocabulary import DAY, Instant
 
 pytestmark = pytest.mark.anyio
 
-TERMS = Terms(attempts=3)
+TERMS = QueueLimits(attempts=3)
 
 
 @dataclass

@@ -19,7 +19,7 @@ from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
 from bot.vocabulary import HOUR, IssueId, RepoName
 from tests.lab.sandbox.client import START
-from tests.replica.harness import Village, village_store
+from tests.replica.harness import ReplicaHarness, seeded_store
 from tests.replica.virtual import Course
 
 WAZAA = RepoName("gerivdb", "WAZAA")
@@ -29,8 +29,8 @@ REFUSED = r"[02468]1/(labels|dependencies/blocked_by)$"
 
 
 def waiting(pairs: int) -> Store:
-    """The village with so many issues that wait for another one: each needs a label, and GitHub's own relation."""
-    world = World(village_store())
+    """The harness with so many issues that wait for another one: each needs a label, and GitHub's own relation."""
+    world = World(seeded_store())
     for _ in range(pairs):
         other = world.act(acts.OpenIssue("tom", WAZAA, "First", ""), START).number
         world.act(acts.OpenIssue("tom", WAZAA, "Then", f"Depends on #{other}"), START)
@@ -39,9 +39,9 @@ def waiting(pairs: int) -> Store:
     return replace(world.store, deliveries=Map())
 
 
-def calls(village: Village) -> list[Requested]:
+def calls(harness: ReplicaHarness) -> list[Requested]:
     """Those of the installation of most repositories, in the order in which they arrived."""
-    every = [one for one in village.world.journal if isinstance(one, Requested)]
+    every = [one for one in harness.world.journal if isinstance(one, Requested)]
     (caller,) = {one.caller for one in every if "/WAZAA/" in one.path}
     return [one for one in every if one.caller == caller]
 
@@ -60,8 +60,8 @@ def most(span: int, weights: Iterator[tuple[int, int]]) -> int:
     return highest
 
 
-def check_limits(village: Village) -> None:
-    made = calls(village)
+def check_limits(harness: ReplicaHarness) -> None:
+    made = calls(harness)
     assert not [one for one in made if one.status in (403, 429)]
     assert most(HOUR, ((one.at, 1) for one in made)) <= 5_000
     assert most(MINUTE, ((one.at, 1 if one.method == "GET" else 5) for one in made)) <= 900
@@ -70,55 +70,55 @@ def check_limits(village: Village) -> None:
     assert most(10 * SECOND, ((one.at, 1) for one in made if one.method != "GET")) <= 20
 
 
-def answered(village: Village, where: str) -> int:
+def answered(harness: ReplicaHarness, where: str) -> int:
     """How long (ms) somebody waits for the answer to ``/ecos help``."""
-    before, asked = len(village.said(where)), village.now
-    village.say("tom", where, "/ecos help")
-    while len(village.said(where)) == before:
-        village.step()
-    return village.now - asked
+    before, asked = len(harness.said(where)), harness.now
+    harness.say("tom", where, "/ecos help")
+    while len(harness.said(where)) == before:
+        harness.step()
+    return harness.now - asked
 
 
 @pytest.mark.long
 def test_nobody_waits_behind_a_backlog_and_each_is_done_or_its_refusal_known() -> None:
     pairs = 1_000  # more than GitHub allows in an hour
     lasting = Rule(Status(410), method="POST", path=REFUSED, times=10_000)
-    village = Village(plan=FaultPlan(rules=(lasting,)), store=waiting(pairs))
-    village.wait(MINUTE)
-    assert len(village.state.outbox) > 2 * pairs - 100
+    harness = ReplicaHarness(plan=FaultPlan(rules=(lasting,)), store=waiting(pairs))
+    harness.wait(MINUTE)
+    assert len(harness.state.outbox) > 2 * pairs - 100
     for minutes in (0, 10, 30):
-        village.wait(minutes * MINUTE)
-        assert answered(village, "WAZAA#31") <= 2 * SECOND
-    village.wait(3 * HOUR)
+        harness.wait(minutes * MINUTE)
+        assert answered(harness, "WAZAA#31") <= 2 * SECOND
+    harness.wait(3 * HOUR)
 
-    assert village.quiet()
-    check_limits(village)
-    refused = [one for one in calls(village) if one.status == 410]
+    assert harness.quiet()
+    check_limits(harness)
+    refused = [one for one in calls(harness) if one.status == 410]
     assert len(refused) == pairs // 5, "each once"
-    ended = [one for one in village.payloads() if isinstance(one, Done | Failed)]
+    ended = [one for one in harness.payloads() if isinstance(one, Done | Failed)]
     assert len([one for one in ended if one.refused is not None]) == pairs // 5
-    shown = village.world.store.relations.blockers
+    shown = harness.world.store.relations.blockers
     assert len(shown) == pairs - pairs // 10
     assert sum(
-        "blocked" in village.labels(f"WAZAA#{item.number}") for item in _every(village)
+        "blocked" in harness.labels(f"WAZAA#{item.number}") for item in _every(harness)
     ) == len(shown)
 
 
-def _every(village: Village) -> list[IssueId]:
-    return [item for item in village.world.store.issues if item.repo == village.id("WAZAA#29").repo]
+def _every(harness: ReplicaHarness) -> list[IssueId]:
+    return [item for item in harness.world.store.issues if item.repo == harness.id("WAZAA#29").repo]
 
 
 @pytest.mark.parametrize("crash", [False, True], ids=["one leader", "another one from the middle"])
 def test_what_was_written_within_the_hour_counts_after_a_restart(crash: bool) -> None:
-    village = Village(
+    harness = ReplicaHarness(
         Course(allowance=Allowance(content_per_hour=25)), NO_FAULTS, store=waiting(40)
     )
-    village.wait(10 * MINUTE)
+    harness.wait(10 * MINUTE)
     if crash:
-        village.die()
-    village.wait(3 * HOUR)
+        harness.die()
+    harness.wait(3 * HOUR)
 
-    assert village.quiet()
-    made = [one for one in calls(village) if is_content(one)]
+    assert harness.quiet()
+    made = [one for one in calls(harness) if is_content(one)]
     assert len(made) == 40
     assert most(HOUR, ((one.at, 1) for one in made)) == 20, "a fifth is kept for answers"

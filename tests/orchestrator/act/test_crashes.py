@@ -12,7 +12,7 @@ from bot.orchestrator.act import task_builder
 from bot.state.fold import outbox
 from bot.vocabulary import Duration
 from tests.conftest import LONG
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 EVERY = 1 if LONG else 9
@@ -20,35 +20,35 @@ TALK = "Depends on #31\n\n/ecos status"
 STALE = Duration(3_000)
 
 
-def conversation(course: Course, plan: FaultPlan = NO_FAULTS) -> Village:
+def conversation(course: Course, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
     """One comment with a link and a command, and all that follows from it."""
-    village = Village(course, plan)
-    village.flow()
-    village.say("tom", "WAZAA#29", TALK)
-    return village
+    harness = ReplicaHarness(course, plan)
+    harness.flow()
+    harness.say("tom", "WAZAA#29", TALK)
+    return harness
 
 
-def talked(course: Course, plan: FaultPlan = NO_FAULTS) -> Village:
-    village = conversation(course, plan)
-    village.flow()
-    return village
+def talked(course: Course, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+    harness = conversation(course, plan)
+    harness.flow()
+    return harness
 
 
 def wanted(
-    village: Village,
+    harness: ReplicaHarness,
 ) -> tuple[int, list[str], int, list[bool], list[str], set[tuple[str, str, str]]]:
-    (comment,) = [one.id for one in village.world.store.comments.values() if TALK in one.body]
+    (comment,) = [one.id for one in harness.world.store.comments.values() if TALK in one.body]
     return (
-        len(village.said("WAZAA#29")),
-        sorted(village.reactions(comment)),
-        len(village.shown("WAZAA#29")),
+        len(harness.said("WAZAA#29")),
+        sorted(harness.reactions(comment)),
+        len(harness.shown("WAZAA#29")),
         [
             one.pin is not None
-            for one in village.own_comments("WAZAA#29")
+            for one in harness.own_comments("WAZAA#29")
             if "ecos:links" in one.body
         ],
-        village.labels("WAZAA#29"),
-        village.links(),
+        harness.labels("WAZAA#29"),
+        harness.links(),
     )
 
 
@@ -71,8 +71,8 @@ def test_the_calm_run_says_and_shows_each_thing_once() -> None:
 def test_a_crash_before_any_effect_changes_nothing_that_shows(kept: float) -> None:
     """``kept``: what had been proposed and was not yet committed is lost, or is not."""
     for nth in range(int(kept), EFFECTS, EVERY):
-        village = talked(Course(crashes=frozenset({nth}), kept=kept))
-        assert wanted(village) == CALM, f"after a crash before effect {nth}"
+        harness = talked(Course(crashes=frozenset({nth}), kept=kept))
+        assert wanted(harness) == CALM, f"after a crash before effect {nth}"
 
 
 @pytest.mark.parametrize(
@@ -85,8 +85,8 @@ def test_a_crash_while_github_is_in_trouble_too(trouble: TimeoutAfter | LateWrit
         rules=(Rule(trouble, method="POST", path="comments$", times=2),), stale_lists=STALE
     )
     for nth in range(0, EFFECTS, 2 * EVERY):
-        village = talked(Course(crashes=frozenset({nth, nth + 7})), plan)
-        assert wanted(village) == CALM, f"after crashes before effects {nth} and {nth + 7}"
+        harness = talked(Course(crashes=frozenset({nth, nth + 7})), plan)
+        assert wanted(harness) == CALM, f"after crashes before effects {nth} and {nth + 7}"
 
 
 def _forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -104,8 +104,8 @@ def test_without_the_note_of_the_attempt_a_second_reply_appears(
 
 
 def _doubled(nth: int) -> bool:
-    village = conversation(Course(crashes=frozenset({nth})))
+    harness = conversation(Course(crashes=frozenset({nth})))
     for _ in range(400):
-        if not village.step():
+        if not harness.step():
             break
-    return len(village.said("WAZAA#29")) > 1
+    return len(harness.said("WAZAA#29")) > 1

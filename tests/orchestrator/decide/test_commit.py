@@ -7,60 +7,60 @@ from bot.orchestrator.runtime.locks import Locks
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 PLACES = ("WAZAA#30", "WAZAA#31", "ECOYSTEM#236", "FLUENCE#20", "DevTools#162")
 LOG_IS_SLOW = Course(commit=500)
 
 
-def in_flight(village: Village) -> int:
+def in_flight(harness: ReplicaHarness) -> int:
     """Decisions that were proposed and are not yet in the log."""
     kind = codec.kind_of(Decided)
-    proposed = sum(isinstance(one, Proposal) and one.kind == kind for one in village.effects)
-    return proposed - sum(one.entry.kind == kind for one in village.history.read())
+    proposed = sum(isinstance(one, Proposal) and one.kind == kind for one in harness.effects)
+    return proposed - sum(one.entry.kind == kind for one in harness.history.read())
 
 
-def most_in_flight(village: Village) -> int:
+def most_in_flight(harness: ReplicaHarness) -> int:
     most = 0
-    while not village.quiet():
-        village.step()
-        most = max(most, in_flight(village))
+    while not harness.quiet():
+        harness.step()
+        most = max(most, in_flight(harness))
     return most
 
 
-def void(village: Village) -> int:
+def void(harness: ReplicaHarness) -> int:
     """Decisions that were made in vain."""
-    outcomes = [one.outcome for one in replay(village.history.read(), village.history.text)]
+    outcomes = [one.outcome for one in replay(harness.history.read(), harness.history.text)]
     return outcomes.count(Outcome.VOID)
 
 
-def greeted() -> Village:
+def greeted() -> ReplicaHarness:
     """Every item is known already, so that a greeting changes that item and nothing else."""
-    village = Village(LOG_IS_SLOW)
-    village.flow()
+    harness = ReplicaHarness(LOG_IS_SLOW)
+    harness.flow()
     for where in PLACES:
-        village.say("tom", where, "hello")
-        village.flow()
-    return village
+        harness.say("tom", where, "hello")
+        harness.flow()
+    return harness
 
 
 def test_decisions_of_different_items_are_proposed_in_the_same_turn() -> None:
-    village = greeted()
+    harness = greeted()
     for where in PLACES:
-        village.say("tom", where, "hello again")
+        harness.say("tom", where, "hello again")
 
-    assert most_in_flight(village) == len(PLACES)
-    assert void(village) == 0
+    assert most_in_flight(harness) == len(PLACES)
+    assert void(harness) == 0
 
 
 def test_a_decision_that_reads_what_another_changes_waits() -> None:
-    village = greeted()
-    village.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
-    village.say("tom", "ECOYSTEM#236", "/ecos status")
+    harness = greeted()
+    harness.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
+    harness.say("tom", "ECOYSTEM#236", "/ecos status")
 
-    assert most_in_flight(village) == 1
-    assert void(village) == 0
+    assert most_in_flight(harness) == 1
+    assert void(harness) == 0
 
 
 def test_without_waiting_it_would_be_made_in_vain(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -68,9 +68,9 @@ def test_without_waiting_it_would_be_made_in_vain(monkeypatch: pytest.MonkeyPatc
         """Nobody waits."""
 
     monkeypatch.setattr(Locks, "free", free)
-    village = greeted()
-    village.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
-    village.say("tom", "ECOYSTEM#236", "/ecos status")
+    harness = greeted()
+    harness.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
+    harness.say("tom", "ECOYSTEM#236", "/ecos status")
 
-    assert most_in_flight(village) == 2
-    assert void(village) >= 1
+    assert most_in_flight(harness) == 2
+    assert void(harness) >= 1

@@ -4,18 +4,18 @@ from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide.decision_worker import FRESH
 from bot.vocabulary import Duration
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 SAID = "Depends on #30, #300 and FLUENCE#200"
 """Of these only the first is there; whether the others are, only GitHub can tell."""
 HOUR = Duration(3_600_000)
 
 
-def asked(village: Village, path: str) -> list[int | None]:
+def asked(harness: ReplicaHarness, path: str) -> list[int | None]:
     """What each question for ``path`` was answered."""
     return [
         one.status
-        for one in village.world.journal
+        for one in harness.world.journal
         if isinstance(one, Requested) and one.method == "GET" and one.path.endswith(path)
     ]
 
@@ -26,42 +26,42 @@ def failing(times: int) -> FaultPlan:
     )
 
 
-def said_while(plan: FaultPlan) -> Village:
-    village = Village()
-    village.flow()
-    village.world.faults = plan
-    village.say("tom", "WAZAA#29", SAID)
-    village.flow()
-    return village
+def said_while(plan: FaultPlan) -> ReplicaHarness:
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.world.faults = plan
+    harness.say("tom", "WAZAA#29", SAID)
+    harness.flow()
+    return harness
 
 
 def test_sixty_items_are_asked_for_while_one_call_in_five_fails() -> None:
-    village = Village()
-    village.flow()
-    village.world.faults = FaultPlan(rates=Rates(server_error=0.2), seed=1)
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.world.faults = FaultPlan(rates=Rates(server_error=0.2), seed=1)
     named = ["#31", *(f"#{number}" for number in range(100, 160))]
-    village.say("tom", "WAZAA#29", "\n".join(f"- Depends on {one}" for one in named))
-    village.flow(HOUR)
+    harness.say("tom", "WAZAA#29", "\n".join(f"- Depends on {one}" for one in named))
+    harness.flow(HOUR)
 
-    assert village.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
+    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
 def test_only_what_failed_is_asked_again() -> None:
-    village = said_while(failing(3))
+    harness = said_while(failing(3))
 
-    assert asked(village, "/FLUENCE/issues/200") == [502, 502, 502, 404]
-    assert asked(village, "/WAZAA/issues/300") == [404]
-    assert asked(village, "/collaborators/tom/permission") == [200]
-    assert village.links() == {("WAZAA#29", "depends-on", "WAZAA#30")}
+    assert asked(harness, "/FLUENCE/issues/200") == [502, 502, 502, 404]
+    assert asked(harness, "/WAZAA/issues/300") == [404]
+    assert asked(harness, "/collaborators/tom/permission") == [200]
+    assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#30")}
 
 
 def test_an_answer_is_not_believed_for_long() -> None:
-    village = Village()
-    village.flow()
-    village.world.faults = failing(1_000)
-    village.say("tom", "WAZAA#29", SAID)
-    village.wait(FRESH // 2)
-    assert asked(village, "/WAZAA/issues/300") == [404]
-    village.wait(20 * FRESH)
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.world.faults = failing(1_000)
+    harness.say("tom", "WAZAA#29", SAID)
+    harness.wait(FRESH // 2)
+    assert asked(harness, "/WAZAA/issues/300") == [404]
+    harness.wait(20 * FRESH)
 
-    assert 1 < len(asked(village, "/WAZAA/issues/300")) < 20
+    assert 1 < len(asked(harness, "/WAZAA/issues/300")) < 20

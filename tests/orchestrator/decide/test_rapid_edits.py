@@ -8,11 +8,11 @@ from random import Random
 
 import pytest
 
-from bot.lab.demo.chaos import TEMPO, Chaos
+from bot.lab.demo.chaos import TIMEOUTS, Chaos
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
 from tests.features.native.test_native import CHORE, ECO, FLUENCE, PART, PLAN, WAITS, WORDS, native
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 
@@ -25,25 +25,25 @@ def test_links_and_relations_follow_the_last_words(seed: int) -> None:
         seed,
         commit=dice.choice([1, 5, 50]),
         round_trip=dice.choice([2, 20, 100]),
-        limits=TEMPO.loop,
-        allowance=TEMPO.github,
+        limits=TIMEOUTS.loop,
+        allowance=TIMEOUTS.github,
     )
-    village = Village(course, replace(faults, webhooks=webhooks))
-    village.flow().wait(20_000).flow()
-    crashes = (len(village.effects) + dice.randrange(40) for _ in range(dice.randrange(4)))
-    village.course = replace(course, crashes=frozenset(crashes))
+    harness = ReplicaHarness(course, replace(faults, webhooks=webhooks))
+    harness.flow().wait(20_000).flow()
+    crashes = (len(harness.effects) + dice.randrange(40) for _ in range(dice.randrange(4)))
+    harness.course = replace(course, crashes=frozenset(crashes))
 
     relation, target = dice.choice([PART, WAITS]), FLUENCE
-    comment = village.say("anna", CHORE, f"{WORDS[relation]} {target}")
+    comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")
     for _ in range(dice.randrange(1, 6)):
-        village.wait(dice.randrange(dice.choice([1, 50, 1_500])))
+        harness.wait(dice.randrange(dice.choice([1, 50, 1_500])))
         target = dice.choice([one for one in (FLUENCE, ECO, PLAN) if one != target])
         if dice.random() < 0.3:
-            village.act(acts.DeleteComment("anna", comment))
-            comment = village.say("anna", CHORE, f"{WORDS[relation]} {target}")
+            harness.act(acts.DeleteComment("anna", comment))
+            comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")
         else:
-            village.edit("anna", comment, f"{WORDS[relation]} {target}")
+            harness.edit("anna", comment, f"{WORDS[relation]} {target}")
     for _ in range(3):  # lost webhooks are found only after a while
-        village.flow().wait(30_000)
+        harness.flow().wait(30_000)
 
-    assert village.links() == native(village) == {(CHORE, relation, target)}
+    assert harness.links() == native(harness) == {(CHORE, relation, target)}

@@ -5,58 +5,58 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.vocabulary import Permission
 from bot.webhooks.translate.table import handles
-from tests.replica.harness import Village, place
+from tests.replica.harness import ReplicaHarness, place
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LINK = (CHORE, "depends-on", PLAN)
 
 
-def settled() -> Village:
-    return Village().flow()  # type: ignore[return-value]
+def settled() -> ReplicaHarness:
+    return ReplicaHarness().flow()  # type: ignore[return-value]
 
 
-def says(village: Village, by: str, text: str, where: str = CHORE) -> None:
-    village.say(by, where, text)
-    village.flow()
+def says(harness: ReplicaHarness, by: str, text: str, where: str = CHORE) -> None:
+    harness.say(by, where, text)
+    harness.flow()
 
 
-def becomes(village: Village, user: str, role: Permission) -> None:
+def becomes(harness: ReplicaHarness, user: str, role: Permission) -> None:
     """GitHub knows it at once, and nobody tells ecos."""
-    village.act(acts.SetRole("anna", place(PLAN).repo, user, role))
-    village.flow()
+    harness.act(acts.SetRole("anna", place(PLAN).repo, user, role))
+    harness.flow()
 
 
 def test_a_promotion_confirms_nothing_that_was_said_before() -> None:
-    village = settled()
-    says(village, "rita", f"Depends on {PLAN}")
-    becomes(village, "rita", Permission.TRIAGE)
+    harness = settled()
+    says(harness, "rita", f"Depends on {PLAN}")
+    becomes(harness, "rita", Permission.TRIAGE)
 
-    assert village.links() == set()
-    assert village.links(confirmed=False) == {LINK}
-    assert village.labels(CHORE) == []
+    assert harness.links() == set()
+    assert harness.links(confirmed=False) == {LINK}
+    assert harness.labels(CHORE) == []
 
 
 def test_but_one_who_was_promoted_may_confirm_it_at_once() -> None:
-    village = settled()
-    says(village, "rita", f"Depends on {PLAN}")
-    says(village, "rita", f"/ecos confirm {PLAN}")
-    assert village.links() == set()
-    becomes(village, "rita", Permission.TRIAGE)
-    says(village, "rita", f"/ecos confirm {PLAN}")
+    harness = settled()
+    says(harness, "rita", f"Depends on {PLAN}")
+    says(harness, "rita", f"/ecos confirm {PLAN}")
+    assert harness.links() == set()
+    becomes(harness, "rita", Permission.TRIAGE)
+    says(harness, "rita", f"/ecos confirm {PLAN}")
 
-    assert village.links() == {LINK}
+    assert harness.links() == {LINK}
 
 
 @pytest.mark.parametrize("role", [Permission.READ, Permission.NONE])
 def test_who_loses_the_right_is_refused_at_once_and_what_was_said_stays(role: Permission) -> None:
-    village = settled()
-    says(village, "tom", f"Depends on {PLAN}")
-    becomes(village, "tom", role)
-    says(village, "tom", f"/ecos unlink {PLAN}")
-    says(village, "tom", "Depends on #30")
+    harness = settled()
+    says(harness, "tom", f"Depends on {PLAN}")
+    becomes(harness, "tom", role)
+    says(harness, "tom", f"/ecos unlink {PLAN}")
+    says(harness, "tom", "Depends on #30")
 
-    assert village.links() == {LINK}
-    assert "triage" in village.said(CHORE)[-1]
+    assert harness.links() == {LINK}
+    assert "triage" in harness.said(CHORE)[-1]
 
 
 def test_news_of_members_are_nothing_to_us() -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from bot.commands.parser import parse
 from bot.orchestrator.inputs import text_parsing
-from bot.orchestrator.inputs.situation import Look, Reading
+from bot.orchestrator.inputs.situation import ParsedText, TextRequest
 from bot.text.links import read_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
@@ -35,6 +35,6 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
 @pytest.mark.parametrize("text", ["see #12", "GH-12", "gh-12", "/ecos help", "@ecos help", "a/b#1"])
 def test_a_sign_of_one_has_the_text_parsed(text: str) -> None:
     name = TextId("a")
-    looked = text_parsing.read(Look((name,), ((name, None),), grammar()), {name: text}.get)
+    looked = text_parsing.read(TextRequest((name,), ((name, None),), grammar()), {name: text}.get)
 
-    assert looked.readings[name] != Reading()
+    assert looked.readings[name] != ParsedText()

@@ -56,7 +56,7 @@ async def test_a_clock_that_leaps_makes_nobody_oversleep(
     assert clock.scheduler.sleeps_until == wakes
     assert clock.scheduler._timer is not None
     assert clock.scheduler._timer.when() - asyncio.get_running_loop().time() <= delay + TIMER_SLACK
-    clock.scheduler.cancel(lasting=True)
+    clock.scheduler.cancel(persistent=True)
 
 
 async def test_a_signal_that_was_set_before_anybody_waits_is_not_lost() -> None:
@@ -77,7 +77,7 @@ async def test_who_is_cancelled_does_not_count_as_resting() -> None:
     clock = Clock()
     clock.scheduler.start(clock.scheduler.for_ever())
     await clock.scheduler.idled()
-    clock.scheduler.cancel(lasting=True)
+    clock.scheduler.cancel(persistent=True)
     await asyncio.sleep(0)
     await asyncio.sleep(0)
 
@@ -114,7 +114,7 @@ async def test_times_that_nobody_waits_for_any_more_do_not_pile_up() -> None:
         signal.set()
 
     assert len(clock.scheduler._times) < 10
-    clock.scheduler.cancel(lasting=True)
+    clock.scheduler.cancel(persistent=True)
 
 
 def test_two_waits_for_a_time_that_has_come_end_on_uvloop() -> None:

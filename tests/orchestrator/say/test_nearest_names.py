@@ -4,14 +4,14 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName, Visibility
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 
 
-def answer(written: str, where: str = "WAZAA#29", village: Village | None = None) -> str:
-    village = village or Village()
-    village.say("anna", where, f"/ecos link {written}")
-    village.flow()
-    return village.said(where)[-1]
+def answer(written: str, where: str = "WAZAA#29", harness: ReplicaHarness | None = None) -> str:
+    harness = harness or ReplicaHarness()
+    harness.say("anna", where, f"/ecos link {written}")
+    harness.flow()
+    return harness.said(where)[-1]
 
 
 @pytest.mark.parametrize(
@@ -55,10 +55,10 @@ def test_nothing_hidden_is_suggested() -> None:
 
 
 def test_a_name_that_is_hidden_later_is_taken_back() -> None:
-    village = Village()
-    assert "FLUENCE#3" in answer("fluense#3", village=village)
+    harness = ReplicaHarness()
+    assert "FLUENCE#3" in answer("fluense#3", harness=harness)
 
-    village.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
-    village.flow()
+    harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+    harness.flow()
 
-    assert not any("FLUENCE" in said for said in village.said("WAZAA#29"))
+    assert not any("FLUENCE" in said for said in harness.said("WAZAA#29"))

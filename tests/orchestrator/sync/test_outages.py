@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import CommentId, Instant, IssueId, ItemState
-from tests.replica.harness import Village, place, policy
+from tests.replica.harness import ReplicaHarness, place, policy
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
@@ -25,15 +25,15 @@ Wait = Callable[[int], object]
 
 
 class Story:
-    """What people do in one village, the same for each seed, however much of it ecos hears."""
+    """What people do in one harness, the same for each seed, however much of it ecos hears."""
 
-    def __init__(self, village: Village, seed: int) -> None:
-        self.village = village
+    def __init__(self, harness: ReplicaHarness, seed: int) -> None:
+        self.harness = harness
         self.seed = seed
         self.acts = 0
         self.comments: list[tuple[str, CommentId, int]] = []
         for where in BY_HAND:
-            assert village.open("anna", where.partition("#")[0], "By hand") == where
+            assert harness.open("anna", where.partition("#")[0], "By hand") == where
 
     def go_on(self, many: int, wait: Wait) -> None:
         for _ in range(many):
@@ -43,34 +43,34 @@ class Story:
             wait(PAUSE)
 
     def _act(self) -> None:
-        village, place_ = self.village, self._dice("place", len(PLACES))
+        harness, place_ = self.harness, self._dice("place", len(PLACES))
         where = place(PLACES[place_])
         here, other = (place(BY_HAND[self._dice(end, len(BY_HAND))]) for end in ("here", "other"))
         who, text = ("anna", "tom")[self._dice("who", 2)], self._text(place_)
         match self._dice("what", 13):
             case 0 | 1 | 2:
-                comment = village.say(who, PLACES[place_], text)
+                comment = harness.say(who, PLACES[place_], text)
                 self.comments.append((who, comment, place_))
             case 3 | 4 if self.comments:
                 by, comment, at = self.comments[self._dice("old", len(self.comments))]
-                village.edit(by, comment, self._text(at))
+                harness.edit(by, comment, self._text(at))
             case 5 if self.comments:
                 by, comment, _ = self.comments.pop(self._dice("old", len(self.comments)))
-                village.act(acts.DeleteComment(by, comment))
+                harness.act(acts.DeleteComment(by, comment))
             case 6:
-                village.rewrite("anna", PLACES[place_], text)
+                harness.rewrite("anna", PLACES[place_], text)
             case 7:
-                village.act(acts.CloseIssue("anna", where.repo, where.number))
+                harness.act(acts.CloseIssue("anna", where.repo, where.number))
             case 8:
-                village.act(acts.ReopenIssue("anna", where.repo, where.number))
+                harness.act(acts.ReopenIssue("anna", where.repo, where.number))
             case 9:
-                village.act(acts.AddSubIssue("anna", here.repo, here.number, other))
+                harness.act(acts.AddSubIssue("anna", here.repo, here.number, other))
             case 10:
-                village.act(acts.Block("anna", here.repo, here.number, other))
+                harness.act(acts.Block("anna", here.repo, here.number, other))
             case 11:
-                village.act(acts.Push("tom", place("WAZAA#30").repo, 30))
+                harness.act(acts.Push("tom", place("WAZAA#30").repo, 30))
             case _:
-                village.act(acts.Unblock("anna", here.repo, here.number, other))
+                harness.act(acts.Unblock("anna", here.repo, here.number, other))
 
     def _text(self, place_: int) -> str:
         if place_ == 0 or self._dice("plain", 4) == 0:
@@ -81,13 +81,13 @@ class Story:
         return within(sides - 1, self.seed, what, self.acts)
 
 
-def unheard(village: Village) -> Wait:
+def unheard(harness: ReplicaHarness) -> Wait:
     """Time passes while the process is down."""
 
     def wait(duration: int) -> None:
-        for hook in village.world.due_webhooks(village.now):
-            village.world.delivered(hook, 0, village.now)
-        village.now = Instant(village.now + duration)
+        for hook in harness.world.due_webhooks(harness.now):
+            harness.world.delivered(hook, 0, harness.now)
+        harness.now = Instant(harness.now + duration)
 
     return wait
 
@@ -96,37 +96,37 @@ def told(
     seed: int, length: int, days: int = 0, rates: WebhookRates | None = None
 ) -> dict[str, object]:
     """What is left of a story of ``length`` days if ecos is down for so many days of it and webhooks get lost."""
-    village = Village(policy=policy(checks="gate"))
-    village.flow()
-    village.world.faults = FaultPlan(seed=seed, webhooks=rates) if rates else NO_FAULTS
-    story = Story(village, seed)
-    story.go_on(10, village.wait)
-    story.go_on(days * DAY // PAUSE, unheard(village))
+    harness = ReplicaHarness(policy=policy(checks="gate"))
+    harness.flow()
+    harness.world.faults = FaultPlan(seed=seed, webhooks=rates) if rates else NO_FAULTS
+    story = Story(harness, seed)
+    story.go_on(10, harness.wait)
+    story.go_on(days * DAY // PAUSE, unheard(harness))
     if days:
-        village.die()
-    story.go_on((length - days) * DAY // PAUSE, village.wait)
-    village.wait(HOUR)
-    village.flow()
-    return left(village)
+        harness.die()
+    story.go_on((length - days) * DAY // PAUSE, harness.wait)
+    harness.wait(HOUR)
+    harness.flow()
+    return left(harness)
 
 
-def left(village: Village) -> dict[str, object]:
+def left(harness: ReplicaHarness) -> dict[str, object]:
     """The links, and what people see on GitHub. Whether closed issues have a relation depends on when ecos heard."""
-    store = village.world.store
+    store = harness.world.store
 
     def lasting(item: IssueId, others: Iterable[IssueId | None]) -> set[IssueId]:
         return {
             one for one in others if one and (store.issues[item].open or store.issues[one].open)
         }
 
-    pull = store.issues[village.id("WAZAA#30")]
+    pull = store.issues[harness.id("WAZAA#30")]
     checks = store.checks_of(pull.branch.head) if pull.branch is not None else ()
-    items = {village.written(one): one for one in store.issues}
+    items = {harness.written(one): one for one in store.issues}
     return {
-        "links": village.links(confirmed=False),
-        "roll-up": village.shown("WAZAA#29"),
+        "links": harness.links(confirmed=False),
+        "roll-up": harness.shown("WAZAA#29"),
         "checks": {one.name: one.conclusion for one in checks} if pull.open else {},
-        "labels": {name: village.labels(name) for name, at in items.items() if "Shop" not in name},
+        "labels": {name: harness.labels(name) for name, at in items.items() if "Shop" not in name},
         "parents": {
             name: lasting(at, [store.relations.parents.get(at)]) for name, at in items.items()
         },
@@ -159,29 +159,29 @@ def undated(left: dict[str, object]) -> dict[str, object]:
     return left | {"roll-up": sorted(dated.sub("", lists).split(r"\n"))}
 
 
-def removed(village: Village, wait: Wait) -> None:
+def removed(harness: ReplicaHarness, wait: Wait) -> None:
     """What the list of changed items does not show."""
     repo = place("WAZAA#29").repo
-    village.act(acts.DeleteIssue("anna", repo, place("WAZAA#32").number))
-    village.act(acts.TransferIssue("anna", repo, 33, place("FLUENCE#20").repo))
-    village.act(acts.RemoveSubIssue("anna", repo, 34, place("WAZAA#29")))
-    village.act(acts.Push("tom", repo, 30))
-    village.say("anna", "WAZAA#31", "/ecos help")
+    harness.act(acts.DeleteIssue("anna", repo, place("WAZAA#32").number))
+    harness.act(acts.TransferIssue("anna", repo, 33, place("FLUENCE#20").repo))
+    harness.act(acts.RemoveSubIssue("anna", repo, 34, place("WAZAA#29")))
+    harness.act(acts.Push("tom", repo, 30))
+    harness.say("anna", "WAZAA#31", "/ecos help")
     wait(6 * DAY)
-    village.say("anna", "FLUENCE#20", "/ecos help")
+    harness.say("anna", "FLUENCE#20", "/ecos help")
     wait(DAY)
 
 
 @pytest.mark.parametrize("crash", [pytest.param(0, marks=pytest.mark.long), 12])
 def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> None:
     """WAZAA#32 to #34 are part of the plan, and ecos made them sub-issues."""
-    villages = Village(), Village()
-    for village in villages:
+    harnesses = ReplicaHarness(), ReplicaHarness()
+    for harness in harnesses:
         for _ in range(3):
-            village.open("anna", "WAZAA", "Work", "Part of #29")
-        village.say("anna", "WAZAA#30", "Depends on #31")
-        village.flow()
-    heard, away = villages
+            harness.open("anna", "WAZAA", "Work", "Part of #29")
+        harness.say("anna", "WAZAA#30", "Depends on #31")
+        harness.flow()
+    heard, away = harnesses
     removed(heard, heard.wait)
     removed(away, unheard(away))
     away.die()
@@ -189,9 +189,9 @@ def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> N
         away.step()
     if crash:
         away.die()
-    for village in villages:
-        village.wait(HOUR)
-        village.flow()
+    for harness in harnesses:
+        harness.wait(HOUR)
+        harness.flow()
 
     assert undated(left(away)) == undated(left(heard))
     assert left(away)["checks"]
@@ -201,41 +201,41 @@ def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> N
 
 @pytest.mark.parametrize("comments", [1, pytest.param(4, marks=pytest.mark.long)])
 def test_a_comment_without_links_that_was_deleted_meanwhile_is_erased(comments: int) -> None:
-    village = Village()
-    village.flow()
-    first, *_ = [village.say("tom", "WAZAA#31", f"Remark {nth}") for nth in range(comments)]
-    village.flow()
-    village.act(acts.DeleteComment("tom", first))
-    unheard(village)(7 * DAY)
-    village.die()
-    village.wait(HOUR)
+    harness = ReplicaHarness()
+    harness.flow()
+    first, *_ = [harness.say("tom", "WAZAA#31", f"Remark {nth}") for nth in range(comments)]
+    harness.flow()
+    harness.act(acts.DeleteComment("tom", first))
+    unheard(harness)(7 * DAY)
+    harness.die()
+    harness.wait(HOUR)
 
-    kept = {village.history.text(one) for one in village.words}
+    kept = {harness.history.text(one) for one in harness.words}
     assert [f"Remark {nth}" in kept for nth in range(comments)] == [False, *[True] * (comments - 1)]
 
 
-def pieces(village: Village) -> set[str]:
+def pieces(harness: ReplicaHarness) -> set[str]:
     """The causes of what was imported after the outage."""
-    keys = {one.entry.key for one in village.history.read() if one.entry.kind == "received"}
-    marks = [one.entry.index for one in village.history.read() if one.entry.kind == "reconciled"]
+    keys = {one.entry.key for one in harness.history.read() if one.entry.kind == "received"}
+    marks = [one.entry.index for one in harness.history.read() if one.entry.kind == "reconciled"]
     return {key for key in keys if key.startswith(tuple(f"import:{mark}:" for mark in marks))}
 
 
 @pytest.mark.parametrize("lost", [False, True])
 def test_what_was_written_during_a_suspension_is_read_after_it(lost: bool) -> None:
     """Also if its end is heard of before its beginning."""
-    village = Village()
-    village.flow()
-    village.act(acts.Suspend("anna", "gerivdb"))
-    wait = unheard(village) if lost else village.wait
+    harness = ReplicaHarness()
+    harness.flow()
+    harness.act(acts.Suspend("anna", "gerivdb"))
+    wait = unheard(harness) if lost else harness.wait
     wait(MINUTE)
-    village.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
-    village.act(acts.CloseIssue("anna", place("WAZAA#30").repo, 30))
+    harness.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
+    harness.act(acts.CloseIssue("anna", place("WAZAA#30").repo, 30))
     wait(MINUTE)
-    assert not village.links()
+    assert not harness.links()
 
-    village.act(acts.Unsuspend("anna", "gerivdb"))
-    village.wait(HOUR)
-    village.flow()
-    assert village.links() == {("WAZAA#31", "depends-on", "FLUENCE#20")}
-    assert village.state.items[village.id("WAZAA#30")].state is ItemState.CLOSED
+    harness.act(acts.Unsuspend("anna", "gerivdb"))
+    harness.wait(HOUR)
+    harness.flow()
+    assert harness.links() == {("WAZAA#31", "depends-on", "FLUENCE#20")}
+    assert harness.state.items[harness.id("WAZAA#30")].state is ItemState.CLOSED

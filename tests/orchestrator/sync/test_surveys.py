@@ -13,7 +13,7 @@ from bot.record.inbound import InstallationChanged
 from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.vocabulary import RepoId, RepoName, Visibility
-from tests.replica.harness import Village, policy, village_store
+from tests.replica.harness import ReplicaHarness, policy, seeded_store
 
 REPOSITORIES = "/installation/repositories"
 PAGE = 100
@@ -22,8 +22,8 @@ PAGE = 100
 
 @cache
 def town() -> Store:
-    """The village, grown to two pages of repositories."""
-    store = village_store()
+    """The harness, grown to two pages of repositories."""
+    store = seeded_store()
     owner = store.logins["gerivdb"]
     for number in range(PAGE + 20):
         store, fresh = store.fresh()
@@ -34,20 +34,20 @@ def town() -> Store:
     return store
 
 
-def logins(village: Village) -> set[str]:
-    return {account.login for account in village.state.installations.values()}
+def logins(harness: ReplicaHarness) -> set[str]:
+    return {account.login for account in harness.state.installations.values()}
 
 
-def owners_heard_of(village: Village) -> set[str]:
-    inbounds = [one.inbound for one in village.payloads() if isinstance(one, Received)]
+def owners_heard_of(harness: ReplicaHarness) -> set[str]:
+    inbounds = [one.inbound for one in harness.payloads() if isinstance(one, Received)]
     return {one.account.login for one in inbounds if isinstance(one, InstallationChanged)}
 
 
-def listed(village: Village) -> list[str]:
+def listed(harness: ReplicaHarness) -> list[str]:
     """Whose repositories were listed, in order, a row for each page."""
     return [
         entry.caller
-        for entry in village.world.journal
+        for entry in harness.world.journal
         if isinstance(entry, Requested) and entry.path == REPOSITORIES
     ]
 
@@ -56,37 +56,37 @@ def listed(village: Village) -> list[str]:
     "adopted", [policy(owners=["GeriVDB"], adopted=["gerivdb"]), None], ids=["listed", "first"]
 )
 def test_an_owner_who_is_not_of_the_ecosystem_is_not_surveyed(adopted: Policy | None) -> None:
-    village = Village(policy=adopted)
-    village.flow()
+    harness = ReplicaHarness(policy=adopted)
+    harness.flow()
 
-    assert owners_heard_of(village) == logins(village) == {"gerivdb"}
-    assert {one.installation for one in village.state.repositories.values()} == set(
-        village.state.installations
+    assert owners_heard_of(harness) == logins(harness) == {"gerivdb"}
+    assert {one.installation for one in harness.state.repositories.values()} == set(
+        harness.state.installations
     )
-    assert len(set(listed(village))) == 1
+    assert len(set(listed(harness))) == 1
 
 
 def test_a_webhook_of_an_owner_who_is_not_of_the_ecosystem_does_not_bring_it_in() -> None:
-    village = Village(policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
-    village.flow()
-    village.say("tom", "partner/Shop#5", "Depends on WAZAA#31\n\n/ecos help")
-    village.flow()
+    harness = ReplicaHarness(policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
+    harness.flow()
+    harness.say("tom", "partner/Shop#5", "Depends on WAZAA#31\n\n/ecos help")
+    harness.flow()
 
-    assert logins(village) == {"gerivdb"}
-    assert village.said("partner/Shop#5") == []
+    assert logins(harness) == {"gerivdb"}
+    assert harness.said("partner/Shop#5") == []
 
 
-def surveyed_anew(village: Village) -> None:
+def surveyed_anew(harness: ReplicaHarness) -> None:
     """A new term begins, and the first page of the first list is read."""
-    village.die()
-    before = len(listed(village))
-    while len(listed(village)) == before:
-        village.step()
+    harness.die()
+    before = len(listed(harness))
+    while len(listed(harness)) == before:
+        harness.step()
 
 
-def second_page_at(village: Village) -> RepoName:
+def second_page_at(harness: ReplicaHarness) -> RepoName:
     """The repository with which the second page begins."""
-    store = village.world.store
+    store = harness.world.store
     (installation,) = [
         one for one in store.installations.values() if one.account == store.logins["gerivdb"]
     ]
@@ -94,46 +94,46 @@ def second_page_at(village: Village) -> RepoName:
 
 
 def test_a_repository_that_moved_to_a_page_already_read_is_not_taken_to_be_gone() -> None:
-    village = Village(store=town())
-    village.flow()
-    known = set(village.state.names)
-    pushed = second_page_at(village)
-    surveyed_anew(village)
-    village.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
-    village.flow()
+    harness = ReplicaHarness(store=town())
+    harness.flow()
+    known = set(harness.state.names)
+    pushed = second_page_at(harness)
+    surveyed_anew(harness)
+    harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
+    harness.flow()
 
-    assert known - set(village.state.names) == {RepoName("gerivdb", "vault")}
-    assert village.state.named(pushed) is not None
+    assert known - set(harness.state.names) == {RepoName("gerivdb", "vault")}
+    assert harness.state.named(pushed) is not None
 
 
 def test_one_that_comes_and_one_that_goes_keep_the_count_and_hide_nothing() -> None:
     """The number of repositories is the same on both pages and that of the list, though one is missing in it."""
-    village = Village(store=town())
-    village.flow()
-    pushed = second_page_at(village)
-    surveyed_anew(village)
-    village.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
-    store, fresh = village.world.store.fresh()
-    new = Repository(RepoId(fresh), store.logins["gerivdb"], "late", Visibility.PUBLIC, village.now)
-    village.world.store = store.with_repository(new)
-    village.flow()
+    harness = ReplicaHarness(store=town())
+    harness.flow()
+    pushed = second_page_at(harness)
+    surveyed_anew(harness)
+    harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
+    store, fresh = harness.world.store.fresh()
+    new = Repository(RepoId(fresh), store.logins["gerivdb"], "late", Visibility.PUBLIC, harness.now)
+    harness.world.store = store.with_repository(new)
+    harness.flow()
 
-    assert village.state.named(pushed) is not None
-    assert village.state.named(RepoName("gerivdb", "late")) is not None
+    assert harness.state.named(pushed) is not None
+    assert harness.state.named(RepoName("gerivdb", "late")) is not None
 
 
 def test_one_that_comes_between_two_pages_is_taken_in_once() -> None:
-    village = Village(store=town())
-    everything = tuple(village.world.store.full_name(one) for one in _covered(village))
-    village.act(acts.ChooseRepositories("anna", "gerivdb", everything[1:]))
-    village.world.due_webhooks(village.now)
-    while len(listed(village)) == 0:
-        village.step()
-    village.act(acts.ChooseRepositories("anna", "gerivdb", everything))
-    village.world.due_webhooks(village.now)
-    village.flow()
+    harness = ReplicaHarness(store=town())
+    everything = tuple(harness.world.store.full_name(one) for one in _covered(harness))
+    harness.act(acts.ChooseRepositories("anna", "gerivdb", everything[1:]))
+    harness.world.due_webhooks(harness.now)
+    while len(listed(harness)) == 0:
+        harness.step()
+    harness.act(acts.ChooseRepositories("anna", "gerivdb", everything))
+    harness.world.due_webhooks(harness.now)
+    harness.flow()
 
-    inbounds = [one.inbound for one in village.payloads() if isinstance(one, Received)]
+    inbounds = [one.inbound for one in harness.payloads() if isinstance(one, Received)]
     added = [
         repository.name
         for one in inbounds
@@ -143,8 +143,8 @@ def test_one_that_comes_between_two_pages_is_taken_in_once() -> None:
     assert len(added) == len(set(added))
 
 
-def _covered(village: Village) -> tuple[Repository, ...]:
-    store = village.world.store
+def _covered(harness: ReplicaHarness) -> tuple[Repository, ...]:
+    store = harness.world.store
     owner = store.logins["gerivdb"]
     (one,) = [one for one in store.installations.values() if one.account == owner]
     return store.covered(one)
@@ -152,43 +152,43 @@ def _covered(village: Village) -> tuple[Repository, ...]:
 
 @pytest.mark.parametrize("how", ["deleted", "not chosen any more", "its name is another's"])
 def test_a_repository_that_went_while_nobody_listened_is_gone(how: str) -> None:
-    village = Village(store=town())
-    village.flow()
-    old = village.state.named(RepoName("gerivdb", "yard7"))
+    harness = ReplicaHarness(store=town())
+    harness.flow()
+    old = harness.state.named(RepoName("gerivdb", "yard7"))
     assert old is not None
-    _take_away(village, old.snapshot.name, how)
-    for hook in village.world.due_webhooks(village.now):
-        village.world.delivered(hook, 0, village.now)
-    village.die()
-    village.flow()
+    _take_away(harness, old.snapshot.name, how)
+    for hook in harness.world.due_webhooks(harness.now):
+        harness.world.delivered(hook, 0, harness.now)
+    harness.die()
+    harness.flow()
 
-    assert old.snapshot.id not in village.state.repositories
-    assert (village.state.named(old.snapshot.name) is None) is (how != "its name is another's")
+    assert old.snapshot.id not in harness.state.repositories
+    assert (harness.state.named(old.snapshot.name) is None) is (how != "its name is another's")
 
 
-def _take_away(village: Village, name: RepoName, how: str) -> None:
+def _take_away(harness: ReplicaHarness, name: RepoName, how: str) -> None:
     if how == "not chosen any more":
-        store = village.world.store
-        kept = tuple(store.full_name(one) for one in _covered(village))
+        store = harness.world.store
+        kept = tuple(store.full_name(one) for one in _covered(harness))
         left = tuple(one for one in kept if one != name)
-        village.act(acts.ChooseRepositories("anna", "gerivdb", left))
+        harness.act(acts.ChooseRepositories("anna", "gerivdb", left))
         return
-    village.act(acts.DeleteRepository("gerivdb", name))
+    harness.act(acts.DeleteRepository("gerivdb", name))
     if how == "its name is another's":
-        store, fresh = village.world.store.fresh()
+        store, fresh = harness.world.store.fresh()
         new = Repository(
-            RepoId(fresh), store.logins["gerivdb"], name.name, Visibility.PUBLIC, village.now
+            RepoId(fresh), store.logins["gerivdb"], name.name, Visibility.PUBLIC, harness.now
         )
-        village.world.store = store.with_repository(new)
+        harness.world.store = store.with_repository(new)
 
 
 def test_the_list_alone_would_take_it_to_be_gone(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(reader, "read_installation", lambda _: None)
-    village = Village(store=town())
-    village.flow()
-    pushed = second_page_at(village)
-    surveyed_anew(village)
-    village.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
-    village.flow()
+    harness = ReplicaHarness(store=town())
+    harness.flow()
+    pushed = second_page_at(harness)
+    surveyed_anew(harness)
+    harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
+    harness.flow()
 
-    assert village.state.named(pushed) is None
+    assert harness.state.named(pushed) is None

@@ -13,7 +13,7 @@ from bot.vocabulary import IssueId
 from bot.work.status import for_readers
 
 
-def master_circles(setup: Setup) -> Iterator[Finding]:
+def master_cycles(setup: Setup) -> Iterator[Finding]:
     state, plans = setup.state, masters(setup.state)
     if not setup.ledger:
         yield unchecked("circles", "The links between master issues are in the ledger.")

@@ -16,7 +16,15 @@ import requests
 from habanero import Crossref
 
 from bot.config.research import ResearchSettings
-from bot.orchestrator.runtime.library import PAGE, Away, Paper, Query, Service, keywords, words
+from bot.orchestrator.runtime.library import (
+    PAGE,
+    Paper,
+    Query,
+    Service,
+    ServiceUnavailable,
+    keywords,
+    words,
+)
 from bot.text.address import visible
 from bot.text.plain import shortened
 
@@ -33,11 +41,13 @@ def fetch(query: Query, settings: ResearchSettings) -> tuple[Paper, ...]:
     except Exception as error:  # noqa: BLE001 the clients raise errors of many types for odd answers
         response = _response(error)
         if response is None:
-            raise Away(f"no usable answer ({type(error.__cause__ or error).__name__})") from None
+            raise ServiceUnavailable(
+                f"no usable answer ({type(error.__cause__ or error).__name__})"
+            ) from None
         if response.status_code == 404 and query.id and "Resource not found" in response.text:
             return ()
         wait = _seconds(response.headers.get("retry-after", ""))
-        raise Away(f"HTTP {response.status_code}", wait) from None
+        raise ServiceUnavailable(f"HTTP {response.status_code}", wait) from None
 
 
 def _response(error: BaseException | None) -> Any:

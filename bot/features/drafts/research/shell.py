@@ -7,13 +7,13 @@ from concurrent.futures import Future
 from threading import Thread
 
 from bot.config.research import ResearchSettings
-from bot.orchestrator.runtime.library import INTERVALS, Away, Paper, Query, Service
+from bot.orchestrator.runtime.library import INTERVALS, Paper, Query, Service, ServiceUnavailable
 from bot.system.tasks import wait_for
 
 CACHED, DAY = 500, 86_400
 """How many answers are kept, and for how many seconds."""
 TRIES = 3
-PATIENCE = 30
+TIMEOUT = 30
 """Seconds of Retry-After that a query waits. A service that asks for more is away until then."""
 
 
@@ -45,16 +45,16 @@ class Services:
         service, why = query.service, ""
         for attempt in range(TRIES):
             wait, pause = self._next[service] - self._now(), INTERVALS[service]
-            if wait > PATIENCE:
-                raise Away(f"it asks to wait {wait:.0f} s")
+            if wait > TIMEOUT:
+                raise ServiceUnavailable(f"it asks to wait {wait:.0f} s")
             await self._sleep(max(0, wait))
             try:
                 return await self._fetched(query)
-            except Away as away:
+            except ServiceUnavailable as away:
                 why, pause = str(away), max(min(away.wait, DAY), pause * 2**attempt)
             finally:
                 self._next[service] = self._now() + pause
-        raise Away(why)
+        raise ServiceUnavailable(why)
 
     async def _fetched(self, query: Query) -> tuple[Paper, ...]:
         """In a daemon thread: one of a pool would delay the end of the process."""
@@ -73,4 +73,4 @@ class Services:
         try:  # the clients' timeouts do not end an answer that comes byte by byte
             return await wait_for(asyncio.wrap_future(answer), 2 * self._settings.timeout)
         except TimeoutError:
-            raise Away("no answer in time") from None
+            raise ServiceUnavailable("no answer in time") from None

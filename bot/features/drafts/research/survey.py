@@ -12,7 +12,16 @@ from bot.features.drafts.research.matcher import (
     spelling,
 )
 from bot.features.drafts.research.references import Reference
-from bot.orchestrator.runtime.library import DOI, PAGE, Ask, Away, Paper, Query, Service, keywords
+from bot.orchestrator.runtime.library import (
+    DOI,
+    PAGE,
+    Ask,
+    Paper,
+    Query,
+    Service,
+    ServiceUnavailable,
+    keywords,
+)
 
 REFERENCE_LIMIT, SUGGESTED, PAGES = 30, 5, 2
 
@@ -72,6 +81,6 @@ class Survey:
         if query.service not in self.away:
             try:
                 return await self._ask(query)
-            except Away as away:
+            except ServiceUnavailable as away:
                 self.away[query.service] = str(away)
         return ()

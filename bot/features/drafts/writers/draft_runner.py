@@ -23,7 +23,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.say.log_text import LogText, Sentence
+from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.draft import CrewFault, Engine, Purpose, Spent
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound, Inbound
@@ -82,7 +82,7 @@ def _booked(said: CrewBooked | CostBooked, log: LogText) -> str:
 
 
 FOLD = Fold(CostBooked, _charge)
-SENTENCES = (Sentence(CrewBooked, _booked), Sentence(CostBooked, _booked))
+SENTENCES = (LogDescription(CrewBooked, _booked), LogDescription(CostBooked, _booked))
 
 
 class DraftRunner(DraftWriter):
@@ -92,7 +92,7 @@ class DraftRunner(DraftWriter):
     """
 
     purpose = Purpose.LINK_THEORY
-    lasting = True
+    persistent = True
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
@@ -195,11 +195,11 @@ class DraftRunner(DraftWriter):
 
         def stepped(step: Step) -> None:
             logged = self._step(name, step, self._rebook(name, Spent()))
-            steps.append(self._context.scheduler.start(logged, lasting=True))
+            steps.append(self._context.scheduler.start(logged, persistent=True))
 
         def book(spent: Spent) -> Awaitable[None]:
             booking = CrewBooked(name, draft.item, spent, self._rebook(name, spent))
-            return self._context.scheduler.start(self._book(booking), lasting=True)
+            return self._context.scheduler.start(self._book(booking), persistent=True)
 
         reservation = Reservation(lambda: self._reserved.pop(name, None), lambda: self._renew(name))
         job = Job(name, made, done, allowance, draft.anew or draft.unasked, reservation, book)
@@ -251,7 +251,7 @@ class DraftRunner(DraftWriter):
         words = self._context.words(draft.steps[0][1]) if draft.steps else None
         try:
             made = spelling.brief_of(words) if words is not None else None
-        except spelling.Misspelt:
+        except spelling.MalformedJson:
             return None
         audience = self._audience(draft.item)
         stands = all(

@@ -44,7 +44,9 @@ class DraftWriter(FeatureWorker):
                 self._writers.pop(name)()  # its job may still wait for a worker
             for name in sorted(drafts):
                 if self._open(name) and name not in self._writers:
-                    writer = self._context.scheduler.start(self._write(name), lasting=self.lasting)
+                    writer = self._context.scheduler.start(
+                        self._write(name), persistent=self.persistent
+                    )
                     self._writers[name] = writer.cancel
             await asked.wait()
 

@@ -9,7 +9,7 @@ from bot.features.drafts.research.bibliography import Bibliography, bibliography
 from bot.features.drafts.stamps import cites_changed, stamp
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, open_at
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
-from bot.orchestrator.runtime.library import Away, Paper, Query, words
+from bot.orchestrator.runtime.library import Paper, Query, ServiceUnavailable, words
 from bot.record.draft import CrewFault, PapersChecked, Purpose, SyncOutcome
 from bot.record.text import Place, Span, salted
 from bot.state.feature_tables.silence import silent_until
@@ -28,7 +28,7 @@ class PapersWriter(DraftWriter):
 
         async def ask(query: Query) -> tuple[Paper, ...]:
             if not self._may_send(item):
-                raise Away("the issue is not public")
+                raise ServiceUnavailable("the issue is not public")
             return await context.library.ask(query)
 
         text = without_sections(known.body and context.words(known.body))

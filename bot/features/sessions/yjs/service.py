@@ -21,7 +21,7 @@ from bot.record.payload import Erased, Payload
 from bot.record.session import TASK_KINDS, Erasure, Note, NoteKind, SessionId, Strategy
 from bot.state.feature_tables.sessions import SESSIONS, Contents, logged_notes, task_name
 from bot.state.model import State
-from bot.system.notifier import Bell
+from bot.system.notifier import Notifier
 from bot.vocabulary import Instant, TextId
 
 SIZE = 8_000_000
@@ -57,7 +57,7 @@ class Sessions:
         self._state = state
         self._words = words
         self._origin = origin
-        self._changed = Bell()
+        self._changed = Notifier()
         self._seen: dict[tuple[str, str], float] = {}
         self._announced = b""
 

@@ -13,7 +13,7 @@ from bot.errors import Outage, UserMistake
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.ecos.fleet import Fleet
-from bot.lab.simulation.ecos.pipeline import Pipeline, Setup, Town
+from bot.lab.simulation.ecos.pipeline import Pipeline, Setup, SharedParts
 from bot.lab.simulation.options import SMALLEST
 from bot.lab.simulation.timeline import SECOND
 from bot.record.group import Seat
@@ -28,11 +28,11 @@ _BACK = 0.15
 class Admin:
     """``policy``: the file that members get. ``leaving``: removals without a definite answer, and who was asked."""
 
-    def __init__(self, town: Town, fleet: Fleet) -> None:
+    def __init__(self, shared: SharedParts, fleet: Fleet) -> None:
         self.policy: Policy | None = None
         self.leaving: dict[Seat, Pipeline | None] = {}
-        self._world, self._census, self._fleet = town.world, town.census, fleet
-        self._dice = Dice(town.world.options.seed, "admin")
+        self._world, self._census, self._fleet = shared.world, shared.census, fleet
+        self._dice = Dice(shared.world.options.seed, "admin")
         self._issued: Counter[NodeId] = Counter()
         self._installed: set[str] = set()
         self._calm = False

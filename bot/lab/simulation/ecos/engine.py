@@ -48,7 +48,7 @@ class EngineProcess(Program):
         pace = Pace(
             tick=host.clock.period / SECOND,
             options=options.raft,
-            patience=options.patience,
+            retry=options.patience,
             seed=host.dice.bits(),
             checkpoint=options.compaction.every or Pace().checkpoint,
             write=self._write,

@@ -9,7 +9,7 @@ from bot.consensus.quorum import NodeId
 from bot.errors import NewerLedger
 from bot.lab.simulation.ecos.census import DISKS, GROUP
 from bot.lab.simulation.ecos.mesh import Packet
-from bot.lab.simulation.ecos.pipeline import Pipeline, Setup, Town
+from bot.lab.simulation.ecos.pipeline import Pipeline, Setup, SharedParts
 from bot.lab.simulation.host import Host, Hosts
 from bot.messaging.peers import Identity
 
@@ -17,11 +17,11 @@ from bot.messaging.peers import Identity
 class Fleet(Hosts[Pipeline]):
     replicas: dict[NodeId, Host[Pipeline]]
 
-    def __init__(self, town: Town) -> None:
-        super().__init__(town.world)
+    def __init__(self, shared: SharedParts) -> None:
+        super().__init__(shared.world)
         self.replicas = {}
         self.setups: dict[NodeId, Setup] = {}
-        self._town = town
+        self._shared = shared
         self._losses: Counter[NodeId] = Counter()
         self._started: list[Pipeline] = []
 
@@ -65,12 +65,12 @@ class Fleet(Hosts[Pipeline]):
         host.disk.failure = None
         fresh = replica_of(NodeId(DISKS * name + self._losses[name] + 1))
         replica = enrolled(host.disk, GROUP, f"{name}", Path(), lambda: fresh)
-        node, ran = node_of(replica), self._town.census.ran
+        node, ran = node_of(replica), self._shared.census.ran
         self._world.checks.disks[node] = host.disk
         while host.process is None:
             try:
                 host.process = Pipeline(
-                    host, self._town, Identity(f"{name}", setup.serial, replica), setup
+                    host, self._shared, Identity(f"{name}", setup.serial, replica), setup
                 )
             except NewerLedger:
                 self._world.counts["old releases refused"] += 1

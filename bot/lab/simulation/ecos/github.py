@@ -20,7 +20,7 @@ from bot.vocabulary import DeliveryId, Instant
 
 APP_ID = 4242
 SECRET = "of no use outside a simulation"  # noqa: S105 - not a real secret
-_PATIENCE: Micros = 10 * SECOND
+_TIMEOUT: Micros = 10 * SECOND
 """How long GitHub waits for an answer to a webhook (GitHub, "Handling failed webhook deliveries")."""
 _MILLI: Micros = SECOND // 1_000
 
@@ -88,7 +88,7 @@ class GitHub:
         self._due = None
         for webhook in self.world.due_webhooks(self.now):
             self._awaited.add((webhook.guid, webhook.attempt))
-            self._timeline.after(_PATIENCE, self.delivered, webhook, 0)
+            self._timeline.after(_TIMEOUT, self.delivered, webhook, 0)
             self._deliver(webhook)
         self.stir()
 

@@ -18,7 +18,7 @@ from bot.record.policy import Policy
 from bot.text.section import with_sections_of
 from bot.vocabulary import CommentId, IssueId, IssueRef, RepoName
 
-_VILLAGE = Path(__file__).with_name("ecosystem.yml")
+_ECOSYSTEM = Path(__file__).with_name("ecosystem.yml")
 _PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")
 _PLACES = (("WAZAA", 29), ("WAZAA", 30), ("WAZAA", 31), ("FLUENCE", 20), ("Vault", 7))
 _TEXTS = (
@@ -41,7 +41,7 @@ _ORDERS = (
 )
 _OPINIONS = (*4 * ("/ecos approve",), "/ecos reject", "/ecos drafts")
 _THUMBS = ("+1", "+1", "+1", "-1")
-_PATIENCE = 60
+_TIMEOUT = 60
 """The most seconds that somebody waits for a proposal."""
 _BODIES = (
     "A plan.\n\n- [ ] Network protocols: FLUENCE#20\n- [ ] A chore",
@@ -57,12 +57,12 @@ _WRITING: Micros = 3 * SECOND
 
 @cache
 def village() -> Store:
-    return seed(load_story(_VILLAGE), Identity(APP_ID, public_key(), SECRET))
+    return seed(load_story(_ECOSYSTEM), Identity(APP_ID, public_key(), SECRET))
 
 
 @cache
 def policy() -> Policy:
-    written = load_story(_VILLAGE).policy
+    written = load_story(_ECOSYSTEM).policy
     assert written is not None
     return policy_in(written)
 
@@ -121,14 +121,14 @@ class People:
 
     def _about_drafts(self) -> acts.Act:
         """Ask for a draft of the plan; later somebody reacts to the proposal."""
-        self._timeline.after(SECOND, self._judge, self._dice.between(5, _PATIENCE))
+        self._timeline.after(SECOND, self._judge, self._dice.between(5, _TIMEOUT))
         return acts.Comment(self._somebody(), *_PLAN, self._dice.choice(_ORDERS))
 
-    def _judge(self, patience: int) -> None:
-        """React to a new proposal, or comment. If there is none for ``patience`` seconds, comment anyway."""
+    def _judge(self, timeout: int) -> None:
+        """React to a new proposal, or comment. If there is none for ``timeout`` seconds, comment anyway."""
         proposal = self._proposal()
-        if patience and proposal is None:
-            self._timeline.after(SECOND, self._judge, patience - 1)
+        if timeout and proposal is None:
+            self._timeline.after(SECOND, self._judge, timeout - 1)
         elif proposal is not None and self._dice.chance(0.4):
             self._judged = proposal
             self._do(acts.React(self._somebody(), proposal, self._dice.choice(_THUMBS)))

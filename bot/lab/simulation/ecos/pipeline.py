@@ -53,7 +53,7 @@ from bot.record.text import SALT_BYTES
 from bot.replica import App, Replica
 from bot.state.model import State
 from bot.vocabulary import Index, Term
-from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, Door, Hook
+from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, WebhookEndpoint, WebhookSettings
 
 # A simulated crew: slow, sometimes with intermediate steps, and sometimes it never returns.
 #
@@ -103,7 +103,7 @@ _ENTRIES = 400
 
 
 @dataclass(frozen=True, slots=True)
-class Town:
+class SharedParts:
     """What all members share."""
 
     world: World
@@ -130,47 +130,47 @@ class Setup:
 class _Watched:
     """The member's log, and GitHub. ``_asked``: the term, and ``reigning``, when this task confirmed its lead."""
 
-    def __init__(self, process: "Pipeline", town: Town) -> None:
+    def __init__(self, process: "Pipeline", shared: SharedParts) -> None:
         self._process = process
-        self._town = town
+        self._shared = shared
         self._log = process.member.log
         self._asked: ContextVar[tuple[Term, Term] | None] = ContextVar("asked", default=None)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         """The process may freeze right before a write on GitHub, for longer than an election takes."""
-        receipts, options = await self._log.append(batch), self._town.world.options
+        receipts, options = await self._log.append(batch), self._shared.world.options
         if batch[0].kind in _BEFORE_WRITES and self._strikes(options.machines.pauses / _ENTRIES):
             self._process.pause(2 * options.timeout)
             await asyncio.sleep(1 / SECOND)
         return receipts
 
     async def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
-        dice, stalls = self._process.dice, self._town.world.options.disks.stalls
+        dice, stalls = self._process.dice, self._shared.world.options.disks.stalls
         async for run in self._log.tail(after):
             if self._strikes(5 * stalls) and any(one.entry.key == KEY for one in run):
                 await asyncio.sleep(dice.between(1, _LATE))
             yield run
 
     async def confirm(self, fence: Fence) -> None:
-        reigning = self._town.reigning
+        reigning = self._shared.reigning
         await self._log.confirm(fence)
         self._asked.set((fence.term, reigning))
 
     async def send(self, call: Call) -> Outcome:
         """If a task writes without having confirmed its lead, the current ``reigning`` counts."""
-        process, town = self._process, self._town
+        process, shared = self._process, self._shared
         if process.ended:
             raise asyncio.CancelledError
         if call.writes:
-            term, reigning = self._asked.get() or (process.state.term, town.reigning)
+            term, reigning = self._asked.get() or (process.state.term, shared.reigning)
             self._asked.set(None)
-            town.watch.wrote(process.name, term, reigning, call)
+            shared.watch.wrote(process.name, term, reigning, call)
         future: asyncio.Future[Outcome] = process.events.create_future()
-        town.github.send(call, lambda outcome: process.do(partial(_answer, future, outcome)))
+        shared.github.send(call, lambda outcome: process.do(partial(_answer, future, outcome)))
         return await future
 
     def _strikes(self, rate: float) -> bool:
-        world, process = self._town.world, self._process
+        world, process = self._shared.world, self._process
         calm = process.ended or world.timeline.now >= world.options.seconds * SECOND
         return not calm and process.dice.chance(rate)
 
@@ -178,28 +178,32 @@ class _Watched:
 class Pipeline(EngineProcess):
     """Raises ``NewerLedger`` if its release is too old. ``diverged``: its state was damaged on purpose."""
 
-    def __init__(self, host: Host[Program], town: Town, me: Identity, setup: Setup) -> None:
+    def __init__(
+        self, host: Host[Program], shared: SharedParts, me: Identity, setup: Setup
+    ) -> None:
         self.release = setup.release
         roster, version = Roster(GROUP, host.disk), version_of(self.release)
         refuse_older(version, roster)
-        membership = Membership.of(me.replica, replica_of(FOUNDER), town.census.founded)
-        super().__init__(host, town.world, me, membership)
+        membership = Membership.of(me.replica, replica_of(FOUNDER), shared.census.founded)
+        super().__init__(host, shared.world, me, membership)
         self.dice = Dice(host.dice.bits(), "process")
         self.diverged = self.stopping = False
-        self._town, self._setup = town, setup
+        self._shared, self._setup = shared, setup
         self._tasks: set[asyncio.Task[None]] = set()
         with self.events.running():
             hashed = partial(digest, self.release)
             self.member = member = Member(self.engine, self.peers, roster, version, hashed)
             self.changes = Changes(member)
-            way, crew = _Watched(self, town), Crew(self.dice, self._started)
+            way, crew = _Watched(self, shared), Crew(self.dice, self._started)
             ports = Ports(lambda: host.now, host.disk, way, way, crew, lambda _: None, self._folded)
             self.replica = Replica(
-                App(APP_ID), ports, partial(salt, self.dice), Pacer(), town.limits
+                App(APP_ID), ports, partial(salt, self.dice), Pacer(), shared.limits
             )
             self.replica.recover()
         self.peers.on_expect = self._dials
-        self._door = self.replica.door(Hook(APP_ID, (SECRET.encode(),)), self._answered, member)
+        self._endpoint = self.replica.endpoint(
+            WebhookSettings(APP_ID, (SECRET.encode(),)), self._answered, member
+        )
         self.start(partial(self.replica.shell.run, self.state.applied))
         prepare = partial(self.replica.adopt, setup.policy)
         self._belonging = self.start(partial(member.run, self.replica, prepare))
@@ -238,10 +242,10 @@ class Pipeline(EngineProcess):
         self.after(0, partial(self.host.ended, why))
 
     async def receive(self, webhook: Webhook) -> None:
-        status = await delivered(self._door, webhook)
-        heard = not self.ended and self._town.github.delivered(webhook, status)
+        status = await delivered(self._endpoint, webhook)
+        heard = not self.ended and self._shared.github.delivered(webhook, status)
         if heard and status == COMMITTED.status:
-            self._town.watch.accepted.append(webhook.guid)
+            self._shared.watch.accepted.append(webhook.guid)
             if not self.host.disk.by_key(cause_of(APP_ID, webhook.guid)):
                 raise Violated("P1", f"{webhook.guid} is answered 202, and is not committed")
 
@@ -253,7 +257,7 @@ class Pipeline(EngineProcess):
     async def _leave(self) -> None:
         await self.peers.removed.wait()
         serial = self.peers.me.serial
-        self._town.census.dismiss(serial)
+        self._shared.census.dismiss(serial)
         if self._setup.serial == serial:
             self._setup.serial = None
         await self.stop("because it was removed")
@@ -267,7 +271,7 @@ class Pipeline(EngineProcess):
 
     def _folded(self, before: State, after: State, payload: Payload | None) -> None:
         self.member.folded(before, after, payload)
-        census, acts = self._town.census, self.replica.shell.leading
+        census, acts = self._shared.census, self.replica.shell.leading
         if acts and self.leads is None:
             raise Violated("P4", f"{self.name} acts at {after.applied}, and does not lead")
         if acts and self.release > census.release:
@@ -288,14 +292,14 @@ class Pipeline(EngineProcess):
 
     def _started(self, job: Job) -> None:
         if not self.ended:
-            self._town.watch.started(self.name, self.leads, job, self.state.applied)
+            self._shared.watch.started(self.name, self.leads, job, self.state.applied)
 
     def _done(self, task: "asyncio.Task[None]") -> None:
         """An error ends the process if a fault explains it. Any other one fails the run."""
         self._tasks.remove(task)
         if self.ended or task.cancelled() or (error := task.exception()) is None:
             return
-        if isinstance(error, NewerLedger) and self.release < self._town.census.release:
+        if isinstance(error, NewerLedger) and self.release < self._shared.census.release:
             how = "with too old a release"
         elif isinstance(error, Misconfigured):
             if not self.diverged:
@@ -319,7 +323,7 @@ def _answer(future: "asyncio.Future[Outcome]", outcome: Outcome) -> None:
         future.set_result(outcome)
 
 
-async def delivered(door: Door, webhook: Webhook) -> int:
+async def delivered(endpoint: WebhookEndpoint, webhook: Webhook) -> int:
     """Pass ``webhook`` to the door as the web server does. Returns the status of the answer."""
     answers: list[MutableMapping[str, Any]] = []
 
@@ -331,5 +335,5 @@ async def delivered(door: Door, webhook: Webhook) -> int:
 
     headers = [(name.lower().encode(), value.encode()) for name, value in webhook.headers.items()]
     scope = {"type": "http", "method": "POST", "path": "/webhooks", "headers": headers}
-    await door(scope, receive, send)
+    await endpoint(scope, receive, send)
     return int(answers[0]["status"])

@@ -21,7 +21,7 @@ from bot.lab.simulation.ecos.drafts import lost
 from bot.lab.simulation.ecos.fleet import Fleet
 from bot.lab.simulation.ecos.github import APP_ID, GitHub
 from bot.lab.simulation.ecos.people import People, policy, village
-from bot.lab.simulation.ecos.pipeline import Pipeline, Town
+from bot.lab.simulation.ecos.pipeline import Pipeline, SharedParts
 from bot.lab.simulation.ecos.promises import broken, differing
 from bot.lab.simulation.ecos.watch import Watch
 from bot.lab.simulation.nemesis import Nemesis
@@ -58,7 +58,7 @@ _PROBE = codec.encode(Reconciled(Instant(0)), "probe")
 """It has no effect: deliveries were checked up to time 0."""
 
 
-class Whole(Simulation):
+class EcosSimulation(Simulation):
     """A group is founded, and runs with faults. Then it must heal, and a majority must do all pending work."""
 
     def __init__(self, options: Options, *, whole: bool = False) -> None:
@@ -71,9 +71,9 @@ class Whole(Simulation):
         self._github = GitHub(self._sandbox, world.timeline, seed, self._deliver)
         self._people = People(self._github, world.timeline, seed)
         self._watch, self._census = Watch(), Census(world)
-        town = Town(world, self._github, LIMITS, self._watch, self._census)
-        self._hosts = self._fleet = Fleet(town)
-        self._admin = Admin(town, self._fleet)
+        shared = SharedParts(world, self._github, LIMITS, self._watch, self._census)
+        self._hosts = self._fleet = Fleet(shared)
+        self._admin = Admin(shared, self._fleet)
         self._founder = self._fleet.host(NodeId(1))
         self._placed = Index(0)
         self._patient, self._begun = self._dice.chance(0.3), False

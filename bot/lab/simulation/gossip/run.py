@@ -71,7 +71,7 @@ class GossipRun(Simulation):
     def _harm(self, one: Gossiper) -> None:
         """Carry out the faults that wait for a step of Raft, or for its operator."""
         one.store.failing, one.host.disk.failure = one.host.disk.failure is not None, None
-        if one.doom is not None:
+        if one.crash_at is not None:
             one.host.ended("in a crash")
         elif self._dice.chance(self._world.options.disks.losses * _STEP / (60 * SECOND)):
             self._group.lose_disk(one.name)

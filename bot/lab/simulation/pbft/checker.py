@@ -137,13 +137,13 @@ def _parts(messages: list[m.Message]) -> Iterator[m.Vote | m.Statement]:
 
 
 def _hard(disk: Disk) -> Hard:
-    data = disk.lasting(Kind.HARD, 0)
+    data = disk.after_crash(Kind.HARD, 0)
     return Hard() if data is None else m.decode(data, Hard)
 
 
 def _is_stored(disk: Disk, vote: m.Vote) -> bool:
     """After a crash the replica would know the vote, or would not vote on its seq in its view again."""
-    if data := disk.lasting(Kind.PROMISE, vote.seq):
+    if data := disk.after_crash(Kind.PROMISE, vote.seq):
         promise: Promise = m.decode(data, Promise)
         kept = {m.Phase.PREPARE: promise.accepted, m.Phase.COMMIT: promise.prepared}.get(vote.phase)
         if kept and (kept.view > vote.view or (kept.view, kept.digest) == (vote.view, vote.digest)):

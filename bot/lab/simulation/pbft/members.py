@@ -29,7 +29,7 @@ from bot.vocabulary import Instant, ReplicaId, Term
 
 TWIN = 10
 """The second host of replica 3 is host 13."""
-PATIENCE = 8
+TIMEOUT = 8
 """Timeouts after which the outcome of a call is unknown."""
 
 
@@ -56,8 +56,8 @@ class Process(Program):
         self._last, self._view = b"", 0
         size, tick = self._setup.replicas, host.clock.period / SECOND
         committee = Committee("simulated", size, self.node, HashKeys(self.node, size))
-        patience = PATIENCE * self._setup.timeout / SECOND
-        pace = Pace(tick, patience, self._setup.pbft, self._write, self._observe)
+        deadline = TIMEOUT * self._setup.timeout / SECOND
+        pace = Pace(tick, deadline, self._setup.pbft, self._write, self._observe)
         with self.events.running():
             self.engine = Pbft(host.disk, committee, cast("Peers", self), self._now, pace)
         self.engine.check_with(self._check)

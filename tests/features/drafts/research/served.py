@@ -12,7 +12,7 @@ from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.world import World
 from bot.orchestrator.runtime.library import Library
 from bot.vocabulary import Instant
-from tests.replica.harness import village_store
+from tests.replica.harness import seeded_store
 
 
 class Served:
@@ -26,7 +26,7 @@ class Served:
 
 @asynccontextmanager
 async def served(catalogue: Sequence[Work] | None = None) -> AsyncIterator[Served]:
-    it, world = Served(), World(village_store())
+    it, world = Served(), World(seeded_store())
     async with shell.running(world, None, None, lambda: Instant(int(it.now * 1000))) as box:
         settings = replace(stand_ins_at(box.url), mailto="ops@example.org", timeout=DAY)
         it.library = Library(Services(settings, lambda: it.now, it.sleep).ask, settings)

@@ -6,7 +6,7 @@ import pytest
 
 from bot.config.research import ResearchSettings
 from bot.features.drafts.research.bibliography import bibliography
-from bot.orchestrator.runtime.library import Away, Library, Paper, Query
+from bot.orchestrator.runtime.library import Library, Paper, Query, ServiceUnavailable
 from bot.text.section import section_in
 from bot.vocabulary import Language
 from tests.cli.living import STORY, lived_in, sandbox, settled
@@ -14,13 +14,13 @@ from tests.end_to_end.process import ecos
 from tests.features.drafts.research.test_references import CITING
 from tests.features.drafts.test_drafts import proposals
 from tests.features.drafts.test_findings import APPROVE, HERE, say
-from tests.replica.harness import Village
+from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 SYNC = "/ecos research --papers-sync --domain swarms"
 
 
-class Citing(Village):
+class Citing(ReplicaHarness):
     def __init__(self, *, private: bool = False) -> None:
         self.queries: list[Query] = []
         self.unreachable = False
@@ -33,7 +33,7 @@ class Citing(Village):
     async def papers(self, query: Query) -> tuple[Paper, ...]:
         self.queries.append(query)
         if self.unreachable:
-            raise Away("HTTP 503")
+            raise ServiceUnavailable("HTTP 503")
         return (Paper("10.5555/1", "Swarms", ("Ann Lee",), (2020,)),)
 
     def reply_to(self, *comments: str) -> str:
@@ -42,50 +42,50 @@ class Citing(Village):
 
 
 def test_only_changes_are_proposed() -> None:
-    village = Citing()
-    assert "awaits approval" in village.reply_to(SYNC, SYNC)
-    assert "is up to date" in village.reply_to(APPROVE, SYNC)
-    village.unreachable = True
-    assert "Not checked" in village.reply_to(SYNC)
-    assert "`Swarms`" in village.text(HERE)
-    assert len(proposals(village)) == 1
-    village.unreachable = False
-    village.rewrite("anna", HERE, CITING)  # removes the section
-    assert APPROVE in village.reply_to(SYNC)
-    say(village, APPROVE, "/ecos undo bibliography")
-    assert not section_in(village.text(HERE), "bibliography")
+    harness = Citing()
+    assert "awaits approval" in harness.reply_to(SYNC, SYNC)
+    assert "is up to date" in harness.reply_to(APPROVE, SYNC)
+    harness.unreachable = True
+    assert "Not checked" in harness.reply_to(SYNC)
+    assert "`Swarms`" in harness.text(HERE)
+    assert len(proposals(harness)) == 1
+    harness.unreachable = False
+    harness.rewrite("anna", HERE, CITING)  # removes the section
+    assert APPROVE in harness.reply_to(SYNC)
+    say(harness, APPROVE, "/ecos undo bibliography")
+    assert not section_in(harness.text(HERE), "bibliography")
 
 
 def test_it_leaves_a_proposal_of_another_purpose_open_and_an_edit_outdates_it() -> None:
-    village = Citing()
-    assert village.reply_to("/ecos docs --link-theory", SYNC, "/ecos drafts").count("awaits") == 2
-    village.rewrite("anna", HERE, "No papers.")
-    assert "new one with `/ecos research" in village.reply_to(APPROVE)
-    assert "there are no references" in village.reply_to("/ecos research")
+    harness = Citing()
+    assert harness.reply_to("/ecos docs --link-theory", SYNC, "/ecos drafts").count("awaits") == 2
+    harness.rewrite("anna", HERE, "No papers.")
+    assert "new one with `/ecos research" in harness.reply_to(APPROVE)
+    assert "there are no references" in harness.reply_to("/ecos research")
 
 
 @pytest.mark.parametrize("allowed", [False, True])
 @pytest.mark.parametrize("where", ["Vault#7", "Inner#3"])
 def test_private_words_leave_only_if_allowed(where: str, allowed: bool) -> None:
-    village = Citing(private=allowed)
-    village.rewrite("anna", where, CITING)
-    say(village, f"{SYNC} --issue gerivdb/{where}")
-    assert not village.queries
-    village.say("anna", where, SYNC)
-    village.flow()
-    assert bool(village.queries) == allowed
-    assert (APPROVE if allowed else "ECOS_RESEARCH_PRIVATE") in village.said(where)[-1]
+    harness = Citing(private=allowed)
+    harness.rewrite("anna", where, CITING)
+    say(harness, f"{SYNC} --issue gerivdb/{where}")
+    assert not harness.queries
+    harness.say("anna", where, SYNC)
+    harness.flow()
+    assert bool(harness.queries) == allowed
+    assert (APPROVE if allowed else "ECOS_RESEARCH_PRIVATE") in harness.said(where)[-1]
 
 
 def test_mistakes() -> None:
-    village = Citing()
+    harness = Citing()
     for words, said in (
         ("--domain", "missing"),
         ("--domain a:b", "a:b"),
         ("--domian x", "Unknown"),
     ):
-        assert said in village.reply_to(f"/ecos research {words}")
-    assert not village.queries
+        assert said in harness.reply_to(f"/ecos research {words}")
+    assert not harness.queries
 
 
 @pytest.mark.long

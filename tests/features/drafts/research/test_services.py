@@ -19,7 +19,7 @@ from bot.features.drafts.research.survey import Survey
 from bot.lab.sandbox.papers import arxiv
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.wire import Response
-from bot.orchestrator.runtime.library import Away, Query, Service
+from bot.orchestrator.runtime.library import Query, Service, ServiceUnavailable
 from bot.vocabulary import Language
 from tests.features.drafts.research.served import Served, served
 from tests.features.drafts.research.test_references import CITING
@@ -85,7 +85,7 @@ async def test_silence_ends(service: Service) -> None:
     with socket.create_server(("127.0.0.1", 0)) as deaf:
         settings, it = stand_ins_at(f"http://127.0.0.1:{deaf.getsockname()[1]}"), Served()
         services = shell.Services(replace(settings, timeout=0.05), lambda: it.now, it.sleep)
-        with pytest.raises(Away):
+        with pytest.raises(ServiceUnavailable):
             await services.ask(Query(service, title="x"))
 
 
