@@ -10,7 +10,7 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 
 from bot.crews.brief import Brief, Pair
-from bot.crews.spelling import MalformedJson, noun_of
+from bot.crews.strict_json import MalformedJson, noun_of
 from bot.vocabulary import FactId
 
 REASON_LENGTH = 300

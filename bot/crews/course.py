@@ -11,7 +11,7 @@ from bot.crews.answers import Part, checked, judged, matched
 from bot.crews.brief import Brief, Pair
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Step
-from bot.crews.spelling import MalformedJson
+from bot.crews.strict_json import MalformedJson
 from bot.record.draft import CrewFault, Engine
 
 TROUBLE = 300

@@ -24,7 +24,7 @@ from bot.crews.model_client import Message, ModelClient
 from bot.crews.port import Step
 from bot.crews.prompt_data import data_block
 from bot.crews.settings import EXTRACTIVE, Model
-from bot.crews.spelling import MalformedJson
+from bot.crews.strict_json import MalformedJson
 
 _WORDS = Path(__file__).parent / "link_theory"
 _AGENTS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "agents.yaml").read_text("utf-8"))

@@ -20,7 +20,7 @@ from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.matching import alike
 from bot.crews.model_client import Message
 from bot.crews.prompt_data import read_block
-from bot.crews.spelling import MalformedJson
+from bot.crews.strict_json import MalformedJson
 from bot.record.draft import Purpose
 from bot.text.relations import TABLE, canonical_word
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility

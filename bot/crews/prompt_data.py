@@ -8,7 +8,7 @@ import json
 from typing import Any, cast
 
 from bot.crews.brief import WORDS_LIMIT, Brief, TheoryFact, WorkFact
-from bot.crews.spelling import MalformedJson
+from bot.crews.strict_json import MalformedJson
 from bot.text.plain import plain
 from bot.text.relations import canonical_word
 

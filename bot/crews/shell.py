@@ -13,7 +13,7 @@ from bot.crews.course import due, finished, known, taken
 from bot.crews.pipe import Absent, Gone, Pipe
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
-from bot.crews.spelling import MalformedJson
+from bot.crews.strict_json import MalformedJson
 from bot.crews.wire import Ended, Line, MalformedLine, Run, Stopped, read_run
 from bot.record.draft import CrewFault, Spent
 

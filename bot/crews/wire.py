@@ -12,7 +12,7 @@ from typing import Any, NewType
 
 from bot.crews.port import Job, Step
 from bot.crews.settings import Model, Price
-from bot.crews.spelling import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
+from bot.crews.strict_json import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
 from bot.record.draft import CrewFault, Spent
 from bot.vocabulary import DraftId
 

@@ -14,7 +14,7 @@ from bot.features.checks.findings import findings
 from bot.features.checks.report import report
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
-from bot.features.rollup.picture import picture
+from bot.features.rollup.data import picture
 from bot.features.rollup.runs import RUNS, failing
 from bot.state.feature_tables.claims import taken
 from bot.state.repo_settings import level_of

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from immutables import Map
 
-from bot.features.rollup.picture import picture
+from bot.features.rollup.data import picture
 from bot.features.rollup.runs import RUNS
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader

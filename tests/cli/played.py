@@ -13,7 +13,7 @@ from bot.lab.audit.auditor import Audit, audit
 from bot.lab.audit.evidence import Scene
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.demo_report import scene_of
-from bot.lab.demo.theatre import demo_run, journal_of, ledger_of
+from bot.lab.demo.run import demo_run, journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Expectation, Story, load_story
 
 SMALL = Path(__file__).with_name("small.yml")

@@ -12,7 +12,7 @@ import pytest
 
 from bot.cli.client.ledger import Opened
 from bot.cli.plans.status import _document
-from bot.lab.demo.theatre import demo_run
+from bot.lab.demo.run import demo_run
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.stories.story import load_story

@@ -11,7 +11,7 @@ from bot.crews.brief import Brief, Pair
 from bot.crews.matching import alike
 from bot.crews.port import Step
 from bot.crews.prompt_data import data_block
-from bot.crews.spelling import MalformedJson
+from bot.crews.strict_json import MalformedJson
 from bot.record.draft import Engine, Spent
 from tests.crews.answering import matching, review
 from tests.crews.briefs import briefs

@@ -17,7 +17,7 @@ from bot.state.feature_tables.spent import spent_today
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.crews.provider import Messages, Provider, Reply
-from tests.crews.test_house import children
+from tests.crews.test_processes import children
 from tests.end_to_end.process import until
 from tests.end_to_end.test_operator_of_drafts import PLAN
 

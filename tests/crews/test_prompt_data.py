@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from bot.crews.brief import Brief
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
-from bot.crews.spelling import MalformedJson
+from bot.crews.strict_json import MalformedJson
 from bot.text.address import is_hidden
 from bot.text.plain import plain
 from bot.vocabulary import RepoId

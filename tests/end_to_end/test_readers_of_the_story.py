@@ -9,7 +9,7 @@ import pytest
 
 from bot.features.claims.events import OFFER
 from bot.lab.demo.cast import Cast
-from bot.lab.demo.theatre import demo_run
+from bot.lab.demo.run import demo_run
 from bot.lab.sandbox.stories.story import load_story
 from bot.messaging.events.event import PREFIX, all_types
 from bot.messaging.events.formats import CLOUD_EVENTS

@@ -11,7 +11,7 @@ import pytest
 
 from bot.agents import tools
 from bot.features.claims import texts
-from bot.features.rollup import picture
+from bot.features.rollup import data
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.sync import follow_up
@@ -194,7 +194,7 @@ def reversed_order(items: Any, work: Work) -> Any:
 
 BUGS: dict[str, tuple[object, str, object, str]] = {
     "another order": (texts, "sort_out", reversed_order, "reply"),
-    "only direct work": (picture, "scope", lambda plan, work: {*work.open_work(plan)}, "roll-up"),
+    "only direct work": (data, "scope", lambda plan, work: {*work.open_work(plan)}, "roll-up"),
     "a stale board": (board, "affected", lambda items, *_: dict.fromkeys(items, False), "board"),
     "no follow-ups": (follow_up, "_rows", tuple, "roll-up|label"),
 }

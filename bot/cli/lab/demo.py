@@ -28,10 +28,10 @@ from bot.lab.demo.cast import Cast
 from bot.lab.demo.chaos import Chaos
 from bot.lab.demo.dashboard import dashboard_line
 from bot.lab.demo.demo_report import projection_of, reckon
+from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
-from bot.lab.demo.theatre import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
 

@@ -5,7 +5,7 @@ from typing import Any
 
 from bot.features.awareness.ranking import brief, sentence, signals
 from bot.features.claims.texts import why
-from bot.features.rollup.picture import picture
+from bot.features.rollup.data import picture
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.record.link import Link

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from hashlib import sha256
 
-from bot.crews import spelling
+from bot.crews import strict_json
 from bot.crews.brief import WORDS_LIMIT
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.table import Draft
@@ -102,8 +102,8 @@ def misquotes(draft: Draft, state: State, words: Callable[[TextId], str | None])
     if brief is None or shown is None or state.app is None:
         return True
     try:
-        before = spelling.brief_of(brief).theory
-    except spelling.MalformedJson:
+        before = strict_json.brief_of(brief).theory
+    except strict_json.MalformedJson:
         return True
     grammar = grammar_of(state, state.app, state.repositories[draft.item.repo].snapshot)
     now = outline(read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True)

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from bot.crews import spelling
+from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.features.drafts.facts import (
     ASPECTS,
@@ -185,7 +185,7 @@ class _Story:
 
     def _brief(self, text: TextId) -> Brief | None:
         words = self.say.audience.words(text)
-        return None if words is None else spelling.brief_of(words)
+        return None if words is None else strict_json.brief_of(words)
 
 
 def _facts(brief: Brief | None) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain, islice
 
-from bot.features.rollup.picture import RollupData, Wait, picture
+from bot.features.rollup.data import RollupData, Wait, picture
 from bot.features.rollup.texts import TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience

@@ -12,7 +12,7 @@ from bot.agents.tools import TOOLS, Result
 from bot.api.admin import Named
 from bot.config.folder import token_in
 from bot.errors import Outage, UserMistake
-from bot.lab.demo.theatre import GLANCE_S, DemoRun
+from bot.lab.demo.run import GLANCE_S, DemoRun
 from bot.lab.sandbox.stage import NamedIssue
 from bot.lab.sandbox.stories.story import AGENT_VERBS, StoryAct
 from bot.record.session import TASK_KINDS

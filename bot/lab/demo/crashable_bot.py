@@ -15,7 +15,7 @@ from bot.cluster.group.local import Shared
 from bot.config.settings import Settings
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
-from bot.lab.demo.between import AgreementWrapper
+from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.outcome import Stopped
 from bot.log.port import Agreement, Receipt

@@ -12,7 +12,7 @@ from bot.lab.audit.checks import pulls_of
 from bot.lab.audit.evidence import FinalRepository, Scene
 from bot.lab.audit.projection import Projection, differences, project
 from bot.lab.demo.crashable_bot import CrashableBot
-from bot.lab.demo.theatre import DemoRun, journal_of, ledger_of
+from bot.lab.demo.run import DemoRun, journal_of, ledger_of
 from bot.lab.demo.timeouts import APP_ID
 from bot.lab.sandbox.stories.story import Story
 from bot.log.reader import LedgerReader

@@ -20,7 +20,7 @@ from bot.consensus.pbft.messages import (
 )
 from bot.errors import Outage
 from bot.frozen import replace
-from bot.lab.demo.between import AgreementWrapper
+from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.log.port import Agreement, Receipt
 from bot.orchestrator.inputs.incoming_text import lane_of
 from bot.record import codec

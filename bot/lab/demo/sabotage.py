@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 
 from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.github.writes.marker import marker_of, reply_marker
-from bot.lab.demo.between import AgreementWrapper
+from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.port import Agreement, Receipt
 from bot.record import codec

@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.invitation import called, page_of
-from bot.lab.demo.theatre import DemoRun
+from bot.lab.demo.run import DemoRun
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
 from bot.lab.sandbox.stories.story import StoryAct

@@ -13,7 +13,7 @@ from bot.agents.tools import TOOLS, Result
 from bot.config.folder import token_in
 from bot.lab.audit.teamwork import Answer, audit_team, issue_named, ref_named
 from bot.lab.demo.invitation import team_invitation
-from bot.lab.demo.theatre import DemoRun
+from bot.lab.demo.run import DemoRun
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stories.story import StoryAct

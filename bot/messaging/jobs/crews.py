@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from bot.crews import course, spelling, wire
+from bot.crews import course, strict_json, wire
 from bot.crews.port import Crews, Finished, Job, Step
 from bot.crews.run_budget import AMPLE
 from bot.crews.settings import Model
@@ -56,11 +56,11 @@ class _Run:
     def take(self, output: Any) -> "asyncio.Future[None] | None":
         told = from_plain(_Output, output)
         try:
-            for step in map(spelling.step_of, told.steps):
+            for step in map(strict_json.step_of, told.steps):
                 if step not in self.job.done:
                     self._step(step)
         except (
-            spelling.MalformedJson
+            strict_json.MalformedJson
         ):  # its text may quote the answer, which must not get into the queue
             raise ValueError("a step does not fit the draft") from None
         self.trouble, self.fault = told.trouble, told.fault
@@ -108,7 +108,7 @@ def performer(crews: Crews, model: Model) -> Perform:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
 
         def stepped(step: Step) -> None:
-            steps.append(spelling.step_text(step))
+            steps.append(strict_json.step_text(step))
             progress(to_plain(_Output(steps)))
 
         async def book(spent: Spent) -> None:

@@ -11,7 +11,7 @@ import pytest
 
 from bot.lab.audit.auditor import gather
 from bot.lab.audit.projection import Projection, differences, project
-from bot.lab.demo.theatre import journal_of, ledger_of
+from bot.lab.demo.run import journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Expectation
 from tests.cli.played import Line, Played
 

@@ -7,7 +7,7 @@ import pytest
 
 from bot.cli.main import main
 from bot.errors import Misconfigured
-from bot.lab.demo.theatre import policy_of
+from bot.lab.demo.run import policy_of
 from bot.lab.sandbox.stories.story import Story, load_story
 from tests.config.variants import REFUSED, SAME, Save
 

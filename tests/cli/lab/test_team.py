@@ -12,8 +12,8 @@ from bot.cli.lab.stories import TEAM, read_story, story_path
 from bot.cli.main import main
 from bot.lab.audit.teamwork import audit_team, ref_named
 from bot.lab.demo.demo_report import scene_of
+from bot.lab.demo.run import demo_run
 from bot.lab.demo.team import PLAN, Team
-from bot.lab.demo.theatre import demo_run
 from bot.lab.sandbox import acts
 from tests.cli.lab.test_auditor import effects, failing
 from tests.cli.played import Line, Played

@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from bot.lab.demo.crashable_group import CrashableGroup
-from bot.lab.demo.theatre import Variant, demo_run
+from bot.lab.demo.run import Variant, demo_run
 from bot.lab.sandbox.stories.story import load_story
 from bot.vocabulary import Index
 from tests.end_to_end.demo.test_demo import SMALL, demo, report

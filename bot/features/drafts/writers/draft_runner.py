@@ -6,7 +6,7 @@ one stopped, and nothing is generated twice.
 
 from collections.abc import Awaitable
 
-from bot.crews import spelling
+from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.findings import findings
 from bot.crews.port import Finished, Job, Reservation, Step
@@ -171,7 +171,7 @@ class DraftRunner(DraftWriter):
         made = brief(item, draft.purpose, audience, app, subjects) if app is not None else None
         if made is None:
             raise NoDraft(CrewFault.NO_PLAN)
-        text = self._text(spelling.brief_text(made), item, CREW)
+        text = self._text(strict_json.brief_text(made), item, CREW)
         items = (
             (item, *(one.item for one in made.work)) if report else rests_on(item, context.state)
         )
@@ -250,8 +250,8 @@ class DraftRunner(DraftWriter):
         """``None`` if it is erased or in another version's format, or if something that it names is gone or hidden."""
         words = self._context.words(draft.steps[0][1]) if draft.steps else None
         try:
-            made = spelling.brief_of(words) if words is not None else None
-        except spelling.MalformedJson:
+            made = strict_json.brief_of(words) if words is not None else None
+        except strict_json.MalformedJson:
             return None
         audience = self._audience(draft.item)
         stands = all(

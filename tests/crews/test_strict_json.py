@@ -11,14 +11,7 @@ from hypothesis import strategies as st
 from bot.crews.answers import Match, Matching
 from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief
 from bot.crews.port import Job, Step
-from bot.crews.spelling import (
-    MalformedJson,
-    brief_of,
-    brief_text,
-    noun_of,
-    step_of,
-    step_text,
-)
+from bot.crews.strict_json import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
 from bot.crews.wire import LINE_LIMIT, Run, Start, order_line, run_line
 from bot.vocabulary import DraftId, FactId, ItemState
 from tests.crews.briefs import briefs, steps
