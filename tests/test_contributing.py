@@ -23,11 +23,11 @@ FOLDER = "bot/features/wave"
 
 EDITS = (
     (
-        "bot/features/__init__.py",
+        "bot/feature_list.py",
         "\nfrom bot.orchestrator",
-        "\nfrom bot.features.wave import WAVE\nfrom bot.orchestrator",
+        "\nfrom bot.features.wave.feature import WAVE\nfrom bot.orchestrator",
     ),
-    ("bot/features/__init__.py", "\n)\n", "\n    WAVE,\n)\n"),
+    ("bot/feature_list.py", "\n)\n", "\n    WAVE,\n)\n"),
     (
         "bot/orchestrator/rules/ruleset.py",
         f"RULES_VERSION = {RULES_VERSION}\n",
@@ -121,7 +121,8 @@ def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for name in ("pyproject.toml", "CHANGELOG.md"):
         shutil.copy(ROOT / name, copy)
     (copy / FOLDER).mkdir()
-    shutil.copy(ROOT / "tests/example/wave.py", copy / FOLDER / "__init__.py")
+    shutil.copy(ROOT / "tests/example/wave.py", copy / FOLDER / "feature.py")
+    (copy / FOLDER / "__init__.py").touch()
     for texts in (ROOT / "tests/example").glob("texts.*.md"):
         shutil.copy(texts, copy / FOLDER)
     for name, old, new in EDITS:

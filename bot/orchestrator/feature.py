@@ -1,6 +1,6 @@
 """What a feature is: all that it contains, in tables that the core reads like its own.
 
-Each table has one row for each class that it is about. ``bot/features/__init__.py`` lists the features.
+Each table has one row for each class that it is about. ``bot/feature_list.py`` lists the features.
 """
 
 from collections.abc import Callable, Iterable

@@ -31,7 +31,7 @@ def with_features(core: tuple[Row, ...], name: str) -> tuple[Row, ...]:
 
 @cache
 def _module() -> ModuleType:
-    return import_module("bot.features")
+    return import_module("bot.feature_list")
 
 
 _joined: dict[str, tuple[tuple[Any, ...], tuple[Any, ...], tuple[Any, ...]]] = {}

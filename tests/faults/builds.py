@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-import bot.features
+import bot.feature_list
 from bot.cluster.group.member import Member
 from bot.cluster.group.reports import Report
 from bot.cluster.raft.engine import Raft
@@ -48,7 +48,7 @@ def _add_kind() -> None:
     def rule(inbound: object, _: object) -> Decision:
         return Decision((Counted(1),), ()) if isinstance(inbound, CommentWritten) else NOTHING
 
-    bot.features.FEATURES += (Feature(rules=(rule,), folds=(Fold(Counted, lambda *_: None),)),)
+    bot.feature_list.FEATURES += (Feature(rules=(rule,), folds=(Fold(Counted, lambda *_: None),)),)
 
 
 async def _not_awaited(real: Real, *given: object) -> None:

@@ -62,7 +62,7 @@ def test_the_rule_of_a_feature_is_asked_after_those_of_the_core(
     def rule(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((OperatorAnswered(()),)) if isinstance(inbound, OperatorSpoke) else NOTHING
 
-    monkeypatch.setattr("bot.features.FEATURES", (*features(), Feature(rules=(rule,))))
+    monkeypatch.setattr("bot.feature_list.FEATURES", (*features(), Feature(rules=(rule,))))
     decided = Decider().decided("1/0", OperatorSpoke("root", ("help",)), ())
 
     assert decided.facts[1:] == (OperatorAnswered(()),)

@@ -32,7 +32,7 @@ MOODS = FeatureTable("moods", str, int, whole=True)
 def declared(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     feature = Feature(tables=(STARS, NOTES, MOODS, FLAGS))
     with monkeypatch.context() as patch:
-        patch.setattr("bot.features.FEATURES", (*features(), feature))
+        patch.setattr("bot.feature_list.FEATURES", (*features(), feature))
         tables.declared.cache_clear()
         tables._by_name.cache_clear()
         yield

@@ -3,13 +3,16 @@
 A draft belongs to its text and to the items that it cites: when these change, it cannot be approved any more.
 """
 
+from collections.abc import Iterator
 from datetime import date
+from functools import partial
 from hashlib import sha256
 
 from bot.commands.arguments import Slot
 from bot.features.drafts import needs
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.drafts.facts import (
+    ASPECTS,
     AutoUpdateStopped,
     DraftApproved,
     DraftAsked,
@@ -17,6 +20,9 @@ from bot.features.drafts.facts import (
     Ending,
     ProposalSeen,
     QuotationErased,
+    SectionDeclined,
+    SectionEnd,
+    SectionEnded,
 )
 from bot.features.drafts.messages import (
     AutoUpdateEnded,
@@ -25,6 +31,7 @@ from bot.features.drafts.messages import (
     DraftSettled,
     DraftsShown,
     NoFindings,
+    SectionRemoved,
 )
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.table import OPEN, SECTIONS, open_at
@@ -36,6 +43,7 @@ from bot.orchestrator.inputs.command_answer import (
     right_in,
 )
 from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance
@@ -192,4 +200,26 @@ MEANINGS = (
     CommandHandler(Approve, _approve, reads=needs.judging),
     CommandHandler(Reject, _reject, reads=needs.judging),
     CommandHandler(Drafts, _list, reads=needs.listing),
+)
+
+
+# How people take back the section of an issue's body. One that somebody edited belongs to that person, and stays.
+
+
+def _written(purpose: Purpose, item: IssueId, known: State) -> Iterator[Act]:
+    own = known.own.get((item, ASPECTS[purpose]))
+    if item not in SECTIONS[purpose].of(known) or own is None or own.text is None:
+        return
+    if SectionEnded(SectionEnd.THEIRS) not in own.details:
+        yield Act(item, PURPOSES[purpose].undo, own.at)
+
+
+def _take_back(purpose: Purpose, act: Act, speaker: Speaker, situation: Situation) -> Answer:
+    declined = SectionDeclined(act.item, speaker.provenance, purpose)
+    return Answer(SectionRemoved(act.item, purpose), (declined,))
+
+
+REVERSALS = tuple(
+    Reversal(partial(_written, purpose), partial(_take_back, purpose), needed=JUDGING)
+    for purpose in Purpose
 )

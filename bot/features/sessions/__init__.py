@@ -3,25 +3,3 @@
 ``acts`` decides what goes through the log, for ``commands`` in comments and for the calls of agents (``bot/agents``).
 ``age`` closes and deletes old sessions. Their documents are in ``bot/features/sessions/yjs``.
 """
-
-from bot.features.sessions import acts, age
-from bot.features.sessions.commands import MEANING
-from bot.features.sessions.events import EVENTS
-from bot.features.sessions.facts import FOLDS
-from bot.features.sessions.replies import WORDINGS
-from bot.features.sessions.syntax import ROW
-from bot.features.sessions.texts import SENTENCES
-from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.sessions import SESSIONS
-
-SHARING = Feature(
-    rows=(ROW,),
-    meanings=(MEANING,),
-    folds=FOLDS,
-    tables=(SESSIONS,),
-    wordings=WORDINGS,
-    sentences=SENTENCES,
-    rules=(acts.called, age.aged),
-    works=(age.AgeWatcher,),
-    events=EVENTS,
-)

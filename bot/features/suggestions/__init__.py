@@ -2,10 +2,3 @@
 
 Both need what ``/ecos link`` needs. The suggestions themselves are not in the log.
 """
-
-from bot.features.suggestions.verdicts import FOLDS, NEEDS, SENTENCES, VERDICTS, judge
-from bot.orchestrator.feature import Feature
-
-SUGGESTIONS = Feature(
-    folds=FOLDS, tables=(VERDICTS,), sentences=SENTENCES, rules=(judge,), needs=(NEEDS,)
-)

@@ -3,9 +3,3 @@
 What ecos did is known from the state: each feature lists its own acts there, and takes them back (``reversals``). This
 one only chooses among them.
 """
-
-from bot.features.undo.commands import MEANINGS, ROWS
-from bot.features.undo.texts import WORDINGS
-from bot.orchestrator.feature import Feature
-
-UNDO = Feature(rows=ROWS, meanings=MEANINGS, wordings=WORDINGS)

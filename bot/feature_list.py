@@ -1,0 +1,42 @@
+"""The list of all features. The core names none of them."""
+
+from bot.features.adoption.feature import ADOPTION
+from bot.features.awareness.feature import AWARENESS
+from bot.features.branches.feature import MERGES
+from bot.features.checks.feature import CHECKS
+from bot.features.claims.feature import CLAIMING
+from bot.features.config_files.feature import CONFIG_FILES
+from bot.features.drafts.feature import DRAFTS
+from bot.features.folding.feature import FOLDING
+from bot.features.imports.feature import IMPORTS
+from bot.features.labels.feature import LABELS
+from bot.features.links.feature import LINKS
+from bot.features.mute.feature import MUTE
+from bot.features.native.feature import NATIVE
+from bot.features.plans.feature import PLANS
+from bot.features.rollup.feature import ROLLUP
+from bot.features.sessions.feature import SHARING
+from bot.features.suggestions.feature import SUGGESTIONS
+from bot.features.undo.feature import UNDO
+from bot.orchestrator.feature import Feature
+
+FEATURES: tuple[Feature, ...] = (
+    LINKS,
+    ADOPTION,
+    MUTE,
+    ROLLUP,
+    LABELS,
+    CHECKS,
+    DRAFTS,
+    NATIVE,
+    UNDO,
+    CONFIG_FILES,
+    CLAIMING,
+    SHARING,
+    AWARENESS,
+    SUGGESTIONS,
+    IMPORTS,
+    PLANS,
+    MERGES,
+    FOLDING,
+)

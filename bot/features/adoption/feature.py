@@ -1,0 +1,21 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.adoption.commands import MEANINGS, REVERSAL, ROWS
+from bot.features.adoption.facts import ADOPTED, ADOPTED_IN, FOLDS
+from bot.features.adoption.leaving import WRITE, left
+from bot.features.adoption.texts import SENTENCES, WORDINGS
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.adoption import STOPPED
+
+ADOPTION = Feature(
+    rows=ROWS,
+    meanings=MEANINGS,
+    folds=FOLDS,
+    tables=(ADOPTED, ADOPTED_IN, STOPPED),
+    allowed=(ADOPTED,),
+    wordings=WORDINGS,
+    sentences=SENTENCES,
+    reversals=(REVERSAL,),
+    writes=(WRITE,),
+    rules=(left,),
+)

@@ -1,0 +1,53 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.checks.again import FurtherChecks, unlinked
+from bot.features.checks.asked import NEEDS, asked
+from bot.features.checks.commands import MEANINGS, ROWS
+from bot.features.checks.events import EVENTS
+from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED
+from bot.features.checks.messages import SENTENCES, WORDINGS
+from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
+from bot.features.checks.wanted import check, due, outdated, preview, rested, shown, worded
+from bot.github.writes.check_run import idle, settle_check_run
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.feature import Feature
+from bot.orchestrator.sync.follow_up import FollowUp
+from bot.record.action import Refresh
+from bot.state.feature_tables.waivers import WAIVED
+from bot.state.kept import Kept
+
+CHECKS = Feature(
+    rows=(*ROWS, PLAN),
+    meanings=(*MEANINGS, PLAN_MEANING),
+    folds=FOLDS,
+    tables=(WAIVED, QUEUED),
+    wordings=(*WORDINGS, PLAN_WORDING),
+    sentences=SENTENCES,
+    writes=tuple(
+        WriteKind(
+            action=Refresh,
+            aspect=aspect,
+            target=place(aspect),
+            urgency=Urgency.GATE,
+            late_duplicate=Harm.STALE,
+            lookup="the newest check run of this name on the commit",
+            already="it has the digest of what would be written",
+            perform=check,
+            settle=settle_check_run,
+            told=lambda action, log: f"update the check of {log.item(action.item)}",
+            worded=worded,
+            shown=shown,
+            idle=idle,
+            rested=rested,
+        )
+        for aspect in (CHECK, QUEUE_CHECK)
+    ),
+    kept=tuple(Kept(aspect, lambda done: done.text is not None) for aspect in (CHECK, QUEUE_CHECK)),
+    rules=(asked,),
+    needs=(NEEDS,),
+    works=(FurtherChecks,),
+    follow_ups=(FollowUp(outdated, CHECK), FollowUp(unlinked)),
+    last_rules=(due,),
+    previews=(preview,),
+    events=EVENTS,
+)

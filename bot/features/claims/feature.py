@@ -1,0 +1,36 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.claims import activity, acts, expiry, filing, offers, transfer, writes
+from bot.features.claims.commands import MEANINGS, ROWS
+from bot.features.claims.events import EVENTS
+from bot.features.claims.facts import FOLDS, NOTES
+from bot.features.claims.texts import SENTENCES, WORDINGS
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
+from bot.state.feature_tables.claims import HOLDING
+
+CLAIMING = Feature(
+    rows=ROWS,
+    meanings=MEANINGS,
+    folds=(*FOLDS, filing.FOLD, *offers.FOLDS),
+    tables=(
+        *HOLDING,
+        NOTES,
+        AGENTS,
+        CONSENTS,
+        filing.FILED,
+        PROFILES,
+        offers.OFFERS,
+        offers.ROUNDS,
+    ),
+    wordings=WORDINGS,
+    sentences=(*SENTENCES, *filing.SENTENCES, *offers.SENTENCES),
+    writes=(*writes.WRITES, filing.WRITE),
+    kept=(writes.KEPT,),
+    receipts=(filing.RECEIPT,),
+    rules=(acts.called, activity.noticed, expiry.checked, offers.changed, transfer.copied),
+    needs=(activity.NEEDS, transfer.NEEDS),
+    works=(expiry.ClaimWatcher,),
+    last_rules=(writes.due,),
+    events=EVENTS,
+)

@@ -1,0 +1,30 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.config_files.check import CHECK, check, due, idle, settle, worded
+from bot.features.config_files.watcher import FileWatcher
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.feature import Feature
+from bot.record.action import Refresh
+from bot.state.kept import Kept
+
+CONFIG_FILES = Feature(
+    works=(FileWatcher,),
+    writes=(
+        WriteKind(
+            action=Refresh,
+            aspect=CHECK,
+            target=place(CHECK),
+            urgency=Urgency.KEPT,
+            late_duplicate=Harm.STALE,
+            lookup="the newest check run of this name on the commit",
+            already="it has the digest of what would be written",
+            perform=check,
+            settle=settle,
+            told=lambda action, log: f"check the configuration files of {log.item(action.item)}",
+            worded=worded,
+            idle=idle,
+        ),
+    ),
+    kept=(Kept(CHECK, lambda done: done.text is not None),),
+    last_rules=(due,),
+)

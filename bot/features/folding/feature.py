@@ -1,0 +1,23 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.folding.replies import (
+    ANSWERED,
+    FOLD,
+    OUTDATED,
+    RECEIPT,
+    SENTENCES,
+    OutdatedWatcher,
+    outdated,
+)
+from bot.features.folding.write import WRITE
+from bot.orchestrator.feature import Feature
+
+FOLDING = Feature(
+    folds=(FOLD,),
+    tables=(ANSWERED, OUTDATED),
+    receipts=(RECEIPT,),
+    sentences=SENTENCES,
+    rules=(outdated,),
+    works=(OutdatedWatcher,),
+    writes=(WRITE,),
+)

@@ -1,0 +1,7 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.imports.facts import FOLDS, SENTENCES, noted
+from bot.orchestrator.feature import Feature
+from bot.state.imports import PROGRESS, SCANS
+
+IMPORTS = Feature(folds=FOLDS, tables=(PROGRESS, SCANS), sentences=SENTENCES, rules=(noted,))

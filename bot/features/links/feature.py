@@ -1,0 +1,22 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.links.commands import ROWS
+from bot.features.links.events import EVENTS
+from bot.features.links.later import NamedEarly
+from bot.features.links.meanings import MEANINGS
+from bot.features.links.texts import WORDINGS
+from bot.features.links.undo import FOLDS, REVERSALS, SENTENCES, UNLINKED
+from bot.features.links.watching import Watcher
+from bot.orchestrator.feature import Feature
+
+LINKS = Feature(
+    rows=ROWS,
+    meanings=MEANINGS,
+    folds=FOLDS,
+    tables=(UNLINKED,),
+    wordings=WORDINGS,
+    sentences=SENTENCES,
+    reversals=REVERSALS,
+    works=(NamedEarly, Watcher),
+    events=EVENTS,
+)

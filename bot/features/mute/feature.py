@@ -1,0 +1,16 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.mute.commands import MEANINGS, ROWS
+from bot.features.mute.facts import FOLDS, MUTED
+from bot.features.mute.texts import SENTENCES, WORDINGS
+from bot.orchestrator.feature import Feature
+
+MUTE = Feature(
+    rows=ROWS,
+    meanings=MEANINGS,
+    folds=FOLDS,
+    tables=(MUTED,),
+    silences=(MUTED,),
+    wordings=WORDINGS,
+    sentences=SENTENCES,
+)

@@ -1,0 +1,46 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.rollup import layout
+from bot.features.rollup.comment import ROLL_UP, roll_up, settle_roll_up
+from bot.features.rollup.due import due
+from bot.features.rollup.events import EVENTS
+from bot.features.rollup.runs import FOLDS, NEEDS, RUNS, observe
+from bot.features.rollup.texts import SENTENCES
+from bot.features.rollup.wanted import outdated, preview, rested, worded
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.feature import Feature
+from bot.orchestrator.sync.follow_up import FollowUp
+from bot.record.action import Refresh
+from bot.state.kept import Kept
+
+ROLLUP = Feature(
+    folds=FOLDS,
+    tables=(RUNS,),
+    writes=(
+        WriteKind(
+            action=Refresh,
+            aspect=ROLL_UP,
+            target=place("links"),
+            urgency=Urgency.KEPT,
+            late_duplicate=Harm.TWIN,
+            lookup="the comment's known id, else its thread by marker and own user id; for the pin, the issue",
+            already="the comment says what would be written, pinned or as a person left it; or nothing is to say",
+            perform=roll_up,
+            settle=settle_roll_up,
+            told=lambda action, log: f"update the roll-up of {log.item(action.item)}",
+            worded=worded,
+            shown=lambda action, audience: (
+                layout.roll_up(action.item, audience) or "(no link to show)"
+            ),
+            rested=rested,
+        ),
+    ),
+    kept=(Kept(ROLL_UP, lambda done: done.comment is not None, comment=True),),
+    rules=(observe,),
+    needs=(NEEDS,),
+    last_rules=(due,),
+    follow_ups=(FollowUp(outdated, ROLL_UP),),
+    previews=(preview,),
+    sentences=SENTENCES,
+    events=EVENTS,
+)
