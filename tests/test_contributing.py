@@ -179,6 +179,7 @@ def test_the_page_names_every_edit_and_no_other_file() -> None:
         "bot/orchestrator/feature.py",
         "docs/reference/commands.md",
         "tests/example/wave.py",
+        "tests/promises/surface/",
         "tests/test_contributing.py",
         "tests/features/test_rows.py",
     }
