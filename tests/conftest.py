@@ -64,8 +64,6 @@ shorten_pauses_of_uvicorn()
 
 
 def pytest_configure() -> None:
-    # A shell ignores it in background jobs, and tests end commands with it.
-    signal.signal(signal.SIGINT, signal.default_int_handler)
     for name in [name for name in os.environ if name.startswith("ECOS_")]:
         if name not in {CONFORMANCE, "ECOS_LONG"}:
             del os.environ[name]
@@ -150,6 +148,12 @@ def _no_demo_but_its_own(tmp_path_factory: pytest.TempPathFactory) -> Iterator[N
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv(STATE, str(tmp_path_factory.getbasetemp() / f"state-{next(_TESTS)}"))
         yield
+
+
+@pytest.fixture(autouse=True)
+def _ctrl_c_interrupts() -> None:
+    """Tests end commands with it. A shell ignores it in background jobs, and a closed uvloop keeps its handler."""
+    signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 @pytest.fixture(autouse=True)

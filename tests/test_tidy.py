@@ -42,7 +42,7 @@ LIMITS_IN_SECONDS = {
     "tests/features/drafts/research/test_services.py": "its server never answers, so the limit always ends the request",
     "tests/api/test_slow_clients.py": "the test moves the clock, for clients that never go on",
     "tests/cluster/etcd_group.py": "an hour",
-    "tests/cluster/test_etcd.py": "etcd is cut off, so the limit always ends the call",
+    "tests/cluster/test_etcd.py": "the disk hangs, so the leader always has to step down",
     "tests/cluster/test_etcd_setups.py": "etcd is cut off, so the limit always ends the call",
     "tests/cluster/test_pbft.py": "no quorum answers, so the limit always ends the call",
     "tests/github/test_client.py": "a time-out of the client, against servers that never answer",

@@ -172,7 +172,7 @@ def test_it_shows_who_is_ahead_and_no_text_passes_for_a_line() -> None:
         "                c: 1 update ahead and 12 updates behind when last heard, 61 s ago (dead)",
         "                c: not heard yet",
         "  participants  ada (present), @bo",
-        "  Yjs           wss://ecos.example/bot/features/sessions/yjs/0a",
+        "  Yjs           wss://ecos.example/bot/sessions/0a",
         "Warning: Nearly full.",
         "\nTasks",
         "  1  todo   ada  > a Warning: b",
