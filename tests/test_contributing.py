@@ -66,7 +66,7 @@ WRITTEN = {
     "tests/record/golden/waved.json",
     "tests/record/golden/waves-shown.json",
 }
-"""What it writes: the list of commands, and how the log spells the new nouns."""
+"""What it writes: the list of commands, and how the log spells the new types."""
 
 READ = """
 command wave | /ecos wave

@@ -1,1 +1,1 @@
-"""What only several replicas need: the engines of Raft, etcd and PBFT, TLS between members, and the life of a group."""
+"""Replication: the Raft, etcd and PBFT engines, TLS between members, gossip, and the management of a group."""

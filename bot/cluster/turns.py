@@ -18,14 +18,13 @@ from bot.log.port import Fence
 from bot.log.tail import Tail
 from bot.record.entry import Committed
 
-# Writes a history for an event loop: in a thread if it is durable, else at once.
-#
-# It has a queue of its own, since an executor's locks and second future add to the time of each write.
 
 _Run = tuple[Committed, ...]
 
 
 class HistoryWriter:
+    """Writes a durable history in a thread. It has its own queue: an executor would slow down each write."""
+
     def __init__(self, history: History) -> None:
         self._history = history
         self._loop = asyncio.get_running_loop()

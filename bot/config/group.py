@@ -9,8 +9,6 @@ from bot.config.values import http_address, quoted
 from bot.errors import Misconfigured
 from bot.vocabulary import Index, ReplicaId
 
-# Where a group's log is in etcd.
-
 
 @dataclass(frozen=True, slots=True)
 class EtcdAddress:

@@ -83,14 +83,15 @@ def _leads_somewhere(text: str) -> bool:
     return plain and parts.scheme in ("http", "https") and bool(parts.hostname) and port != 0
 
 
-# Collects what is wrong with the settings, so that one error names all of it.
-
 Given = ParamSpec("Given")
 Read = TypeVar("Read")
 
 
 class Faults:
-    """Call :meth:`end` before anything that was read is used."""
+    """Collects all mistakes in the settings, so that one error names them all.
+
+    Call :meth:`end` before anything that was read is used.
+    """
 
     def __init__(self) -> None:
         self._found: list[str] = []

@@ -111,11 +111,8 @@ def _another(item: TheoryFact, words: AbstractSet[str], title: AbstractSet[str])
     return len(words) + len(title) > (2 if item.kind is Theory.HEADING else 3)
 
 
-# Matches by titles alone, for when no crew is set up.
-
-
 class TitleMatcher:
-    """Implements :class:`bot.crews.port.Crews` without a process or a model."""
+    """Implements :class:`bot.crews.port.Crews` without a process or a model, for when no crew is set up."""
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
         return Finished(alike(job.brief), Engine.TEMPLATE)

@@ -52,7 +52,7 @@ def _parts(edges: Sequence[Edge]) -> list[set[int]]:
 
 
 def _columns(edges: Sequence[Edge]) -> dict[int, int]:
-    """The length of the longest path to each node, without the edges that close a circle."""
+    """The length of the longest path to each node, without the edges that close a cycle."""
     columns: dict[int, int] = {}
 
     def visit(node: int) -> int:

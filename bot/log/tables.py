@@ -1,4 +1,4 @@
-"""The statements with which the ledger writes and reads its slots. The caller holds the lock and the transaction."""
+"""The SQL that writes and reads the ledger's slots, by ``schema``. The caller holds the lock and the transaction."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import closing
@@ -15,7 +15,6 @@ from bot.record.entry import BATCH_LIMIT, Committed
 from bot.record.text import Place, Text
 from bot.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
 
-# Converts the ledger's rows to types, and back. `schema` defines the columns.
 
 Row = tuple[Any, ...]
 """A row as SQLite returns it; its columns depend on the statement."""

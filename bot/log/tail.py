@@ -1,4 +1,7 @@
-"""Lets readers follow the log: wakes them when it grows, reads older entries from disk, and ends when it closes."""
+"""Lets readers follow the log: wakes them when it grows, and ends when it closes.
+
+The newest committed entries are cached in memory, up to a limit in bytes. Readers further behind read the disk.
+"""
 
 import asyncio
 from collections import deque
@@ -9,9 +12,6 @@ from bot.log.outcome import Stopped
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Instant
 
-# The newest committed entries, kept in memory so that readers near the end of the log need not read the disk.
-#
-# The size is limited in bytes; readers further behind use the history.
 
 KEPT_BYTES = 4 * 1024 * 1024
 _ENTRY_BYTES = 512

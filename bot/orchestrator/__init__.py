@@ -1,5 +1,5 @@
-"""What a replica does with the log: ``leader`` has a coroutine for each kind of work, ``ruleset`` joins the rules.
+"""The work of a replica: ``decide/`` turns causes into decisions, ``act/`` writes on GitHub, ``sync/`` catches up.
 
-Only ``shell``, ``context`` and ``scheduler`` use asyncio. Clock, random numbers, disk and network are passed in as
-``ports``. Rules are pure: they never act, and none imports another.
+``leader`` runs the workers. Only ``shell`` and ``runtime/`` use asyncio. Clock, random numbers, disk and network are
+passed in as ``ports``. The ``rules/`` are pure: they never act, and none imports another.
 """

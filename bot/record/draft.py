@@ -1,4 +1,4 @@
-"""Types for crews: what they are asked for, who wrote a draft instead of them and why, and what they used."""
+"""Types for drafts: purpose, author, why a crew failed, what it used, and the result of ``ecos research``."""
 
 from enum import StrEnum
 
@@ -87,9 +87,6 @@ class Spent:
             self.millis + other.millis,
             self.micros + other.micros,
         )
-
-
-# The result of `ecos research` in the log, where the terminal reads it too.
 
 
 class SyncOutcome(StrEnum):

@@ -29,8 +29,6 @@ from bot.vocabulary import (
     TextId,
 )
 
-# A bug in work that no event waits for, such as rendering a comment or reading a page of a list.
-
 
 @kind("work-failed")
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,7 @@
-"""Circles: items that depend on one another, or are parts of one another, in a circle. ecos reports them and never
+"""Cycles: items that depend on one another, or are parts of one another, in a cycle. ecos reports them and never
 breaks them.
 
-Pure. A circle is a path of confirmed links of one relation that ends where it began.
+Pure. A cycle is a path of confirmed links of one relation that ends where it began.
 """
 
 from bisect import bisect_left
@@ -14,7 +14,7 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
 
 RELATIONS = (Relation.DEPENDS_ON, Relation.PART_OF)
-"""The relations that make no sense in a circle."""
+"""The relations that make no sense in a cycle."""
 
 _BEFORE_ALL = IssueId(RepoId(0), 0)
 Path = tuple[IssueId, ...]
@@ -42,13 +42,13 @@ def closes_cycle(link: Link, steps: Onward) -> bool:
 
 
 def cycle_through(link: Link, steps: Onward) -> Path | None:
-    """The shortest circle that ``link`` closes, from its source on."""
+    """The shortest cycle that ``link`` closes, from its source on."""
     back = _back(link.target, link.source, steps)
     return None if back is None else (link.source, *back)
 
 
 def all_cycles(state: State) -> Iterator[tuple[Relation, Path]]:
-    """The circles of each relation, as paths that end where they began."""
+    """The cycles of each relation, as paths that end where they began."""
     for relation in RELATIONS:
         starts = {link.source for link in state.links if link.relation is relation}
         for path in circles(starts, onward(state, relation)):
@@ -56,7 +56,7 @@ def all_cycles(state: State) -> Iterator[tuple[Relation, Path]]:
 
 
 def circles(starts: Iterable[IssueId], steps: Onward) -> Iterator[Path]:
-    """The circles within reach of ``starts``: for each item that is in no earlier one, the shortest through it."""
+    """The cycles within reach of ``starts``: for each item that is in no earlier one, the shortest through it."""
     edges = _knots(_reached(starts, steps))
     seen: set[IssueId] = set()
     for item in sorted(edges):
@@ -89,7 +89,7 @@ def _reached(starts: Iterable[IssueId], steps: Onward) -> dict[IssueId, tuple[Is
 
 
 def _knots(edges: dict[IssueId, tuple[IssueId, ...]]) -> dict[IssueId, tuple[IssueId, ...]]:
-    """``edges`` without the items that lead into no circle."""
+    """``edges`` without the items that lead into no cycle."""
     behind: dict[IssueId, list[IssueId]] = {item: [] for item in edges}
     left = {item: len(targets) for item, targets in edges.items()}
     for item, targets in edges.items():

@@ -37,8 +37,6 @@ from bot.vocabulary import (
     UserId,
 )
 
-# What people say about links by command: that one exists, or that somebody else's mention counts.
-
 
 @dataclass(frozen=True, slots=True)
 class Declaration:
@@ -55,9 +53,6 @@ class Vouch:
 
     provenance: Provenance
     texts: tuple[TextId, ...]
-
-
-# An account where the App is installed.
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,6 +1,6 @@
 """Pending work, and what ecos has written on GitHub: frozen records that only ``evolve`` and its folds make.
 
-The docstrings give the invariants.
+A stored time in the future was written by a wrong clock: it does not count as recent, and nothing waits for it.
 """
 
 from bot.frozen import dataclass, field
@@ -9,9 +9,6 @@ from bot.record.detail import Details
 from bot.record.payload import Refused
 from bot.vocabulary import CommentId, Duration, Index, Instant, IssueId, RepoId
 
-# Compares stored times with the current time. The clock may have been set back in between.
-#
-# A time in the future was written by a wrong clock: it does not count as recent, and nothing waits for it.
 
 CLOCKS_DIFFER = Duration(60_000)
 """The clocks of two replicas may differ by this much, and one may be corrected by it, without being wrong."""

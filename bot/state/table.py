@@ -11,10 +11,6 @@ from typing import Any, Final, Generic, Self, TypeAlias, TypeVar
 
 from immutables import Map
 
-# The part of a table that may be read. Values are looked up when they are needed, so making a window costs nothing.
-#
-# Writes are stored beside the table, which stays unchanged, and return a new window; the old one does not see them. A
-# window never shows a key outside its part. Where the keys are few and known, a :class:`Part` copies their values.
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")

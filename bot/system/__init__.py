@@ -1,1 +1,1 @@
-"""The machine and the Python runtime: clocks, private files, child processes, the event loop and its tasks."""
+"""The operating system and the Python runtime: clocks, private files, child processes, the event loop and its tasks."""

@@ -26,11 +26,6 @@ def shortened(line: str, limit: int) -> str:
     return line if len(line) <= limit else line[: limit - 1].rstrip() + "…"
 
 
-# People's words inside a sentence by ecos: one line between “ and ”, which addresses nobody, links and hides nothing,
-# and does not end the quotation.
-#
-# The sentence must still be escaped when it is rendered. Doing this twice changes nothing more.
-
 LIMIT = 120
 """Code points between the quotation marks, at most."""
 
@@ -44,7 +39,11 @@ _SIGNS = str.maketrans(
 
 
 def borrowed(words: str) -> str:
-    """``words`` as they may be quoted; empty if nothing is left of them."""
+    """``words`` as they may be quoted; empty if nothing is left of them.
+
+    The result is one line between “ and ” that mentions nobody, links and hides nothing, and cannot end the quotation.
+    It must still be escaped when it is rendered. Idempotent.
+    """
     line = plain(words, 10_000).translate(_SIGNS)
     while (inert := _inert(line)) != line:
         line = inert  # what was apart may form a call or an address now

@@ -1,4 +1,4 @@
-"""Matches labels with skills. Names of labels are people's words, so the log gets only their digests."""
+"""Reads skills and priorities from labels. Names of labels are people's words, so the log gets only their digests."""
 
 import re
 import unicodedata
@@ -7,7 +7,6 @@ from hashlib import sha256
 
 from bot.record.snapshots import USUAL_PRIORITY, Marks
 
-# Reads the priority of an issue from the names of its labels.
 
 _LABEL = re.compile(r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*")
 _WORDS = (

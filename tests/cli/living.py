@@ -103,7 +103,7 @@ async def sandbox(
 
 @asynccontextmanager
 async def lived_in(life: Life, timeouts: Timeouts = LONG_TIMEOUTS) -> AsyncIterator[Running]:
-    """The bot at work in this very process, its webhooks on, and as patient as a slow machine needs."""
+    """The bot at work in this very process, its webhooks on, with timeouts that suit a slow machine."""
     settings = life.settings()
     assert settings.crews is not None
     crews = replace(settings.crews, background=False, deadline=DAY)

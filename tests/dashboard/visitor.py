@@ -1,4 +1,4 @@
-"""Fetches pages through the real application, without sockets: ``Visitor(office, "anna").json("/")``."""
+"""Fetches pages through the real application, without sockets: ``Visitor(harness, "anna").json("/")``."""
 
 from typing import Any
 

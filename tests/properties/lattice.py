@@ -100,7 +100,7 @@ def text_of(item: int, claims: Claims, nth: int) -> str:
 
 
 def link_of(item: int, claim: Claim) -> Link:
-    """A later item waits for an earlier one, so that nothing goes in circles and nobody has two parents."""
+    """A later item waits for an earlier one, so that there is no cycle and nobody has two parents."""
     relation, other = claim
     if relation == PART and 0 not in (item, other):
         relation = DEPENDS

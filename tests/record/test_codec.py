@@ -1,4 +1,4 @@
-"""The log is read for ever: every noun comes back as it was, and old spellings are read as today's nouns.
+"""The log is read for ever: every value comes back as it was, and old formats are read as today's types.
 
 ``REWRITE=1`` writes the golden file of a kind that has none yet, and never touches one that is there.
 """

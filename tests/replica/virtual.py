@@ -135,7 +135,7 @@ class VirtualReplica:
         self._life.propose(codec.encode(payload, cause, texts))
 
     def receive(self, webhook: Webhook) -> None:
-        """It comes to the front door."""
+        """It comes to the webhook endpoint."""
         self._life.receive(webhook)
 
     def flow(self, until: Duration = Duration(3 * 24 * 3_600_000)) -> "VirtualReplica":

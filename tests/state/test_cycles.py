@@ -1,4 +1,4 @@
-"""Circles are found wherever there are any, and shown as the path that they are."""
+"""Cycles are found wherever there are any, and shown as the path that they are."""
 
 from collections.abc import Iterable
 from itertools import pairwise

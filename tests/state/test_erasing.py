@@ -1,4 +1,4 @@
-"""Which texts are doomed, and by what."""
+"""Which texts must be erased, and why."""
 
 from bot.record.payload import Erased
 from bot.record.text import Place

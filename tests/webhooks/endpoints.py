@@ -1,4 +1,4 @@
-"""A front with all its doors, joined to lists and callables that a test can look into."""
+"""A router with all its endpoints, joined to lists and callables that a test can look into."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping

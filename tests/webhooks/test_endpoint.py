@@ -277,7 +277,7 @@ async def in_process(
     extra: tuple[bytes, bytes] | None = None,
     event: str = "issue_comment",
 ) -> list[Any]:
-    """What the door sends for one signed delivery, without a server in between."""
+    """What the endpoint sends for one signed delivery, without a server in between."""
     sent: list[Any] = []
 
     async def receive() -> Any:

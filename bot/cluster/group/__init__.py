@@ -1,1 +1,1 @@
-"""What a replica does as a member of a group, with either engine: who belongs to it, who acts, and upgrades."""
+"""Group management, with either engine: membership, which replica writes on GitHub, and upgrades."""

@@ -108,7 +108,7 @@ class PbftService:
     def connect(
         self, replica: Replica, agreement: Log, github: GitHub, endpoint: WebhookEndpoint
     ) -> WebhookEndpoint:
-        """Call it before :meth:`run`. Returns the door to use."""
+        """Call it before :meth:`run`. Returns the webhook endpoint to use."""
         public, own = (replace(endpoint, propose=Intake(agreement, replica).take) for _ in range(2))
         self._replica = replica
         self._review = Review(replica, github, endpoint, self._relay, self._times)

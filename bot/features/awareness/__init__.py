@@ -1,1 +1,1 @@
-"""Awareness: silences the rules of ``bot/insight``, and writes a weekly digest of their signals where it is wished."""
+"""Awareness: finds signals about the work and ranks them. Commands silence its rules or ask for a weekly digest."""

@@ -89,7 +89,7 @@ class OpenWork:
         return found
 
     def critical_path(self, master: IssueId) -> tuple[IssueId, ...]:
-        """The chain with the most dependencies, then the most items. Links within a circle do not count."""
+        """The chain with the most dependencies, then the most items. Links within a cycle do not count."""
         chains, tops = self._chains, self.awaited(master)
         for group in components(tops, self.awaited, self._numbered):
             chains.update({item: self._chain(item) for item in group})

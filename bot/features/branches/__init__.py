@@ -1,4 +1,4 @@
-"""What a merge brings about: a pull request is done once its change is on the default branch, and closes issues.
+"""Merges: a pull request is done once its change is on the default branch, and may close issues.
 
 ``tracking`` keeps the branches of pull requests, and ``closing`` closes the issues that GitHub leaves open.
 """

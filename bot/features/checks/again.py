@@ -1,6 +1,6 @@
 """What follows from a decision on checks, and needs a decision of its own.
 
-A new or removed dependency changes the checks at its two ends. The others in the circle show it too. And who asks for a
+A new or removed dependency changes the checks at its two ends. The others in the cycle show it too. And who asks for a
 check again expects that all is looked at again.
 """
 
@@ -86,7 +86,7 @@ def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
 
 
 def _in_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
-    """The members of circles that are shown at ``items`` and are gone, or are there and not shown."""
+    """The members of cycles that are shown at ``items`` and are gone, or are there and not shown."""
     there = {one: path for path in circles(items, partial(_steps, state)) for one in path}
     for item in items:
         own = state.own.get((item, CHECK))

@@ -34,7 +34,7 @@ class Group:
 @kind("circle-shown")
 @dataclass(frozen=True, slots=True)
 class CycleShown(Ended):
-    """The circle that a check shows: its path, or nothing."""
+    """The cycle that a check shows: its path, or nothing."""
 
     path: tuple[IssueId, ...] = ()
 

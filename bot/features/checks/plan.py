@@ -113,7 +113,7 @@ def _path(path: Path, audience: Audience) -> Markdown:
 
 
 def _half(path: Path, audience: Audience) -> Markdown:
-    """What is left of a circle, in the order in which it can merge: each needs the one behind it on the path."""
+    """What is left of a cycle, in the order in which it can merge: each needs the one behind it on the path."""
     left = [one for one in reversed(path) if audience.open(one)]
     names = Markdown(", ").join(map(audience.name, left[:NAMES]))
     return TEXTS[audience.language].plan_half(

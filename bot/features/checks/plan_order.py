@@ -16,7 +16,7 @@ from bot.work.graph import reached
 from bot.work.status import Work
 
 CYCLES = 10
-"""Circles that are looked for, at most: each takes a search, and the next ones show once these are gone."""
+"""Cycles that are looked for, at most: each takes a search, and the next ones show once these are gone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class Step:
 class MergeOrder:
     """``free``: the pull requests that can merge, one after the other. ``stopped``: the others, with what stops them.
 
-    ``circles``: those among the stopped. ``halves``: circles of which a part is merged.
+    ``circles``: those among the stopped. ``halves``: cycles of which a part is merged.
     """
 
     free: tuple[Step, ...]
@@ -116,7 +116,7 @@ def _step(item: IssueId, audience: Audience) -> Step:
 def _done(steps: dict[IssueId, Step], audience: Audience) -> Iterator[IssueId]:
     """What can be done, in this order: first what waits for nothing."""
     sorter = TopologicalSorter({one: step.first for one, step in steps.items()})
-    with suppress(CycleError):  # it sorts what is in no circle all the same
+    with suppress(CycleError):  # it sorts what is in no cycle all the same
         sorter.prepare()
     while ready := sorter.get_ready():
         for one in sorted(ready):
@@ -134,7 +134,7 @@ def _only_behind(step: Step, audience: Audience) -> bool:
 
 
 def _halves(pulls: Iterable[IssueId], audience: Audience) -> Iterator[Path]:
-    """The circles that are merged in part, each from a merged one on."""
+    """The cycles that are merged in part, each from a merged one on."""
     onward = audience.onward(Relation.DEPENDS_ON)
     both = {ItemState.OPEN, ItemState.MERGED}
     paths = circles(pulls, lambda one: (to for to in onward(one) if audience.state_of(to) in both))

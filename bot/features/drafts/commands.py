@@ -1,4 +1,4 @@
-"""The commands about drafts, and how they are written."""
+"""The commands about drafts and research, and their syntax."""
 
 import re
 from datetime import date
@@ -14,7 +14,6 @@ from bot.record.message import MistakeKind
 from bot.text.mentions import Mention
 from bot.vocabulary import DraftId, Duration, Permission
 
-# `/ecos research`, and how it is written.
 
 _DOMAIN = re.compile(r"[^\W_][\w -]{1,59}")
 

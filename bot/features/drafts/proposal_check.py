@@ -1,4 +1,4 @@
-"""Compares the text that a proposal shows on GitHub, between its two markers, with the draft. Pure."""
+"""Reads a proposal or a section as GitHub shows it, between its two markers, and compares it with the draft."""
 
 import re
 import unicodedata
@@ -99,9 +99,6 @@ def seen(
         return ProposalSeen(name, draft.body, shown.since, shown.edited, flaw)
     flaw = flaw_of(stands) if stands is not None else None
     return ProposalSeen(name, None, shown.since, shown.edited, flaw)
-
-
-# Reads a section from the issue on GitHub.
 
 
 async def standing_text(item: IssueId, purpose: Purpose, section: Section, context: Context) -> str:

@@ -1,4 +1,4 @@
-"""What a draft depends on, and stamps for the state of these items. Stamps are made from the state alone."""
+"""Finds outdated drafts: by stamps of the items that they depend on, made from the state alone, and by their quotes."""
 
 from collections.abc import Callable, Iterable
 from hashlib import sha256
@@ -81,9 +81,6 @@ def is_stale(draft: Draft, known: State) -> bool:
         return True
     resting = {one.item for one in draft.stands}
     return draft.engine is not Engine.PERSON and resting != {*rests_on(draft.item, known)}
-
-
-# Whether an issue still says what a draft of updates quotes from it. Pure.
 
 
 def texts_to_compare(draft: Draft, state: State) -> tuple[TextId | None, ...]:

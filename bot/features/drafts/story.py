@@ -1,4 +1,8 @@
-"""The history of a draft as sentences: who asked, what it depends on, what each step cost, and who approved it."""
+"""The history of a draft as sentences: who asked, what it depends on, what each step cost, and who approved it.
+
+Its entries are under many keys: the request, each step and report of the crew, a reaction or command, and the section.
+They are found by the facts that name the draft.
+"""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -29,10 +33,6 @@ from bot.record.entry import Entry
 from bot.record.payload import Decided, Done
 from bot.vocabulary import DraftId, Index, IssueId, TextId
 
-# The history of a draft, collected from all causes that concern it.
-#
-# Its entries are under many keys: the comment that asked for it, each step and the report of its crew, a reaction or a
-# command, and the section's own. They are found by the facts that name the draft.
 
 _KINDS = frozenset((codec.kind_of(Decided), codec.kind_of(Done)))
 

@@ -1,2 +1,1 @@
-"""Imports and scans: how far each has come. ``orchestrator/sync/import_pages.py`` reads the lists, ``cli/scan/``
-scans."""
+"""The progress of imports and scans. ``orchestrator/sync/import_pages.py`` reads the lists, ``cli/scan/`` scans."""

@@ -14,7 +14,7 @@ from bot.text.templates import Markdown, Texts
 TEXTS = Texts(__file__)
 
 CIRCLE = 12
-"""At most so many items of a circle are named."""
+"""At most so many items of a cycle are named."""
 
 
 @kind("link-confirmed")
@@ -75,7 +75,7 @@ def _linked(said: LinkConfirmed, audience: Audience) -> str:
 
 
 def _cycle(link: Link, audience: Audience) -> Markdown:
-    """The circle that ``link`` closes, through items that the readers may know."""
+    """The cycle that ``link`` closes, through items that the readers may know."""
     record = audience.state.links.get(link)
     if link.relation not in RELATIONS or record is None or not record.confirmed:
         return Markdown()

@@ -165,7 +165,7 @@ def _said(link: Link, state: State) -> object:
 
 
 def _beside(link: Link, state: State) -> object:
-    """GitHub's relations of this kind at both ends, existing or removed: it allows one parent, 8 levels and no circles.
+    """GitHub's relations of this kind at both ends, existing or removed: it allows one parent, 8 levels and no cycles.
     Those with the same target are none of these.
     """
     if _homes(link, state) is None:

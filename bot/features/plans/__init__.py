@@ -1,4 +1,4 @@
-"""Plans: ``/ecos track`` makes an issue a master issue, and people hear when nothing blocks their item any more.
+"""Plans: ``/ecos track`` makes an issue a master issue, and people are notified when their item is unblocked.
 
 It also runs the two workers that keep the other features in step with ``bot/work``.
 """

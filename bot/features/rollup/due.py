@@ -55,7 +55,7 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
         near = {*_near(changed, moved.item, masters)}
         for link in changed.waits_at(moved.item) if moved.face or moved.waits else ():
             if link.target == moved.item:
-                # roll-ups that show the source as blocked, or in a circle
+                # roll-ups that show the source as blocked, or in a cycle
                 near |= {*_near(changed, link.source, masters)}
         yield from (one for one in near if changed.shows(moved, one))
     yield from _failing(changed, masters)

@@ -40,7 +40,7 @@ MENTIONS = 10
 DRAWN = 16
 """Nodes of the graph, at most, so that it is no higher than a screen or two."""
 IN_CYCLE = 6
-"""Items of a circle that are named."""
+"""Items of a cycle that are named."""
 BAR = 12
 
 
@@ -158,7 +158,7 @@ def _run(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
 
 
 def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
-    """The circles among the items shown here: whatever changes them changes the roll-up, too."""
+    """The cycles among the items shown here: whatever changes them changes the roll-up, too."""
     inside, work = {shown.item, *shown.open, *shown.related}, audience.work
 
     def names(path: Path) -> str:

@@ -1,4 +1,4 @@
-"""What people say about the links that the dashboard suggests: they accept or reject them.
+"""Accepts or rejects the links that the dashboard suggests.
 
-Both need what ``/ecos link`` needs. The suggestions themselves are not in the log.
+Both need the same rights as ``/ecos link``. The suggestions themselves are not in the log.
 """

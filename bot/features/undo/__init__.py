@@ -1,5 +1,4 @@
-"""Undo: people take back what ecos did last in a thread, for a day.
+"""Undo: people revert ecos's last act in a thread, within a day.
 
-What ecos did is known from the state: each feature lists its own acts there, and takes them back (``reversals``). This
-one only chooses among them.
+Each feature lists its own acts from the state, and reverts them (``reversals``). This feature only picks the act.
 """

@@ -1,4 +1,4 @@
-"""Writes that are one call, which has the same effect however often it is sent: the ``plan`` of their task."""
+"""Writes that consist of one idempotent call, the ``plan`` of their task; and GraphQL mutations."""
 
 from typing import Any
 
@@ -38,16 +38,15 @@ async def send_again(task: Task) -> Settlement:
     return Settled() if result is None or isinstance(result, Performed) else result
 
 
-# A mutation of GitHub's GraphQL API, for what REST does not offer. It reports errors with the status 200.
-#
-# https://docs.github.com/graphql/guides/forming-calls-with-graphql
-
 _REFUSALS = {"FORBIDDEN": 403, "INSUFFICIENT_SCOPES": 403, "NOT_FOUND": 404, "UNPROCESSABLE": 422}
 """The types of errors that GitHub would repeat, with their status in REST."""
 
 
 async def mutate(task: Task, query: str, **variables: str) -> Meaning:
-    """Any other error, such as a rate limit, is an outage."""
+    """Send a GraphQL mutation. Errors come with the status 200; a temporary one, such as a rate limit, is an outage.
+
+    https://docs.github.com/graphql/guides/forming-calls-with-graphql
+    """
     call = Call(task.installation, "POST", GRAPHQL, body={"query": query, "variables": variables})
     meaning = await ask(task, call, _refusal)
     if isinstance(meaning, Success) and meaning.body is not None:

@@ -1,6 +1,6 @@
-"""One reply, once: a comment that is created, never edited, and searched for before it is created again.
+"""Posts and withdraws replies. A reply is never edited, and is searched for before a retry creates it again.
 
-https://docs.github.com/rest/issues/comments#create-an-issue-comment
+https://docs.github.com/rest/issues/comments
 """
 
 from bot.errors import BrokenInvariant
@@ -77,11 +77,6 @@ async def _keep_one(task: Task, looked: Found) -> Result:
         twins_removed=removed.count,
         settle_at=settle_at(task, looked.at) if several_writes else None,
     )
-
-
-# Withdraws a reply: deletes a comment by ecos. If it is gone already, nothing is searched for.
-#
-# https://docs.github.com/rest/issues/comments#delete-an-issue-comment
 
 
 async def withdrawal(task: Task) -> Result:

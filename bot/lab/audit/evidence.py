@@ -1,4 +1,4 @@
-"""What the audit looks at: the contents of both files, and the names in the sandbox."""
+"""The input of an audit (the contents of both files, and the names in the sandbox), and its result."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
@@ -69,9 +69,6 @@ class Evidence:
         """``owner/repo#7``, or the repository's id if its name is unknown."""
         room = self.scene.rooms.get(place[0])
         return f"{room.name if room else place[0]}#{place[1]}"
-
-
-# The result of an audit: numbers, and a sentence for each failure.
 
 
 @dataclass(slots=True)

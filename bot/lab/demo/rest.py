@@ -1,4 +1,4 @@
-"""Checks whether everything that was started in a theatre has ended. It changes nothing."""
+"""Checks whether everything that was started in a demo run has ended. It changes nothing."""
 
 from bot import app
 from bot.features.drafts.table import OPEN

@@ -1,4 +1,4 @@
-"""The theatre: a sandbox, the bot as its GitHub App, and a story played on them act by act.
+"""A demo run: a sandbox, the bot as its GitHub App, and a story played on them act by act.
 
 HTTP, signatures and the ledger are real. Only the time is the story's, so the machine's speed changes nothing. The
 result is checked elsewhere.

@@ -18,8 +18,6 @@ from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Duration, Instant, IssueRef, Permission, RepoName, Visibility
 
-# A fault plan as JSON, for the control endpoint. The names are those of the dataclasses.
-
 
 def plan_from(data: Mapping[str, Any]) -> faults.FaultPlan:
     """``{"rules": [{"fault": "timeout-after", "path": "comments$"}], "stale_lists": 3000, …}``.
@@ -142,7 +140,7 @@ def issue_ref(text: object) -> IssueRef:
 def act_from(data: Mapping[str, Any]) -> acts.Act:
     """``{"act": "Comment", "by": "anna", "repo": "gerivdb/WAZAA", "number": 29, "body": "…"}``.
 
-    The names are those in ``acts/``. Raises UserMistake that names the unknown part.
+    The names are those in ``acts.py``. Raises UserMistake that names the unknown part.
     """
     kind = acts.ACT_TYPES.get(str(data.get("act")))
     if kind is None:

@@ -15,10 +15,9 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.wire import Request
 from bot.vocabulary import DAY, Duration, Instant
 
-# Repeatable random numbers: each is made from a seed and what it is for, and is in [0, 1).
-
 
 def chance(*parts: object) -> float:
+    """A repeatable random number in [0, 1), made from ``parts``: a seed and what the number is for."""
     digest = hashlib.sha256("/".join(map(str, parts)).encode()).digest()
     return int.from_bytes(digest[:7], "big") / 2**56
 

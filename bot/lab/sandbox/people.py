@@ -46,8 +46,6 @@ from bot.vocabulary import (
     UserId,
 )
 
-# Performs the acts of people on files, checks and the merge queue.
-
 
 def on_code(store: Store, user: User, repo: Repository, act: acts.CodeAct, now: Instant) -> Change:
     """Raises Refusal."""

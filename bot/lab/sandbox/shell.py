@@ -1,7 +1,7 @@
 """The sandbox over real HTTP: API under ``/api``, pages under ``/``, controls under ``/_sandbox``.
 
-Only this file and ``server.py`` have sockets and tasks; they only convert, wait and send. The time is that of the clock
-that is passed in. Webhooks are sent once, without retries.
+Only this file has sockets and tasks; it only converts, waits and sends. Time comes from the clock that is passed in.
+Webhooks are sent once, without retries. The server leaves signals to the program around it.
 """
 
 import asyncio
@@ -39,7 +39,6 @@ from bot.lab.sandbox.world import World
 from bot.system.tasks import cancel, wait_for
 from bot.vocabulary import Instant
 
-# The HTTP server of the sandbox: it leaves signals to the program around it, and can break a connection on purpose.
 
 _EXTENSION = "sandbox.connection"
 

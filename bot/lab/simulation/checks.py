@@ -26,9 +26,6 @@ from bot.record.entry import Committed
 from bot.record.payload import MembershipChanged
 from bot.vocabulary import Index, Term
 
-# The voters, computed from the log alone, to check what members believe.
-#
-# Source: dissertation §4.1, §4.3. It must not ask the code under test.
 
 Names = frozenset[NodeId]
 NOBODY: Names = frozenset()
@@ -36,7 +33,10 @@ NOBODY: Names = frozenset()
 
 @dataclass(frozen=True, slots=True)
 class Electorate:
-    """A decision needs a majority of ``incoming``, and of ``outgoing`` if not empty; ``later`` become learners."""
+    """A decision needs a majority of ``incoming``, and of ``outgoing`` if not empty; ``later`` become learners.
+
+    Computed from the log alone (dissertation §4.1, §4.3), to check what the members believe.
+    """
 
     incoming: Names
     outgoing: Names = NOBODY

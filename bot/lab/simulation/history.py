@@ -69,8 +69,6 @@ class History:
     applied: tuple[Applied, ...] = ()
 
 
-# A call and its answer, as a client saw them. Histories are checked by these.
-
 # No slots below: Python 3.11 cannot create ``Call[…](…)`` of a frozen generic class with slots.
 Op = TypeVar("Op")
 Result = TypeVar("Result")

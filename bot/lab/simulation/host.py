@@ -1,4 +1,4 @@
-"""Machines and their processes, as faults see them. A process may freeze or end at any moment; a disk may be lost."""
+"""Machines, their clocks and processes. A clock may be wrong, a process freeze or end, and a disk be lost."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
@@ -13,7 +13,6 @@ from bot.lab.simulation.timeline import BEGIN, Micros
 from bot.lab.simulation.world import World
 from bot.vocabulary import Index, Instant, Term
 
-# A member's clock: the length of its ticks, and its wall clock. Both may be wrong.
 
 _LONGEST_JUMP = 300_000
 

@@ -18,8 +18,6 @@ from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Barrier, History, Slot, Unplaced
 from bot.vocabulary import Index
 
-# The ways in which a history can be wrong. As text, each is a sentence that names what is involved.
-
 
 @dataclass(frozen=True, slots=True)
 class Skipped:

@@ -1,4 +1,7 @@
-"""Causes faults, each kind at its own rate, until the run is calm."""
+"""Causes faults, each kind at its own rate, until the run is calm.
+
+It cuts the network in two, in one direction, between two members, around one, or except for one bridge.
+"""
 
 from collections.abc import Callable, Sequence
 from enum import StrEnum
@@ -13,8 +16,6 @@ from bot.lab.simulation.host import Host, Hosts, Point, Program
 from bot.lab.simulation.network import Way
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.world import World
-
-# The ways to cut a network: in two, in one direction, between two members, around one, or except for one bridge.
 
 
 class Partition(StrEnum):

@@ -1,4 +1,4 @@
-"""One run: a time of faults, then a majority without them, which must make progress. Every error is a finding."""
+"""One run: a time of faults, then an undisturbed majority that must make progress in time. Every error is a finding."""
 
 import traceback
 from abc import ABC, abstractmethod
@@ -22,7 +22,6 @@ from bot.lab.simulation.witness import Witness
 from bot.lab.simulation.world import Trace, World
 from bot.vocabulary import Index
 
-# After the faults: a majority runs undisturbed, and must make progress within a limit of virtual time.
 
 _TIMEOUTS = 40
 """Until there is a leader, failed elections included."""

@@ -11,7 +11,6 @@ from bot.log.history import Slot as Written
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Term
 
-# The smallest state machine above the log, to check reads with.
 
 KIND = "proposal"
 """The kind of entries that the simulation itself proposes; the key names the proposal."""
@@ -21,7 +20,10 @@ Answered = Callable[[Answer | None], None]
 
 
 class Registers:
-    """Each register holds the last proposal that was written to it."""
+    """The smallest state machine above the log, to check reads with.
+
+    Each register holds the last proposal that was written to it.
+    """
 
     def __init__(self) -> None:
         self.values: dict[str, str] = {}

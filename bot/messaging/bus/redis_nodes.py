@@ -22,7 +22,6 @@ from redis.exceptions import ClusterError, InvalidResponse, MovedError, RedisErr
 
 from bot.errors import Misconfigured, Outage
 
-# Reads `ECOS_REDIS_URL`. No error quotes it: in a malformed URL, any part may be the password.
 
 TIMEOUT = 5.0
 """Seconds to connect and get an answer, unless the URL has ``socket_timeout``."""
@@ -37,7 +36,10 @@ _FORM = (
 
 
 def options_of(url: str) -> dict[str, Any]:
-    """The arguments of a connection of redis-py. Raises Misconfigured."""
+    """The arguments of a connection of redis-py. Raises Misconfigured.
+
+    No error quotes the URL: if it is malformed, any part may be the password.
+    """
     try:
         parts = urlsplit(url)
         options: dict[str, Any] = {"socket_timeout": TIMEOUT, **parse_url(url)}

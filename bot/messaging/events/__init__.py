@@ -1,5 +1,5 @@
 """The topic ``ecosystem_events``.
 
 ``feed`` follows the log and puts a ``record`` of each change into the ``store``. A ``reader`` turns records into the
-events that its ``access`` allows, and ``formats`` translates them. ``stream`` sends them over HTTP, ``relay`` to a bus.
-"""
+events that its ``access`` allows, and ``formats`` translates them. ``relay`` sends them to a bus, ``bot/api`` over
+HTTP."""

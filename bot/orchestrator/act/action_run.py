@@ -1,4 +1,7 @@
-"""The calls of one action: the log says that it begins before its first call that writes."""
+"""Performs one action. Its attempt is in the log before its first call that writes.
+
+It sends calls by ``Task.send`` and may stop at any of them: ``Task.tries`` finds what it may have left on GitHub.
+"""
 
 from collections.abc import Callable
 
@@ -80,11 +83,6 @@ class ActionRun:
     def _still_wanted(self) -> None:
         if self.task.id not in self.context.state.outbox:
             raise Superseded
-
-
-# Performs an action: a coroutine that sends calls by `Task.send` and returns a result. It reads no clock.
-#
-# It may stop at any call: what it may have left on GitHub is found again through `Task.tries`.
 
 
 async def perform(task: Task) -> Result:

@@ -33,11 +33,9 @@ from bot.record.comment import spelled
 from bot.record.features import with_features
 from bot.state.kept import own_comment
 
-# What to put back, and what to say, when a person's edit crossed with a write of ecos. Pure.
-
 
 def restored(task: Task, action: Restore, audience: Audience) -> Task:
-    """``task`` with both texts. Nothing is said in a muted thread, or about a doubtful case that was settled."""
+    """``task`` with the edit to restore and the notice. No notice in a muted thread, or once a doubt is settled."""
     silent = audience.silent_until(action.item) is not None
     silent |= action.doubted and not edit_conflict.stands(action, audience.state)
     return replace(

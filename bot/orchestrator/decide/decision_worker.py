@@ -35,17 +35,16 @@ from bot.state.pending import Waiting
 from bot.state.slice import reads, slice_of
 from bot.vocabulary import Duration, InstallationId, Instant
 
-# GitHub's answers to one cause within the last minute: if some calls of a round fail, only those are repeated.
-#
-# Without it a text that names a hundred items would never be read while one call in ten fails. Answers are kept for
-# :data:`FRESH` only, since a decision must not depend on old ones.
 
 FRESH = Duration(60_000)
 
 
 @dataclass(slots=True)
 class ResponseCache:
-    """By call."""
+    """GitHub's answers for one cause, cached for :data:`FRESH`, so that a retry repeats only the failed calls.
+
+    Without it, a text that names a hundred items would never be read while one call in ten fails.
+    """
 
     _kept: dict[Call, tuple[Answer, Instant]] = field(default_factory=dict)
 

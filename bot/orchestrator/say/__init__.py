@@ -1,1 +1,1 @@
-"""What the core says in threads, and what a text may name for its readers. Pure. The words are in templates."""
+"""The core's replies in threads, and which items a text may name for its readers. Pure. The words are in templates."""

@@ -75,9 +75,6 @@ def who(by: Provenance) -> str:
     return f"{by.login} ({right_name(by.right)} rights)"
 
 
-# What `ecos why` says about things that have a name of their own and entries under several keys of the log.
-
-
 @dataclass(frozen=True, slots=True)
 class Traced:
     """The history of one thing: its entries, and the lines that people read."""

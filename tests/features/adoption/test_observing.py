@@ -144,7 +144,7 @@ def test_the_proposal_counts_the_relations_that_adopting_makes() -> None:
     harness.flow()
 
     (text,) = harness.shown(FIRST)
-    # neither the circle, nor what is hidden or another owner's, nor a second parent, nor what rita may not say
+    # neither the cycle, nor what is hidden or another owner's, nor a second parent, nor what rita may not say
     assert "sub-issues on GitHub: 2 · dependencies on GitHub: 2" in text
     before = len(native(harness))
     harness.say("anna", "WAZAA#31", "/ecos adopt")

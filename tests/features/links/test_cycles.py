@@ -1,4 +1,4 @@
-"""Who closes a circle by a command reads so in the reply, as far as the readers of the thread may know it."""
+"""Who closes a cycle by a command reads so in the reply, as far as the readers of the thread may know it."""
 
 import re
 
@@ -9,7 +9,7 @@ from tests.replica.harness import ReplicaHarness
 
 
 def told(text: str) -> list[str]:
-    """What the reply says of circles: the items of each path, all of them links."""
+    """What the reply says of cycles: the items of each path, all of them links."""
     _, _, path = text.partition("This closes a cycle: ")
     return re.findall(r"\[([\w\\#/]+)\]\(https://[^)]+/issues/\d+\)", path)
 

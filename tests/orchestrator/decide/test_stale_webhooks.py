@@ -1,6 +1,6 @@
 """A webhook is a hint: older news is none, two changes within GitHub's one second are asked about again.
 
-Here the tests carry the webhooks to the door themselves, in the order they like.
+Here the tests carry the webhooks to the endpoint themselves, in the order they like.
 """
 
 import json
@@ -33,7 +33,7 @@ def settled() -> ReplicaHarness:
 
 
 def carry(harness: ReplicaHarness, order: Order) -> None:
-    """Take all webhooks that wait to the door in ``order``; let each be decided before the next one comes."""
+    """Take all webhooks that wait to the endpoint in ``order``; let each be decided before the next one comes."""
     for hook in order(list(harness.world.due_webhooks(harness.now))):
         harness._doorstep.append(hook)
         harness.flow()
@@ -145,7 +145,7 @@ def test_an_installation_that_nobody_announced_is_surveyed_before_its_words_are_
     harness.flow()
     harness.act(acts.Install("anna", "partner"))
     for hook in harness.world.due_webhooks(harness.now):
-        harness.world.delivered(hook, 202, harness.now)  # another door took it
+        harness.world.delivered(hook, 202, harness.now)  # another endpoint took it
     before = len(harness.payloads())
     harness.say("tom", "partner/Shop#5", "Depends on WAZAA#31\n\n/ecos help")
     harness.flow()
@@ -178,7 +178,7 @@ def test_who_changes_a_title_lends_the_body_no_right(body: bool) -> None:
     harness.flow()
     harness.act(acts.EditIssue("rita", rita.repo, rita.number, body="Depends on #31"))
     (lost,) = harness.world.due_webhooks(harness.now)
-    harness.world.delivered(lost, 202, harness.now)  # another door took it
+    harness.world.delivered(lost, 202, harness.now)  # another endpoint took it
     harness.now = Instant(harness.now + 2_000)
     words = "Depends on #31." if body else "Depends on #31"
     harness.act(acts.EditIssue("anna", rita.repo, rita.number, title="A plan", body=words))
@@ -244,7 +244,7 @@ def test_a_repository_that_nobody_announced_is_known_by_its_own_words() -> None:
     every = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "Extension"))
     harness.act(acts.ChooseRepositories("anna", "gerivdb", every))
     for hook in harness.world.due_webhooks(harness.now):
-        harness.world.delivered(hook, 202, harness.now)  # another door took it
+        harness.world.delivered(hook, 202, harness.now)  # another endpoint took it
     harness.say("anna", "Extension#1", "Uses FLUENCE#20\n\nDepends on #2")
     harness.flow()
 

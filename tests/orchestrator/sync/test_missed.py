@@ -39,7 +39,7 @@ def lose(harness: ReplicaHarness, text: str = TALK, where: str = "WAZAA#29") -> 
 
 
 def refuse(harness: ReplicaHarness, status: int) -> str:
-    """Somebody writes, and whoever stands at our door answers ``status``; nobody tells us."""
+    """Somebody writes, and whatever listens at our endpoint answers ``status``; nobody tells us."""
     harness.say("tom", "WAZAA#29", TALK)
     (hook,) = harness.world.due_webhooks(harness.now)
     harness.world.delivered(hook, status, harness.now)
@@ -47,7 +47,7 @@ def refuse(harness: ReplicaHarness, status: int) -> str:
 
 
 def refuses(self: ReplicaHarness, webhook: Webhook) -> None:
-    """Whatever comes, in place of our door."""
+    """Whatever comes, in place of our endpoint."""
     self.world.delivered(webhook, 400, self.now)
 
 

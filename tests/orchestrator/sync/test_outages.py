@@ -18,7 +18,7 @@ DAY = 24 * HOUR
 PAUSE = 3 * HOUR
 HALF = WebhookRates(dropped=0.5)
 PLACES = ("DevTools#162", "FLUENCE#20", "ECOYSTEM#236", "WAZAA#31", "WAZAA#30")
-"""Each may depend on those before it, so no circle makes the order of writes matter."""
+"""Each may depend on those before it, so no cycle makes the order of writes matter."""
 BY_HAND = ("WAZAA#32", "WAZAA#33", "FLUENCE#21")
 """Between these, people make GitHub's own relations."""
 Wait = Callable[[int], object]

@@ -17,7 +17,7 @@ from tests.replica.harness import ReplicaHarness, policy, seeded_store
 
 REPOSITORIES = "/installation/repositories"
 PAGE = 100
-"""Repositories of one page; the town has more."""
+"""Repositories of one page; the owner has more."""
 
 
 @cache

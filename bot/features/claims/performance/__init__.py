@@ -1,1 +1,1 @@
-"""How the work went, from the log alone. Pure: ``samples`` reads the log, ``report`` adds up."""
+"""Performance figures, computed from the log alone. Pure: ``samples`` reads the log, ``report`` adds up."""

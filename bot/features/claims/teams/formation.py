@@ -1,6 +1,6 @@
-"""Searches for the best team: a local search, then all teams of the sizes that may hold a better one.
+"""Searches for the best team: a local search, then all teams of the sizes whose upper bound allows a better one.
 
-Both stop after a fixed number of operations, so the result is the same on a slow machine.
+Both stop after a fixed number of operations, so the result is the same on a slow machine. See docs/dev/teams.md.
 """
 
 import math
@@ -12,7 +12,6 @@ from bot.errors import UserMistake
 from bot.features.claims.teams.model import Distances, Mix, Task, Team, Wanted, Worker
 from bot.features.claims.teams.score import Group, Scorer
 
-# Upper bounds on what any team of a given size reaches. docs/dev/teams.md says why they hold.
 
 ROUNDS = 60
 WORK = 5_000_000

@@ -1,1 +1,1 @@
-"""Workers that look for what no webhook reports about drafts."""
+"""Workers that watch for changes that affect drafts and that no webhook reports."""

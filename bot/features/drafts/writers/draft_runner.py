@@ -1,7 +1,8 @@
 """Runs the crews: from the request for a draft to the text that a person approves or rejects.
 
 It stores nothing: brief and steps are in the log before the next step is taken. So the next leader continues where this
-one stopped, and nothing is generated twice.
+one stopped, and nothing is generated twice. The cost of each model call is booked in the log before the call. A step
+replaces its bookings by the real cost; if the crew fails or dies, they stay.
 """
 
 from collections.abc import Awaitable
@@ -34,10 +35,6 @@ from bot.state.feature_tables.spent import spend, spent_today
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
-
-# Books the cost of a call to a model in the log before the call is made.
-#
-# A step replaces what was booked for its calls by what they really cost. If the crew fails or dies, the booking stays.
 
 
 @kind("crew-booked")

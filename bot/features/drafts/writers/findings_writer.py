@@ -1,4 +1,4 @@
-"""Reads the sessions of an issue, and adds their findings and decisions to those that were approved before."""
+"""Reads the sessions of an issue, and adds their findings and decisions to its section, in one part per session."""
 
 import re
 from dataclasses import replace
@@ -22,7 +22,6 @@ from bot.text.escape import inert
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import DraftId, Instant, TextId
 
-# The section of an issue with the findings and decisions of its sessions: one part for each session. Pure.
 
 KINDS = (NoteKind.DECISION, NoteKind.FINDING)
 """In the order in which they get room."""

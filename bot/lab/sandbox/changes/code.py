@@ -1,4 +1,4 @@
-"""Commits: pushed to a pull request, written to the default branch, or merged into a base."""
+"""Commits: pushed to a pull request, written to the default branch, or merged, which closes issues by keyword."""
 
 import re
 from collections.abc import Iterator
@@ -19,7 +19,6 @@ from bot.lab.sandbox.shapes.commit import push as push_shape
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.vocabulary import Instant, IssueId, ItemKind, RepoId, RepoName, UserId
 
-# Closing by keyword: what a pull request closes when it is merged into the default branch.
 
 _KEYWORD = r"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):?[ \t]+"
 _REPO = r"([\w-]+/[\w.-]+)"

@@ -1,4 +1,4 @@
-"""Check runs, with GitHub's limits: https://docs.github.com/rest/checks/runs."""
+"""Check runs, with GitHub's limits (https://docs.github.com/rest/checks/runs), and the list of workflow runs."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -198,9 +198,6 @@ def list_of_commit(call: Call) -> Outcome:
     ]
     page = paged(call, wanted, lambda one: check_run(store, one))
     return replace(page, body={"total_count": len(wanted), "check_runs": page.body})
-
-
-# Workflow runs, as a list.
 
 
 def list_runs(call: Call) -> Outcome:

@@ -1,6 +1,7 @@
 """Draws Mermaid's flowcharts as SVG: parses them and arranges them in layers, without network or scripts.
 
 It supports a small part of the language. The page shows other graphs, and those that are too big, as code.
+Everything is escaped, and there are no style attributes, as a strict content security policy requires.
 """
 
 from dataclasses import replace
@@ -15,7 +16,6 @@ from bot.lab.sandbox.mermaid.outlines import extent, outline
 from bot.lab.sandbox.mermaid.places import Place, placed
 from bot.lab.sandbox.mermaid.strokes import gaps, strokes
 
-# Draws a graph as SVG. Everything is escaped, without style attributes or scripts, as a strict policy requires.
 
 MARGIN = 12.0
 

@@ -1,4 +1,4 @@
-"""The coordinates of a drawing, for each direction of a graph."""
+"""The coordinates of a drawing in each direction, and the size of text: a generous estimate, as there is no font."""
 
 import textwrap
 from dataclasses import dataclass
@@ -35,8 +35,6 @@ class Canvas:
         x, y = self.xy(at)
         return f"{x:.1f},{y:.1f}"
 
-
-# Estimates the size of text. There is no font here, so the estimate is rather too wide.
 
 SIZE = 13.0
 LINE = 17.0

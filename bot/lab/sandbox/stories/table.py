@@ -1,4 +1,4 @@
-"""One mapping of a story. What reads it raises Misconfigured, which names file, line and key."""
+"""Reads one mapping of a story, and expands rows with `{number}`. Misconfigured names the file, line and key."""
 
 import re
 from collections.abc import Collection, Iterator, Mapping
@@ -93,10 +93,6 @@ def _date(text: str) -> datetime:
         found: date = reader.construct_yaml_timestamp(node)
         return datetime.fromisoformat(found.isoformat())
 
-
-# Repeats a row of a story for each number of a range, with the number in place of `{number}`.
-#
-# This file does not depend on what the rows mean.
 
 MOST = 1_000
 """The most rows that one may stand for."""

@@ -1,5 +1,7 @@
-"""The members, voters and release of a group by the agreed log.
-It checks each change, without ``bot/cluster/group``."""
+"""The members, voters and release of a group by the agreed log. It checks each change, without ``bot/cluster/group``.
+
+Releases are numbered from 0. All run this code, but each has its own version and hashes of the state.
+"""
 
 from collections import defaultdict
 from functools import cache
@@ -19,7 +21,6 @@ from bot.record.payload import PolicyAdopted
 from bot.state.model import State
 from bot.vocabulary import Index
 
-# Releases of ecos, numbered from 0. All run this code, but each has its own version and hashes of the state.
 
 NOVELTY = codec.encode(InboxRead("nobody", Index(0), 0), "novelty")
 """An entry without an effect, of a kind that release 0 does not know."""

@@ -55,9 +55,6 @@ from bot.state.model import State
 from bot.vocabulary import Index, Term
 from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, WebhookEndpoint, WebhookSettings
 
-# A simulated crew: slow, sometimes with intermediate steps, and sometimes it never returns.
-#
-# It matches by title. It must not read the state: it has only its job.
 
 _LOST = 0.05
 """The share of runs that never return."""
@@ -69,7 +66,10 @@ _SPENT = Spent(calls=1, tokens=100, millis=400, micros=50)
 
 
 class Crew:
-    """``started`` is called with each job."""
+    """A simulated crew that matches by title: slow, and sometimes it never returns. It must not read the state.
+
+    ``started`` is called with each job.
+    """
 
     def __init__(self, dice: Dice, started: Callable[[Job], None]) -> None:
         self._dice = dice
@@ -324,7 +324,7 @@ def _answer(future: "asyncio.Future[Outcome]", outcome: Outcome) -> None:
 
 
 async def delivered(endpoint: WebhookEndpoint, webhook: Webhook) -> int:
-    """Pass ``webhook`` to the door as the web server does. Returns the status of the answer."""
+    """Pass ``webhook`` to the endpoint as the web server does. Returns the status of the answer."""
     answers: list[MutableMapping[str, Any]] = []
 
     async def receive() -> MutableMapping[str, Any]:

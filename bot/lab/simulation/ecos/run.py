@@ -132,7 +132,7 @@ class EcosSimulation(Simulation):
             self._world.timeline.after(20 * SECOND, self._bring)
 
     def _begin(self) -> None:
-        """People wait until their owner is listed; patient ones until ecos has found its repositories by itself."""
+        """People wait until their owner is listed; some until ecos has found its repositories by itself."""
         found = any(one.state.repositories for one in self._fleet.running)
         self._begun = self._census.owners == policy().owners and (found or not self._patient)
         if not self._begun:

@@ -21,13 +21,15 @@ from bot.lab.simulation.world import World
 from bot.messaging.peers import Identity
 from bot.vocabulary import ReplicaId
 
-# The streams of one host. Each update that arrives is compared with what its origin wrote.
 
 Written = dict[Stream, list[bytes]]
 
 
 class Store:
-    """It holds a prefix of each stream of ``written``, which all hosts share, so it keeps only the lengths."""
+    """It holds a prefix of each stream of ``written``, which all hosts share, so it keeps only the lengths.
+
+    Each update that arrives is compared with what its origin wrote.
+    """
 
     def __init__(self, written: Written) -> None:
         self.topics: dict[str, dict[str, int]] = {}

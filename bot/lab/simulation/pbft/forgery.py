@@ -15,12 +15,13 @@ from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.checker import FALSE
 from bot.record.entry import Proposal
 
-# Cheap signatures for the simulation: a keyed hash. Each process can sign only with its own key.
-
 
 @dataclass(frozen=True, slots=True)
 class HashKeys:
-    """Implements ``Keys`` for the members 0 to ``size``."""
+    """Implements ``Keys`` for the members 0 to ``size``.
+
+    Cheap signatures: a keyed hash. Each process can sign only with its own key.
+    """
 
     me: NodeId
     size: int
