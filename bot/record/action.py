@@ -25,7 +25,7 @@ class Reaction(StrEnum):
 
 
 Aspect = NewType("Aspect", str)
-"""What ecos keeps up to date on an item, by its name in the log. Each aspect has a row of ``Kept``."""
+"""Something that ecos keeps up to date on an item, by its name in the log. Each aspect has a row of ``Kept``."""
 BLOCKED_LABEL = Aspect("blocked-label")
 
 
@@ -41,18 +41,18 @@ class Action:
 
     @property
     def threads(self) -> tuple[IssueId, ...]:
-        """The items in whose threads it shows."""
+        """The items in whose threads the action is visible."""
         return (self.item,)
 
 
 class Desired(Action):
-    """When this is done, ``what`` of ``item`` is as the state says."""
+    """An action that brings ``what`` of ``item`` in line with the state."""
 
     __slots__ = ()
 
     @property
     def what(self) -> str:
-        """Identifies it among all that may be desired of one item."""
+        """The key of this desired state, unique within one item."""
         raise NotImplementedError
 
 
@@ -130,11 +130,11 @@ class CleanUp(Action):
 @kind("restore")
 @dataclass(frozen=True, slots=True)
 class Restore(Action):
-    """Put back an edit of a body that a write by ecos has replaced: ``text`` is to take the place of ``over``.
+    """Restore an edit of a body that a write by ecos overwrote: ``text`` replaces ``over``.
 
-    Both are what people wrote, without sections by ecos; ``None``: nothing. ``crossed``: ``over`` was itself put back,
-    so its writer must be told that it is replaced. ``doubted``: the webhook of ecos's write names another text as
-    replaced, so nothing is written and the thread is told.
+    Both are people's texts, without sections by ecos; ``None`` is empty. ``crossed``: ``over`` was itself restored, so
+    its writer must be notified. ``doubted``: the webhook of ecos's write names another text as replaced, so the body is
+    left alone and the thread is notified.
     """
 
     item: IssueId

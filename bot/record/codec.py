@@ -50,7 +50,7 @@ _NO_DETAILS = Details()
 
 
 def _spelled(value: Any) -> tuple[Tagged, ...]:
-    """Called by msgspec for types that it does not know."""
+    """The encoding hook of msgspec, for types that it does not know."""
     assert isinstance(value, Details), f"no noun holds a {type(value).__name__}"
     return _tag_all(value) if value else ()
 
@@ -78,9 +78,9 @@ def encode(payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal
 
 
 def decode(entry: Entry) -> Payload:
-    """Decode an entry. Raises BrokenInvariant for one that this version of ecos cannot read.
+    """Decode an entry. Raises BrokenInvariant if this version of ecos cannot read it.
 
-    The agreement writes ``term-started`` itself: its term and its key contain everything.
+    The consensus engine writes ``term-started`` itself, with all data in its term and key.
     """
     if entry.kind == _TERM_STARTED:
         return TermStarted(entry.term, ReplicaId(entry.key))
@@ -179,11 +179,10 @@ def decoder(shape: Any) -> Callable[[bytes | msgspec.Raw], Any]:
 def _at_once(
     shape: Any, made: Callable[[Any, Callable[[Any], Any]], Any]
 ) -> Callable[[bytes | msgspec.Raw], Any]:
-    """A decoder for a ``shape`` and the values in it in one pass, which takes half the time. ``made`` makes the payload
-    of it, with a function that takes a value out.
+    """A decoder that reads ``shape`` and its tagged values in one pass, which takes half the time. ``made`` builds the
+    payload from the result and a function that unwraps a value.
 
-    If a value has another version than the current one, written by an older or a newer ecos, each is decoded
-    separately.
+    If a value has an older or newer version, each value is decoded separately.
     """
     fast, slow = decoder(shape[tagged_today()]), decoder(shape[Tagged])
 

@@ -14,7 +14,7 @@ LARGEST = 2**59
 
 
 class CommentKind(StrEnum):
-    """GitHub's names for them."""
+    """The kinds of comments, by GitHub's names."""
 
     COMMENT = "comment"
     REVIEW = "review"
@@ -47,7 +47,7 @@ def comment_of(comment: CommentId) -> tuple[CommentKind, int]:
 
 
 def anchor(comment: CommentId) -> str:
-    """The URL fragment that leads to it on the page of its item."""
+    """The URL fragment of ``comment`` on the page of its item."""
     kind, number = comment_of(comment)
     return f"{ANCHORS[kind]}{number}"
 

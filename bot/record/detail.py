@@ -21,10 +21,10 @@ class Ended(Detail):
 @kind("check-kept")
 @dataclass(frozen=True, slots=True)
 class CheckKept(Ended):
-    """``run``: the number of a check run by ecos on ``commit``. ``notes``: a digest of its annotations, if it has any.
+    """``run``: the id of a check run by ecos on ``commit``. ``notes``: a digest of its annotations, if it has any.
 
-    ``older``: the runs that it replaced, on this commit and earlier ones. ``hidden``: repositories that the readers may
-    not know, and that none of these runs names any more.
+    ``older``: the runs that it replaced, on this commit and earlier ones. ``hidden``: repositories that are hidden from
+    the readers and were already removed from these runs.
     """
 
     run: int
@@ -46,7 +46,7 @@ class Details:
         self._all = found
 
     def get(self, noun: type[Found]) -> Found | None:
-        """The first of this class, if there is one."""
+        """The first detail of the class ``noun``, if there is one."""
         return next(iter(self.every(noun)), None)
 
     def every(self, noun: type[Found]) -> tuple[Found, ...]:

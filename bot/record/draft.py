@@ -31,26 +31,26 @@ class Engine(StrEnum):
 
 
 class CrewFault(StrEnum):
-    """Why no crew wrote a draft. This may be shown anywhere; the text that comes with it may quote people."""
+    """Why no crew wrote a draft. The value may be shown anywhere; the error text with it may quote people."""
 
     ABSENT = "absent"
     """There is no Python interpreter for crews."""
     LATE = "late"
     BROKEN = "broken"
-    """A process ended too early, or sent something that is no message."""
+    """A process ended too early, or sent a malformed message."""
     UNPAID = "unpaid"
     """The budget does not allow the next call."""
     UNANSWERED = "unanswered"
     """The model gave no answer, or no usable one."""
     REFUSED = "refused"
     UNFOUNDED = "unfounded"
-    """These two are never given; logs may contain them, from an ecos whose crews wrote sentences."""
+    """This value and the previous one are no longer used. Old logs may contain them."""
     EMPTY = "empty"
     """There is nothing to report, so nothing is written."""
     NO_PLAN = "no-plan"
     """The issue's text contains no plan, so nothing is written."""
     UNGROUNDED = "ungrounded"
-    """The texts that it is based on are gone, or may not be shown any more, so nothing is written."""
+    """The source texts are gone, or may not be shown any more, so nothing is written."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +104,7 @@ class SyncOutcome(StrEnum):
 @kind("papers-checked")
 @dataclass(frozen=True, slots=True)
 class PapersChecked(FeatureInbound):
-    """``body``: the bibliography, proposed or not. ``stamp``: that of the issue when it was read."""
+    """``body``: the bibliography, proposed or not. ``stamp``: the issue's stamp when it was read."""
 
     draft: DraftId
     item: IssueId

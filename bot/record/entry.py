@@ -1,4 +1,4 @@
-"""One entry of the log, as bytes: ``cluster`` stores it without knowing what it means."""
+"""One entry of the log, as bytes: ``bot/log`` stores it without knowing what it means."""
 
 from bot.frozen import dataclass
 from bot.record.text import Text
@@ -12,10 +12,10 @@ BATCH_LIMIT = 1024 * 1024
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """An entry that somebody wants in the log. ``key`` names its cause, by which all entries of a cause are found.
+    """An entry to append to the log. ``key`` names its cause, by which all entries of a cause are found.
 
-    ``term``: it is the work of that term's leader. A group commits it in that term or not at all: arriving later, it
-    could undo what the next leader has done.
+    ``term``: the term of the leader that made it. A group commits it in that term or not at all, since later it could
+    undo the next leader's work.
     """
 
     kind: str

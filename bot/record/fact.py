@@ -42,7 +42,7 @@ class InstallationRemoved(Fact):
 
 @dataclass(frozen=True, slots=True)
 class WritingAllowed(Fact):
-    """Any fact that says whether ecos may write by itself in ``installation``; what it keeps there is then checked."""
+    """Base of the facts that allow or forbid unprompted writes in ``installation``. They trigger a sweep there."""
 
     installation: InstallationId
 
@@ -63,7 +63,7 @@ class RepositoryObserved(Fact):
 @kind("repository-removed")
 @dataclass(frozen=True, slots=True)
 class RepositoryRemoved(Fact):
-    """``returns``: it is out of reach, not deleted, so what cannot be read again is kept until it returns."""
+    """``returns``: the repository is unreachable, not deleted, so data that cannot be read again is kept."""
 
     repo: RepoId
     returns: bool = False
@@ -72,7 +72,7 @@ class RepositoryRemoved(Fact):
 @kind("imported")
 @dataclass(frozen=True, slots=True)
 class Imported(Fact):
-    """Everything that ``repo`` contained when entry ``since`` brought it is known."""
+    """The import of ``repo`` that entry ``since`` began is complete."""
 
     repo: RepoId
     since: Index
@@ -81,7 +81,7 @@ class Imported(Fact):
 @kind("item-observed")
 @dataclass(frozen=True, slots=True)
 class ItemObserved(Fact):
-    """``since``: when it got its state, if GitHub said so; else that is when it changed."""
+    """``since``: when the item got its state, if GitHub said so; the default is the time of its last update."""
 
     item: ItemSnapshot
     since: Instant | None = None
@@ -100,7 +100,7 @@ class IdleObserved(Fact):
 @kind("head-observed")
 @dataclass(frozen=True, slots=True)
 class HeadObserved(Fact):
-    """``commit`` is the newest one of the pull request ``item``, which had it ``at`` this time."""
+    """``commit`` was the head of the pull request ``item`` at the time ``at``."""
 
     item: IssueId
     commit: str
@@ -110,7 +110,7 @@ class HeadObserved(Fact):
 @kind("body-seen")
 @dataclass(frozen=True, slots=True)
 class BodySeen(Fact):
-    """What people had written in the body of ``item``, ``at`` GitHub's time, where ecos writes a section.
+    """People's text in the body of ``item`` at GitHub's time ``at``. Only for bodies with a section by ecos.
 
     ``ours``: ecos wrote the body at that time, and ``replaced`` is the text before it, according to the webhook.
     """
@@ -125,9 +125,9 @@ class BodySeen(Fact):
 @kind("item-removed")
 @dataclass(frozen=True, slots=True)
 class ItemRemoved(Fact):
-    """Deleted or transferred. ``followed``: what ecos wrote about it names the repository of ``moved_to`` from then on.
-    ``linked``: ``moved_to`` gets its links, else they are removed. ``carried``: it also gets its claim and the like.
-    Older entries lack these, and fold as they did.
+    """Deleted or transferred. ``followed``: ecos's texts about the item now count as naming the repository of
+    ``moved_to``. ``linked``: its links move there, else they are removed. ``carried``: so do its claim and similar
+    data. Older entries lack these fields, and fold as before.
     """
 
     item: IssueId
@@ -159,10 +159,10 @@ class EvidenceStated(Fact):
 
 @dataclass(frozen=True, slots=True)
 class PlanEntry:
-    """An entry of a checklist, list or table, which begins at ``start`` in its text. Without a box it has ``items``.
+    """An entry of a checklist, list or table, at offset ``start`` in its text. It has a checkbox or ``items``.
 
-    ``items``: those that it stands for. ``requires``: those that it waits for. ``cites``: the others that it names.
-    ``loose``: it is work only in a master issue.
+    ``items``: the items that it stands for. ``requires``: their dependencies. ``cites``: other items that it names.
+    ``loose``: it counts as work only in a master issue.
     """
 
     start: int
@@ -188,7 +188,7 @@ class EntriesRead(Fact):
 class CommandsHandled(Fact):
     """Digests of the commands at ``origin`` that one delivery contained and that were answered.
 
-    ``mistaken``: those of the text that are mistakes now, whenever they were written.
+    ``mistaken``: all commands of the current text that are mistakes, old or new.
     """
 
     origin: Origin
@@ -207,7 +207,7 @@ class OperatorAnswered(Fact):
 @kind("reply-withheld")
 @dataclass(frozen=True, slots=True)
 class ReplyWithheld(Fact):
-    """Commands were carried out or refused without an answer: the thread is muted, or had its replies for this hour."""
+    """Commands were carried out or refused without a reply: the thread is muted, or reached its hourly limit."""
 
     item: IssueId
     muted: bool = False
@@ -215,6 +215,6 @@ class ReplyWithheld(Fact):
 
 @dataclass(frozen=True, slots=True)
 class SilenceChanged(Fact):
-    """Any fact that changes until when ecos writes nothing in the thread of ``item``."""
+    """Base of the facts that change until when the thread of ``item`` is muted."""
 
     item: IssueId

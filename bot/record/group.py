@@ -7,7 +7,7 @@ from bot.vocabulary import ReplicaId
 
 @dataclass(frozen=True, slots=True)
 class Seat:
-    """One member. ``serial``: of its certificate. ``repositories``: those whose jobs it takes first."""
+    """One member. ``serial``: its certificate's serial number. ``repositories``: it takes their jobs first."""
 
     name: str
     address: str
@@ -38,8 +38,8 @@ class Version:
 @kind("group-changed")
 @dataclass(frozen=True, slots=True)
 class GroupChanged:
-    """``joined``: serials, each with the replica that has this certificate now. ``removed``: serials. ``agreed``: what
-    members may write from here on.
+    """``joined``: certificate serials, each with the replica that now holds it. ``removed``: serials. ``agreed``: the
+    version that members may write from here on.
     """
 
     group: str

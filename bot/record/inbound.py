@@ -1,8 +1,8 @@
-"""What can happen, in ecos's own types: GitHub's JSON is translated into one of these when it arrives, and not used
-after that.
+"""Incoming events, in ecos's own types. GitHub's JSON is translated into one of these on arrival, and not used after
+that.
 
-Snapshots are what the webhook contained. Webhooks may arrive late, so ``updated_at`` decides whether one is newer than
-what is known.
+Snapshots are what the webhook contained. Webhooks may arrive late, so ``updated_at`` decides whether a snapshot is
+newer than the state.
 """
 
 from enum import StrEnum
@@ -33,9 +33,9 @@ from bot.vocabulary import (
 @kind("work-failed")
 @dataclass(frozen=True, slots=True)
 class WorkFailed:
-    """It is parked when it is received, so that a person sees it. ``reason`` contains nobody's words.
+    """A bug in background work, such as rendering a comment. It is parked at once, so that a person sees it.
 
-    A retry checks again what ecos keeps at ``item``, and imports ``repo`` again.
+    ``reason`` quotes nobody. A retry checks again what ecos keeps at ``item``, and imports ``repo`` again.
     """
 
     reason: str
@@ -212,7 +212,7 @@ class MergeGroupChanged:
 @kind("pushed")
 @dataclass(frozen=True, slots=True)
 class Pushed:
-    """``files``: those that ecos reads, changed on the default branch. ``numbers``: in the name of another branch."""
+    """``files``: changed files on the default branch that ecos reads. ``numbers``: those in another branch's name."""
 
     source: Source
     files: tuple[str, ...]
@@ -232,7 +232,7 @@ class WorkflowRan:
 @kind("operator-spoke")
 @dataclass(frozen=True, slots=True)
 class OperatorSpoke:
-    """A command typed on the terminal of the machine that ecos runs on: whoever can do that may do everything."""
+    """A command typed on the terminal of ecos's machine. Whoever has access to it has all rights."""
 
     operator: str
     words: tuple[str, ...]
@@ -249,7 +249,7 @@ class SweepDue:
 @kind("import-ended")
 @dataclass(frozen=True, slots=True)
 class ImportEnded:
-    """Everything that ``repo`` contained when entry ``since`` brought it was received."""
+    """All pages of the import of ``repo`` that entry ``since`` began were received."""
 
     repo: RepoId
     since: Index
@@ -258,10 +258,10 @@ class ImportEnded:
 @kind("text-due")
 @dataclass(frozen=True, slots=True)
 class TextDue:
-    """``text`` may name something that was unknown when it was read, so it is read again; nobody is answered.
+    """``text`` may name an item that was unknown when it was read, so it is read again, without a reply.
 
-    ``by`` wrote it, in ``written_in``, and it is at ``origin`` since ``at``. ``for_entries``: it is read again for the
-    entries of its lists, and what else is new in it only relates.
+    ``by`` wrote it in ``written_in``, and it has been at ``origin`` since ``at``. ``for_entries``: it is read only for
+    the entries of its lists; other links that are new in it count as mere mentions.
     """
 
     source: Source
@@ -287,13 +287,13 @@ Webhook = (
     | Pushed
     | WorkflowRan
 )
-"""What GitHub sends; ecos makes all others itself."""
+"""The inbounds that GitHub sends; ecos makes all others itself."""
 
 
 class FeatureInbound:
-    """An event that a feature makes for an ``item``, such as that a time has come. It is decided in the item's order.
+    """An event that a feature makes for an ``item``, such as a timer. It is decided in order with the item's others.
 
-    Each class has that field. It is only declared here, so that each class chooses its place in the log.
+    Each subclass defines the field ``item`` itself, and so chooses its position in the log's format.
     """
 
     __slots__ = ()
@@ -303,9 +303,7 @@ class FeatureInbound:
 @kind("look-due")
 @dataclass(frozen=True, slots=True)
 class LookDue(FeatureInbound):
-    """GitHub is asked for what no webhook tells of ``item``: the state of an upstream item, or a pull request's
-    branches.
-    """
+    """Poll GitHub for what no webhook reports: the state of an upstream ``item``, or a pull request's branches."""
 
     item: IssueId
 

@@ -8,13 +8,13 @@ from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId
 
 Replies = tuple[tuple[ActionId, str], ...]
-"""Each with the digest of the text that ecos wrote last; empty if the receipt has none."""
+"""Each reply with the digest of the text that ecos wrote last; empty if the receipt has none."""
 
 
 @kind("thread-left")
 @dataclass(frozen=True, slots=True)
 class ThreadLeft(FeatureInbound):
-    """The operator has ecos leave ``item``. The state knows no ``replies`` and ``reactions``; they are from the log."""
+    """The operator makes ecos leave ``item``. ``replies`` and ``reactions`` are from the log; the state lacks them."""
 
     item: IssueId
     replies: Replies = ()

@@ -27,7 +27,7 @@ class Origin:
 
 @dataclass(frozen=True, slots=True)
 class Guess:
-    """What words that only relate may mean. ``inverse``: the item that they name has the relation."""
+    """The relation that a plain mention may mean. ``inverse``: the mentioned item is the source."""
 
     relation: Relation
     inverse: bool = False
@@ -92,7 +92,7 @@ class LinkDeclined(Fact):
 @kind("link-vouched")
 @dataclass(frozen=True, slots=True)
 class LinkVouched(Fact):
-    """Somebody with the right to do so confirms a mention in ``texts``; later versions of them need it again."""
+    """Somebody with triage rights confirms a mention in ``texts``. An edit of these needs a new confirmation."""
 
     link: Link
     provenance: Provenance
@@ -102,7 +102,7 @@ class LinkVouched(Fact):
 @kind("link-restored")
 @dataclass(frozen=True, slots=True)
 class LinkRestored(Fact):
-    """Both ends of ``link`` are known again: texts that were overruled are overruled again."""
+    """Both ends of ``link`` are known again, so the texts that had been overruled are overruled again."""
 
     link: Link
 

@@ -1,4 +1,4 @@
-"""What an import read from GitHub's lists, many things in one entry, and how far it has come."""
+"""Pages that an import read from GitHub's lists, one per entry, and the import's progress."""
 
 from bot.frozen import dataclass
 from bot.record.kind import Fact, kind
@@ -57,7 +57,7 @@ class Relatives:
 class ImportStep:
     """A page of the list ``what`` was read. ``onward``: the query of the next page; ``None`` after the last.
 
-    A page of items leaves work for later: the numbers of those whose ``bodies`` may name others, and ``relatives``.
+    A page of items leaves work for later: ``bodies``, the items whose text may mention others, and ``relatives``.
     """
 
     what: str
@@ -94,7 +94,7 @@ class ImportAdvanced(Fact):
 @kind("import-begun")
 @dataclass(frozen=True, slots=True)
 class ImportBegun(Fact):
-    """``repo`` is imported again: what ``changed`` since then."""
+    """Begins a new import of ``repo``, of all changes since the time ``changed``."""
 
     repo: RepoId
     changed: Instant

@@ -49,9 +49,9 @@ class MistakeKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """Something that ecos says. The row of ``MessageRenderer`` for its class makes its text.
+    """The content of a reply. The ``MessageRenderer`` for its class makes the text.
 
-    ``waits``: if the thread had its replies for the hour, it is written later; other messages are left out.
+    ``waits``: if the thread reached its hourly limit, this message is posted later; other messages are dropped.
     ``failed``: it says why a command did nothing.
     """
 
@@ -60,7 +60,7 @@ class Message:
 
     @property
     def question(self) -> str:
-        """Identifies what it answers, if a newer answer to the same makes it outdated."""
+        """The key of the question that this answers. A newer answer with the same key outdates it."""
         return ""
 
 
@@ -112,7 +112,7 @@ class DoctorShown(Message):
 @kind("dependency-kept")
 @dataclass(frozen=True, slots=True)
 class DependencyKept(Message):
-    """``link`` stays: ``pull`` waits because of it, and the speaker may not waive that."""
+    """``link`` was not removed: ``pull`` waits because of it, and the commenter may not waive that."""
 
     failed: ClassVar[bool] = True
 
@@ -123,7 +123,7 @@ class DependencyKept(Message):
 @kind("limit-reached")
 @dataclass(frozen=True, slots=True)
 class LimitReached(Message):
-    """The thread had all the replies that it gets within an hour; said once an hour instead of more."""
+    """The thread reached its hourly limit of replies. This notice is posted once an hour."""
 
 
 @kind("mistake-noted")

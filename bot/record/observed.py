@@ -15,7 +15,7 @@ from bot.vocabulary import (
 )
 
 SCANNER = UserId(-1)
-"""In the place of the App's account while ``ecos scan`` decides: it has none, and writes nothing."""
+"""Stands in for the App's account during ``ecos scan``, which has no account and writes nothing."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -40,7 +40,7 @@ class ItemSeen:
 
 @dataclass(frozen=True, slots=True)
 class AppSeen:
-    """The App: the name by which people call it, the account that its writes show, the host of GitHub's pages."""
+    """The App: its name in mentions, the account that it writes as, and the host of GitHub's pages."""
 
     slug: str
     user: UserId
@@ -80,8 +80,7 @@ class Lacks(Detail):
 
 @dataclass(frozen=True, slots=True)
 class Observed:
-    """``overtaken``: the comment whose known text counts, although the webhook of the same second contained another
-    one.
+    """``overtaken``: a comment whose stored text wins over a webhook of the same second with another text.
 
     ``details``: what single features asked for.
     """

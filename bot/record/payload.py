@@ -42,7 +42,7 @@ class TermStarted:
 @kind("membership-changed")
 @dataclass(frozen=True, slots=True)
 class MembershipChanged:
-    """The group of replicas has other members from here on. ``change`` says how, in the agreement's words."""
+    """The members of the group change here. ``change`` describes how, in the consensus engine's terms."""
 
     change: str
 
@@ -65,7 +65,7 @@ class FilesRead:
 @kind("received")
 @dataclass(frozen=True, slots=True)
 class Received:
-    """Its entry's key is the cause: app id and delivery GUID, or an id made by ecos for what is no webhook."""
+    """The entry's key is the cause: app id and delivery GUID, or an id made by ecos if it is not a webhook."""
 
     inbound: Inbound
 
@@ -96,8 +96,8 @@ class DeliveryMissed:
 class Reconciled:
     """All that GitHub sent before ``upto`` was received, or is noted as missed.
 
-    ``lost``: since when something is missing that GitHub cannot send again. What changed since then is read again.
-    ``ignored``: the missed delivery that is the entry's key is not needed: ecos ignores it, or has it already.
+    ``lost``: webhooks since this time cannot be redelivered, so all changes since then are imported again. ``ignored``:
+    the missed delivery in the entry's key is not needed: ecos ignores it, or has it already.
     """
 
     upto: Instant
@@ -149,8 +149,8 @@ class Attempting:
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """GitHub permanently refused a write. It is not tried again while ``grounds``, a digest of all that the refusal
-    with this ``status`` may depend on, stay the same.
+    """GitHub permanently refused a write. It is retried only when ``grounds`` changes: a digest of everything that a
+    refusal with this ``status`` may depend on.
     """
 
     status: int
@@ -188,7 +188,7 @@ class Done:
 class Settled:
     """A repeated write was checked again: ``twins_removed`` late duplicates by ecos were deleted.
 
-    ``rewritten``: a late write had replaced what should show, so ``text``, made from ``as_of``, was written again.
+    ``rewritten``: a late write had overwritten newer content, so ``text``, made from ``as_of``, was written again.
     """
 
     cause: str
@@ -221,7 +221,7 @@ class Failed:
 @kind("parked")
 @dataclass(frozen=True, slots=True)
 class Parked:
-    """No decision was possible. The causes behind it go on, and a person retries or drops this one."""
+    """No decision was possible. Later causes proceed, and a person retries or drops this one."""
 
     cause: str
     reason: str

@@ -33,7 +33,7 @@ class Levels:
 
 
 AGENT_NAME = re.compile(r"(?!(?:terminal|stop)$)[a-z][a-z0-9-]{0,38}")
-"""Not the holder of the terminal's claims, nor a keyword of ``/ecos agent``."""
+"""Excludes ``terminal``, the holder of the terminal's claims, and ``stop``, a keyword of ``/ecos agent``."""
 LOGIN = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,38}(?:\[bot\])?")
 
 
@@ -56,9 +56,9 @@ TOP_LEVEL, MOST_CAPACITY = 5, 20
 
 @dataclass(frozen=True, slots=True)
 class Profile:
-    """``name``: an agent's, or ``@login`` in lower case. ``skills``, sorted: each with a level from 1 on.
+    """``name``: an agent's name, or ``@login`` in lower case. ``skills``, sorted: each with a level from 1 on.
 
-    It is no part of :class:`Agent`, since a consent covers all of that.
+    It is separate from :class:`Agent`, since any change of an ``Agent`` needs a new consent.
     """
 
     name: str

@@ -17,7 +17,7 @@ class Strategy(StrEnum):
 
 
 class NoteKind(StrEnum):
-    """The text of the last three names a task."""
+    """For the last three kinds, the note's text names a task."""
 
     NOTE = "note"
     FINDING = "finding"
@@ -47,7 +47,7 @@ class Note:
 
 @dataclass(frozen=True, slots=True, order=True)
 class Erasure:
-    """Erases what the Yjs ``client`` wrote at its clocks from ``start`` to before ``end``: notes, or the ``pad``."""
+    """Erases what the Yjs ``client`` wrote in the clock range [``start``, ``end``): notes, or the ``pad``."""
 
     client: int
     start: int

@@ -96,7 +96,7 @@ class Branches:
         )
 
     def carried_by(self, merge: "Branches") -> "Branches | None":
-        """After the ``merge`` of another pull request; ``None`` if that takes its change nowhere."""
+        """These branches after ``merge``, another pull request's; ``None`` if it does not carry the change onward."""
         since = self.reached.get(merge.head)
         if since is None or since > merge.merged_at or merge.base in self.reached:
             return None

@@ -10,11 +10,11 @@ from bot.frozen import dataclass
 from bot.vocabulary import CommentId, Instant, RepoId, TextId
 
 LEAD_BYTES = 6
-"""Bytes of a salt that begin the id, visible to all: the time in milliseconds. So texts that arrive together are
-together in an index, which halves what a commit has to write.
+"""The public prefix of a salt and of the id: the time in milliseconds. So texts that arrive together are adjacent in an
+index, which halves what a commit has to write.
 """
 SALT_BYTES = 16
-"""Of these, the ten after the lead are random and secret."""
+"""The ten bytes after the lead are random and secret."""
 _DIGITS = 64 - 2 * LEAD_BYTES
 _SHA256 = sha256()
 """Copied for each text, since OpenSSL sets up a new one more slowly."""
@@ -22,9 +22,9 @@ _SHA256 = sha256()
 
 @dataclass(frozen=True, slots=True, order=True)
 class Place:
-    """Where texts are: in one comment, or in an item and all its comments (0), or anywhere in a repository (0 and 0).
+    """Where texts are: a comment, an item with all its comments (``comment`` 0), or a whole repository (both 0).
 
-    GitHub counts both from 1. A title or a body is in the item.
+    GitHub counts both from 1. A title or a body belongs to the item.
     """
 
     repo: RepoId
@@ -38,7 +38,7 @@ class Place:
 
 
 CREW = CommentId(-1)
-"""In the place of a comment: what crews were given about an item, other people's words included, and their answers."""
+"""A pseudo comment id for the inputs and outputs of crews about an item, which include other people's words."""
 
 
 @dataclass(frozen=True, slots=True)

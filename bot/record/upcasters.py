@@ -43,7 +43,7 @@ def _decided(document: Document) -> Document:
 
 
 def _same(document: Document) -> Document:
-    """For a version that only allows more values."""
+    """The step to a version that only allows more values."""
     return document
 
 
@@ -69,7 +69,7 @@ PLAIN: Mapping[tuple[str, int], bytes] = {
     ("decided", 1): b'"related":null,"lacks":null,"redraft":null,"proposals":[]',
     ("done", 1): b'"mirror":null,"pin":null,"section":null',
 }
-"""In most documents, this shows that a step has nothing to change. They are read directly, which is much faster."""
+"""Bytes that most documents contain, and that show that the step would change nothing. It is then skipped."""
 
 
 def current(kind: str) -> int:

@@ -1,4 +1,4 @@
-"""The format of the values that contain values of a union. ``codec`` converts to and from it."""
+"""The wire format of the types that contain tagged unions. ``codec`` converts to and from it."""
 
 from typing import Generic, TypeVar
 

@@ -1,6 +1,6 @@
-"""What waits at present, and since when: for ``ecos status``, ``ecos doctor`` and ``/metrics``.
+"""Pending work and its age: for ``ecos status``, ``ecos doctor`` and ``/metrics``.
 
-What ecos holds back while a thread is muted does not count as waiting.
+Writes that are held back in a muted thread do not count.
 """
 
 from collections import defaultdict
@@ -18,18 +18,18 @@ class WaitKind(StrEnum):
     EVENTS = "events"
     """Received, and not decided yet."""
     IMPORTS = "imports"
-    """Repositories of which not everything is read yet."""
+    """Repositories that are not fully read yet."""
     UPDATES = "updates"
     """To be written on GitHub."""
     PARKED = "parked"
-    """What waits for a person's decision."""
+    """Causes that wait for a person's decision."""
 
 
 @dataclass(frozen=True, slots=True)
 class Backlog:
-    """What waits in one installation, the oldest first. ``works``: causes, actions, or names of :func:`import_work`.
+    """Pending work of one installation, oldest first. ``works``: causes, actions, or names from :func:`import_work`.
 
-    ``since``: when the oldest came, or when the first of those that fail had its first failure.
+    ``since``: when the oldest arrived or, if some are failing, the time of their first failure.
     """
 
     what: WaitKind
@@ -45,9 +45,9 @@ def import_work(repo: RepoId) -> str:
 def backlog(
     state: State, recorded_at: Callable[[Index], Instant], but: Collection[str] = ()
 ) -> tuple[Backlog, ...]:
-    """``recorded_at``: when an entry of the log was recorded. ``but``: works to leave out.
+    """``recorded_at`` returns the time of a log entry. ``but``: the work to leave out.
 
-    A newer update takes the place of one that fails, so the time of the first failure is kept apart.
+    A newer update replaces a failing one, so the time of the first failure is tracked separately.
     """
     groups: dict[tuple[WaitKind, InstallationId | None], list[tuple[Index, str]]] = defaultdict(
         list

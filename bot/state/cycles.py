@@ -135,7 +135,7 @@ def _way(end: IssueId, came: dict[IssueId, IssueId | None]) -> Path:
 def components(
     starts: Iterable[IssueId], steps: Onward, low: dict[IssueId, int]
 ) -> Iterator[list[IssueId]]:
-    """Tarjan's strongly connected components, each after those that it leads to. Skips and adds to those in ``low``."""
+    """Tarjan's strongly connected components, in reverse topological order. ``low`` has the visited items."""
     done = 2**62
     for start in starts:
         if start in low:

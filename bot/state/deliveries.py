@@ -1,6 +1,6 @@
-"""Webhooks that GitHub sent and that did not arrive: noted when that is found out, dropped when they arrive.
+"""Tracks the webhooks that GitHub sent and that did not arrive, until they do.
 
-GitHub can send them again for some days. What changed since one was lost for good is imported again.
+GitHub can redeliver them for some days. Once one is lost for good, all changes since then are imported again.
 """
 
 from bot.record.payload import DeliveryMissed, Reconciled
@@ -40,7 +40,7 @@ def come(branch: State, cause: str) -> None:
 
 
 def lost(state: State, now: Instant) -> Instant | None:
-    """Since when something was sent that GitHub cannot send again, if that is so.
+    """The time since which webhooks are missing that GitHub cannot redeliver; ``None`` if there are none.
 
     A webhook that never gets through counts a day later, so that many of them lead to one import a day.
     """

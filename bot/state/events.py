@@ -1,4 +1,4 @@
-"""What one entry of the log changes, as far as other programs hear of it. Features say which events follow.
+"""The events that other programs get for one log entry. Features define them.
 
 Events contain no texts of people, so the log always leads to the same ones, also after texts were erased.
 """
@@ -20,10 +20,10 @@ Scalar = str | int | bool | None
 class Change:
     """An event at ``item``, for readers who may see its repository, that of ``other``, and ``through``.
 
-    Whether there is a change, and its ``data``, must depend on these alone. What depends on further repositories:
-    readers who see one of ``unless`` do not get it, and ``sums`` are added up over those that the reader sees.
-    ``inbox``: the holder of a claim, if this is news for it. ``also``: further repositories that a reader must see.
-    ``unless_all``: readers who see all of one of these groups do not get it.
+    Whether the event occurs, and its ``data``, must depend on these repositories alone. Other repositories act through
+    further fields: a reader must see all of ``also``, none of ``unless``, and no whole group of ``unless_all``.
+    ``sums`` are added up over the repositories that the reader sees. ``inbox``: the holder of a claim, if the event
+    also goes to its inbox.
     """
 
     type: str
@@ -45,7 +45,7 @@ class Change:
 
 @dataclass(frozen=True, slots=True)
 class Transition:
-    """An entry that took effect. ``links``, sorted: those that began or ended."""
+    """An entry that took effect. ``links``: the links that it began or ended, sorted."""
 
     before: State
     after: State

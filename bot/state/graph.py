@@ -39,7 +39,7 @@ def state_evidence(branch: State, origin: Origin, statement: Statement, index: I
 
 
 def _proofs(origin: Origin, before: Statement | None, now: Statement) -> dict[Link, list[Proof]]:
-    """What ``now`` proves of each link that one of the two statements is about."""
+    """The proofs in ``now``, for each link that either statement is about."""
     proofs: dict[Link, list[Proof]] = {one.link: [] for one in before.evidence} if before else {}
     for evidence in now.evidence:
         fresh = proofs.setdefault(evidence.link, [])
@@ -73,7 +73,7 @@ def decline(branch: State, link: Link, index: Index, *, native_stays: bool) -> N
 
 
 def vouch(branch: State, link: Link, said: Vouch, index: Index) -> None:
-    """Let the texts that somebody vouches for count, as far as they prove ``link`` now."""
+    """Confirm the texts that ``said`` vouches for, as far as they still prove ``link``."""
     record = branch.links.get(link, NO_RECORD)
     vouched = still(said, record.proofs)
     put(branch, link, record, replace(record, vouched=vouched), index)
@@ -93,7 +93,7 @@ def unrelate(branch: State, link: Link, at: Instant, index: Index) -> None:
 
 
 def mirrored(branch: State, link: Link, end: MirrorEnd, index: Index, refusal: str = "") -> None:
-    """Store how ecos's own relation ended; nothing for one that is gone."""
+    """Store the outcome of ecos's attempt to mirror ``link`` on GitHub; ``GONE`` clears it."""
     record = branch.links.get(link, NO_RECORD)
     made_at = branch.recorded_at if end is MirrorEnd.MADE else Instant(0)
     kept = None if end is MirrorEnd.GONE else end
@@ -102,7 +102,7 @@ def mirrored(branch: State, link: Link, end: MirrorEnd, index: Index, refusal: s
 
 
 def unmirror(branch: State, link: Link, index: Index) -> None:
-    """Note that a person took back the relation that ecos made on GitHub: it must go, and only another text or a
+    """Record that a person undid the relation that ecos made on GitHub. It must be removed, and only another text or a
     command brings it back.
     """
     record = branch.links.get(link, NO_RECORD)
@@ -111,7 +111,7 @@ def unmirror(branch: State, link: Link, index: Index) -> None:
 
 
 def unlabel(branch: State, link: Link, index: Index) -> None:
-    """Note that a person took back the label that ``link`` led to. It comes back like a relation."""
+    """Record that a person undid the label that ``link`` led to. It returns as in :func:`unmirror`."""
     record = branch.links.get(link, NO_RECORD)
     put(branch, link, record, replace(record, unlabelled=_texts(record)), index)
 
@@ -178,7 +178,7 @@ def remove_repository(branch: State, repo: RepoId, index: Index) -> None:
 
 
 def _list_origin(branch: State, origin: Origin) -> None:
-    """Add ``origin``, which is new, to those of its item."""
+    """Add the new ``origin`` to the sorted origins of its item."""
     origins = branch.origins_of.get(origin.item, ())
     at = bisect_left(origins, origin)
     listed = (*origins[:at], origin, *origins[at:])
@@ -227,13 +227,13 @@ def _prove(branch: State, link: Link, origin: Origin, fresh: list[Proof], index:
 
 
 def still(vouch: Vouch, proofs: tuple[Proof, ...]) -> Vouch | None:
-    """What is left of ``vouch``: the texts that still prove its link."""
+    """``vouch`` with only the texts that still prove its link; ``None`` if none does."""
     texts = proving(vouch.texts, proofs)
     return replace(vouch, texts=texts) if texts else None
 
 
 def proving(texts: tuple[TextId, ...], proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
-    """Those of ``texts`` that are among ``proofs``."""
+    """The ``texts`` that occur in ``proofs``."""
     if not texts:
         return ()
     proving = {proof.words.text for proof in proofs}
@@ -241,7 +241,7 @@ def proving(texts: tuple[TextId, ...], proofs: tuple[Proof, ...]) -> tuple[TextI
 
 
 def _texts(record: LinkRecord) -> tuple[TextId, ...]:
-    """The texts that prove it now."""
+    """The texts that currently prove the link."""
     return tuple(sorted({proof.words.text for proof in record.proofs}))
 
 

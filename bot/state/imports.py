@@ -1,6 +1,6 @@
-"""How far the import of each repository has come, and what ``ecos scan`` has read.
+"""The progress of each repository's import, and what ``ecos scan`` has read.
 
-A scan has no App, so it makes up an installation for each owner. Their ids are negative, which none of GitHub's is.
+A scan has no App, so it makes up an installation for each owner. Their ids are negative, unlike GitHub's.
 """
 
 from collections.abc import Iterator
@@ -20,7 +20,7 @@ ITEMS = "issues"
 class Progress:
     """The import that entry ``since`` began. ``began``, ``at``: when it read its first and its last page.
 
-    ``pages``: each list that was begun, with the query of its next page. The rest adds up the fields of ``ImportStep``.
+    ``pages``: each started list, with the query of its next page. The other fields accumulate those of ``ImportStep``.
     """
 
     since: Index
@@ -50,7 +50,7 @@ class Scan:
 
 PROGRESS = FeatureTable("import-progress", RepoId, Progress, whole=True)
 SCANS = FeatureTable("scans", RepoId, Scan, whole=True)
-"""No rule reads these two, so a change of them supersedes no decision."""
+"""No rule reads ``SCANS`` or ``PROGRESS``, so changing them supersedes no decision."""
 
 
 def scan_installation(owner: UserId) -> InstallationId:
@@ -74,13 +74,13 @@ def first_imports(state: State) -> Iterator[RepoId]:
 
 
 def progress(state: State, repo: RepoId) -> Progress | None:
-    """That of the import of ``repo`` that is under way, once it has read a page."""
+    """The progress of the running import of ``repo``, once it has read a page."""
     known = PROGRESS.of(state).get(repo)
     return known if known is not None and known.since == state.imports.get(repo) else None
 
 
 def listed_until(state: State, repo: RepoId) -> Instant:
-    """A time before which ``repo`` had no item that ecos does not know."""
+    """Ecos knows every item that ``repo`` had before this time."""
     home, known = state.repositories.get(repo), progress(state, repo)
     if home is None or home.installation is None:
         return Instant(0)

@@ -1,4 +1,4 @@
-"""What ecos keeps up to date on items, as the state knows it: one row for each aspect, in the folder of its feature."""
+"""The aspects that ecos keeps up to date on items, such as a label. Each feature declares a row for its own."""
 
 from collections.abc import Callable
 from functools import cache
@@ -15,10 +15,10 @@ from bot.vocabulary import CommentId, IssueId
 
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """``stands``: whether it exists on GitHub after a receipt; ``None``: as before.
+    """``stands``: whether the aspect exists on GitHub after a receipt; ``None`` for unchanged.
 
-    ``comment``: it is a comment of its own; each edit that a later one includes is counted as saved. ``body``: it is in
-    the bodies of the items in that table, or will be.
+    ``comment``: the aspect is a comment; an edit that a later one includes is counted as saved. ``body``: the aspect
+    is, or will be, in the bodies of the items in this table.
     """
 
     aspect: Aspect

@@ -9,14 +9,14 @@ from bot.vocabulary import IssueId, RepoId
 
 POLICY = "policy"
 REPOSITORIES = "repositories"
-"""All repositories and installations: names, visibilities, rights, and what features store that belongs to no item.
+"""The key of all repositories and installations: names, visibilities, rights, and features' data without an item.
 
 They change rarely, and every decision depends on them.
 """
 
 
 def item_key(item: IssueId) -> str:
-    """An item with its statements, its links both ways, its replies, what ecos keeps there, and data of features."""
+    """The key of an item with its statements, links, replies, kept aspects, and the data of features."""
     return f"item:{item.repo}/{item.number}"
 
 

@@ -66,7 +66,7 @@ class Account:
     former: tuple[str, ...] = ()
 
     def called(self, login: str) -> bool:
-        """Whether ``login`` is its current name or a former one."""
+        """Whether ``login`` is the account's current or former name."""
         return login.casefold() in (self.login.casefold(), *self.former)
 
 
@@ -76,7 +76,7 @@ NEVER = Index(0)
 
 @dataclass(frozen=True, slots=True)
 class Repository:
-    """``installation``: the one that ecos writes with; ``None`` where ecos is not installed."""
+    """``installation``: the installation that ecos writes with; ``None`` where ecos is not installed."""
 
     snapshot: RepositorySnapshot
     installation: InstallationId | None
@@ -100,7 +100,7 @@ class Statement:
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """One piece of evidence for a link, and its place. ``at``: when its text first said so. ``either``: as there."""
+    """One piece of evidence for a link. ``at``: when its text first said so. ``either``: see ``Evidence``."""
 
     origin: Origin
     words: Span
@@ -110,7 +110,7 @@ class Proof:
 
     @property
     def by_right(self) -> bool:
-        """Whether its writer has the right to confirm a link."""
+        """Whether the writer has the right to confirm a link."""
         return self.provenance.right.covers(Permission.TRIAGE)
 
 
@@ -118,7 +118,7 @@ class Proof:
 class LinkRecord:
     """Why a link exists. ``proofs`` are sorted; ``declined`` are the texts that a person overruled.
 
-    ``unlabelled``: the texts that proved it when a person took back the "blocked" label; ``None`` if nobody did.
+    ``unlabelled``: the texts that proved the link when a person undid the "blocked" label; ``None`` if nobody did.
 
     Invariants: kept iff the link is proved, declared or known from GitHub itself; declined and vouched texts are among
     the proofs.
@@ -153,16 +153,16 @@ class LinkRecord:
 
     @property
     def confirmed(self) -> bool:
-        """Whether somebody with triage rights confirms it; else it is an unconfirmed mention, shown to nobody."""
+        """Whether somebody with triage rights confirms the link. Unconfirmed mentions are shown to nobody."""
         return self.by_deed or any(map(self._has_weight, self.live))
 
     def confirmed_at(self, origin: Origin) -> bool:
-        """Whether the text at ``origin`` confirms it."""
+        """Whether the text at ``origin`` confirms the link."""
         return any(one.origin == origin and self._has_weight(one) for one in self.live)
 
     @property
     def explicit(self) -> bool:
-        """Whether a text or a command confirms it, and nobody removed GitHub's own relation since."""
+        """Whether a text or command confirms the link. Once a person removed its relation, only a new text counts."""
         overruled = self.native.declined
         if overruled is None:
             return self.declaration is not None or any(map(self._has_weight, self.live))
@@ -170,32 +170,32 @@ class LinkRecord:
 
     @property
     def weighty(self) -> tuple[Proof, ...]:
-        """The proofs that confirm it."""
+        """The proofs that confirm the link."""
         return tuple(filter(self._has_weight, self.live))
 
     @property
     def is_alternative(self) -> bool:
-        """Whether it is only stated as one of several, of which one is enough."""
+        """Whether the link is only stated as one of several alternatives."""
         proofs = self.weighty or self.live
         return not self.by_deed and bool(proofs) and all(one.either for one in proofs)
 
     @property
     def labelled(self) -> bool:
-        """Whether it may lead to the "blocked" label: it is confirmed, and not only as when a person took that back."""
+        """Whether the link may cause the "blocked" label. Once a person undid that, a new text must confirm it."""
         return self.confirmed if self.unlabelled is None else self._stated_beside(self.unlabelled)
 
     @property
     def taken_back(self) -> bool:
-        """Whether a person removed the relation or the label that showed it on GitHub."""
+        """Whether a person removed the relation or the label that showed the link on GitHub."""
         return self.native.declined is not None or self.unlabelled is not None
 
     @property
     def by_deed(self) -> bool:
-        """Whether a command, or a person's relation on GitHub, states it."""
+        """Whether a command, or a relation that a person made on GitHub, states the link."""
         return self.declaration is not None or self.native.by is not None
 
     def _stated_beside(self, texts: tuple[TextId, ...]) -> bool:
-        """Whether another text than these confirms it."""
+        """Whether a text other than ``texts`` confirms the link."""
         return any(self._has_weight(one) and one.words.text not in texts for one in self.live)
 
     def _has_weight(self, proof: Proof) -> bool:
@@ -319,7 +319,7 @@ class State:
         return account is not None and account.suspended
 
     def let_in(self, installation: InstallationId | None) -> Instant:
-        """Since when GitHub allows requests there, if it does; what failed before that was no outage."""
+        """Since when the installation is not suspended. Failures before that do not count as an outage."""
         account = self.installations.get(installation) if installation is not None else None
         return account.at if account is not None else Instant(0)
 

@@ -1,6 +1,6 @@
-"""What is known of GitHub's own relation for a link: who made it, how ecos's own attempt ended, what was refused.
+"""The state of GitHub's own relation for a link: who made it, and how ecos's attempt to make it ended.
 
-A person's relation is a reason for the link to exist. One that ecos made is not: it only shows the link.
+A relation that a person made is evidence for the link. A relation that ecos made only displays the link.
 """
 
 from bot.frozen import dataclass
@@ -13,12 +13,12 @@ MIRRORED = frozenset({Relation.PART_OF, Relation.DEPENDS_ON})
 
 @dataclass(frozen=True, slots=True)
 class Native:
-    """``by``: the person who made it, while it exists. ``heard_at``: GitHub's time of its last known change.
+    """``by``: the person who made the relation, while it exists. ``heard_at``: GitHub's time of its last known change.
 
     ``end``: how ecos's last attempt to make or remove it ended. ``declined``: the texts that proved the link when a
     person removed the relation, ``None`` if nobody did: ecos makes it again only after another text, or a command, says
-    so. ``made_at``: when ecos made it, while it exists because of that. ``refusal``: GitHub's status and message, if
-    it refused the last attempt.
+    so. ``made_at``: when ecos made it, as long as it exists only for that reason. ``refusal``: GitHub's status and
+    message, if it refused the last attempt.
     """
 
     by: Provenance | None = None
@@ -30,12 +30,12 @@ class Native:
 
     @property
     def ours(self) -> bool:
-        """Whether it exists because of ecos alone."""
+        """Whether the relation exists only because ecos made it."""
         return self.end is MirrorEnd.MADE and self.by is None
 
     @property
     def theirs(self) -> bool:
-        """Whether somebody else made it, as far as ecos knows."""
+        """Whether somebody else made the relation, as far as ecos knows."""
         return self.by is not None or self.end is MirrorEnd.THEIRS
 
     @property

@@ -11,7 +11,7 @@ from bot.vocabulary import CommentId, Duration, Index, Instant, IssueId, RepoId
 
 
 CLOCKS_DIFFER = Duration(60_000)
-"""The clocks of two replicas may differ by this much, and one may be corrected by it, without being wrong."""
+"""The tolerated clock skew: between two replicas, or when one clock is corrected."""
 
 
 def is_ahead(at: Instant, now: Instant) -> bool:
@@ -42,9 +42,9 @@ class Own:
 
 @dataclass(frozen=True, slots=True)
 class PostedReply:
-    """A reply that ecos wrote at ``at`` and that may have to go.
+    """A reply that ecos wrote at ``at`` and may have to withdraw.
 
-    It ``names`` other repositories, contains ``titles`` of items, or explains only the commands ``mistaken``.
+    That is so if it ``names`` other repositories, contains ``titles``, or only explains the commands ``mistaken``.
     """
 
     comment: CommentId
@@ -102,7 +102,7 @@ class Pending:
     set_at: Instant = Instant(0)
 
     def due(self, now: Instant) -> Instant:
-        """The earliest time to begin it; 0 for at once, also where a clock that was ahead put it off."""
+        """The earliest time to begin the action. 0 means at once, also if a clock that was ahead postponed it."""
         due = self.settle_at or self.retry_at
         return Instant(0) if due is None or is_ahead(self.set_at, now) else due
 
@@ -117,7 +117,7 @@ class Refusal:
 
 @dataclass(frozen=True, slots=True)
 class DueErasure:
-    """Texts of a place that is gone, which came with an entry up to ``upto``, must be erased."""
+    """Texts to erase, since their place is gone: those that arrived up to entry ``upto``."""
 
     upto: Index
     cause: str

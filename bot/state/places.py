@@ -1,4 +1,4 @@
-"""How many relations GitHub allows at one issue, and which links wait until it has a place for them.
+"""GitHub's limits on the relations of one issue, and the links that wait for a free slot.
 
 GitHub counts relations to hidden issues, too, and shows their number to everybody. So they count here.
 """
@@ -11,7 +11,7 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
 
 MOST = {Relation.PART_OF: 100, Relation.DEPENDS_ON: 50}
-"""Sub-issues of a parent, closed ones included; what an issue is blocked by, and what it blocks.
+"""The limits: sub-issues of a parent, closed ones included; dependencies of an issue, in each direction.
 
 https://docs.github.com/issues/tracking-your-work-with-issues/using-issues/adding-sub-issues
 https://github.blog/changelog/2025-08-21-dependencies-on-issues
@@ -30,7 +30,7 @@ def limited(link: Link) -> tuple[IssueId, ...]:
 
 
 def free(link: Link, end: IssueId, state: State) -> int:
-    """How many relations GitHub still allows at this end, without that of ``link``, as far as ecos knows of them."""
+    """How many more relations GitHub allows at ``end``, by the known ones and not counting ``link``."""
     most = MOST[link.relation]
     known = (state.links[one].native for one in _beside(link, end, state))
     # of thousands of links it reads only as many as it needs
@@ -38,7 +38,7 @@ def free(link: Link, end: IssueId, state: State) -> int:
 
 
 def waiting(link: Link, end: IssueId, state: State) -> Iterator[Link]:
-    """The other links that GitHub had no place for, of those that count against the same limit."""
+    """The other links that wait for a free slot under the same limit."""
     return (one for one in _beside(link, end, state) if _waits(one, state))
 
 

@@ -1,8 +1,8 @@
 """The settings that apply to a repository, from its own file, its owner's file, and the policy of the server.
 
-Pure. Of language, label and level, the closest file to the repository decides. Names and words add up; where two files
-give one to different things, the server's comes first, then the owner's. A file changes nothing in repositories of
-other owners, and nothing once ecos is no longer installed where it is.
+Pure. For language, label and level, the file closest to the repository wins. Aliases and words are merged; in a
+conflict the server's file wins, then the owner's. A file has no effect on repositories of other owners, and none once
+ecos is uninstalled from its repository.
 """
 
 from collections.abc import Iterator
@@ -120,7 +120,7 @@ def all_aliases(state: State) -> Iterator[Alias]:
 
 
 def aliases_before(state: State, where: RepositorySnapshot, kind: FileKind) -> Iterator[Alias]:
-    """The short names in ``where`` that come before those of its file of ``kind``."""
+    """The aliases in ``where`` that take precedence over those in its file of ``kind``."""
     yield from state.policy.aliases
     for place, file in _files(state, where):
         if place.kind is FileKind.OWNER and kind is FileKind.REPOSITORY:

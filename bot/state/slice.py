@@ -1,7 +1,7 @@
-"""The part of a state that one decision may read: nothing but what its keys name.
+"""The part of a state that one decision may read: only what its keys name.
 
-So ``based_on`` is always complete: the slice is made from its keys on the leader, in a replay, and on a replica that
-checks the leader.
+So ``based_on`` is always complete. The leader, a replay and a replica that checks the leader all build the slice from
+these keys.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -27,7 +27,7 @@ _WHOLE = (
     *("applied", "policy", "policy_hash", "files", "first_owner"),
     *("installations", "repositories", "left", "uninstalled", "names", "former"),
 )
-"""The fields that a slice has whole."""
+"""The fields that a slice contains in full."""
 _whole = attrgetter(*_WHOLE)
 
 
@@ -55,9 +55,9 @@ def slice_of(state: State, wanted: Iterable[str]) -> State:
 
 
 class Slice(State):
-    """The part of ``whole`` that belongs to ``items``; without them, a copy of it.
+    """The part of ``whole`` that belongs to ``items``; a copy of ``whole`` if ``items`` is ``None``.
 
-    Most fields are made when they are first needed, since most decisions need few: see :class:`_Field`.
+    Most fields are computed lazily, since most decisions need few: see :class:`_Field`.
     """
 
     def __init__(self, whole: State, items: Items | None) -> None:
@@ -73,7 +73,7 @@ class Slice(State):
 
 
 class _Field:
-    """A field of :class:`Slice`. It has no ``__set__``, so Python asks it only until the slice has a value."""
+    """A lazy field of :class:`Slice`. It has no ``__set__``, so the cached value in the slice overrides it."""
 
     def __init__(self, name: str, narrow: Narrow) -> None:
         self._name = name
@@ -87,7 +87,7 @@ class _Field:
 
 
 def _said_at(state: State, table: Table[Origin, Value], items: Items) -> Window[Origin, Value]:
-    """The part that belongs to texts of ``items``."""
+    """The rows of ``table`` that belong to texts of ``items``."""
     return Window(
         table,
         lambda origin: origin.item in items,

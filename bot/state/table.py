@@ -27,7 +27,9 @@ _NOTHING: Final[Map[Any, Any]] = Map()
 
 
 class Window(Mapping[Key, Value], Generic[Key, Value]):
-    """``sees``: whether a key may be read; ``keys``: lists the keys that may be there, possibly repeated or missing."""
+    """A lazy, copy-on-write view of a part of a table. For a few known keys, :class:`Part` is faster.
+
+    ``sees``: whether a key may be read. ``keys`` lists the candidate keys, possibly with duplicates or absent ones."""
 
     __slots__ = ("_keys", "_sees", "_whole", "_written")
 
@@ -59,7 +61,7 @@ class Window(Mapping[Key, Value], Generic[Key, Value]):
         return found
 
     def get(self, key: Key, default: Any = None) -> Any:
-        """As that of ``Mapping``, which raises and catches an error for each missing key."""
+        """Faster than ``Mapping.get``, which raises and catches an error for each missing key."""
         found = self._written.get(key, _UNWRITTEN)
         if found is _UNWRITTEN:
             return self._whole.get(key, default) if self._sees(key) else default

@@ -18,13 +18,13 @@ from bot.vocabulary import Index, IssueId
 
 @dataclass(frozen=True, slots=True)
 class FeatureTable(Generic[Key, Value]):
-    """``name``: its name in snapshots. ``item``: returns the item that a key and its value belong to; without it, each
-    key is an item.
+    """``name``: the table's name in snapshots. ``item``: returns the item that a row belongs to; without it, the keys
+    are items.
 
-    ``whole``: every decision may read all of it, like the repositories; unless its keys are ``carried``, they belong to
-    no item. ``moved``: returns a value as it is after an item was transferred; the same object if nothing changes.
-    ``carried``: its keys are items, and the row of a transferred one goes with it. The function gets that row, and the
-    one that the new item has already.
+    ``whole``: every decision may read the whole table; its rows belong to no item, unless ``carried`` is set.
+    ``moved``: returns a value as it is after an item was transferred; the same object if nothing changes. ``carried``:
+    the keys are items, and a row moves with a transferred item. The function merges that row with the new item's
+    existing row.
     """
 
     name: str
@@ -105,9 +105,9 @@ def _by_name() -> dict[str, FeatureTable[Any, Any]]:
 
 
 class SeenTables(Mapping[str, Table[Any, Any]]):
-    """The part of each table that belongs to ``items``, or all of a ``whole`` one.
+    """The part of each table that belongs to ``items``, or all of a ``whole`` table.
 
-    A part is made when it is first read, since a decision reads few. As with a ``Map``, ``set`` returns a copy.
+    Parts are built lazily, since a decision reads few. As with a ``Map``, ``set`` returns a copy.
     """
 
     __slots__ = ("_items", "_parts", "_state", "_written")
@@ -170,7 +170,7 @@ def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
 
 
 def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Give ``to`` the rows of ``item`` that go with it."""
+    """Move the rows of ``item`` to ``to``, in the tables that have ``carried``."""
     for table in declared():
         rows = table.of(branch)
         if table.carried is not None and item in rows:
@@ -178,7 +178,7 @@ def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
 
 
 def unless_newer(row: Value, newer: Value | None) -> Value:
-    """For ``carried``."""
+    """A ``carried`` function that prefers the new item's row."""
     return row if newer is None else newer
 
 

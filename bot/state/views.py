@@ -95,12 +95,12 @@ class Cycle:
 
 @dataclass(frozen=True, slots=True)
 class Overview:
-    """Figures for the whole state, as of entry ``applied``. ``links``: those in effect, ``confirmed`` of them;
-    ``outbox``: by kind.
+    """Figures for the whole state, as of entry ``applied``. ``links``: how many are in effect, ``confirmed``: how many
+    of them are confirmed. ``outbox``: by kind.
 
-    ``saved``: edits of roll-ups that were not needed, since a later one included them. ``suspended``: the accounts
-    where GitHub refuses all requests at present. ``missed``: causes whose webhooks did not arrive. ``installed``: the
-    repositories with ecos; ``imported`` of these are read from their first item on.
+    ``saved``: edits of roll-ups that a later edit made unnecessary. ``suspended``: the accounts where GitHub refuses
+    all requests. ``missed``: causes whose webhooks did not arrive. ``installed``: the repositories with ecos;
+    ``imported``: those that are fully read.
     """
 
     applied: Index
@@ -195,7 +195,7 @@ def pending(state: State) -> tuple[PendingRow, ...]:
 
 
 def ref_of(state: State, item: IssueId) -> IssueRef | None:
-    """How a person writes ``item`` today."""
+    """The current ``owner/name#number`` of ``item``."""
     repository = state.repositories.get(item.repo)
     return None if repository is None else IssueRef(repository.snapshot.name, item.number)
 

@@ -1,4 +1,4 @@
-"""What may be named where: ecos never tells the readers of one repository what another one hides from them."""
+"""Which items may be named in which threads: ecos never reveals a repository to readers who cannot see it."""
 
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy

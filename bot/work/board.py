@@ -1,4 +1,4 @@
-"""The open issues of one viewer by status, kept up to date: after a change, only what it affects is computed again."""
+"""The open issues of one viewer by status, updated incrementally."""
 
 from bisect import bisect_left, insort
 from collections.abc import Collection, Iterable
@@ -13,11 +13,11 @@ from bot.work.plan import scope
 from bot.work.status import Status, Work
 
 PLANS = 64
-"""For so many plans the open items are remembered."""
+"""The number of plans whose open items are cached."""
 
 
 class Board:
-    """Add to ``touched`` what each later entry of the log touches, then :meth:`advance`."""
+    """To update the board, add the items that each new entry touches to ``touched``, then call :meth:`advance`."""
 
     def __init__(self, state: State, sees: Collection[RepoId], now: Instant) -> None:
         self.touched = set[IssueId]()
@@ -77,7 +77,7 @@ class Board:
 
 
 def _earlier(items: Iterable[IssueId], work: Work) -> set[IssueId]:
-    """All that ``items`` wait for, at any distance: their rank depends on these."""
+    """All items that ``items`` wait for, transitively. Their ranks depend on ``items``."""
     found, ahead = set[IssueId](), [*items]
     while ahead:
         new = {*work.awaited(ahead.pop())} - found

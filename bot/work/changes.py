@@ -1,4 +1,4 @@
-"""Which answers of the model a change of the state may have changed, without computing all of them again."""
+"""Finds the items whose status or rank a state change may affect, without recomputing them all."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
@@ -19,7 +19,7 @@ TABLES = (*_SPREADING, *_OWN)
 
 
 def setting(state: State) -> tuple[object, ...]:
-    """What may concern every item. Compare its elements by identity."""
+    """The parts of the state that may affect every item. Compare them by identity."""
     return state.repositories, state.policy, state.files, TRACKED.of(state)
 
 
@@ -32,9 +32,9 @@ def touched(before: State, payload: Payload | None) -> Iterable[IssueId]:
 
 
 def changed(items: Iterable[IssueId], before: State, after: State) -> dict[IssueId, bool]:
-    """Those of ``items`` that differ in what the model reads, and both ends of their links that differ.
+    """The ``items`` whose inputs to the model differ, and both ends of their changed links.
 
-    With each: whether that can concern other items. A claim cannot.
+    Each maps to whether the change can affect other items. A claim cannot.
     """
     found, links = dict[IssueId, bool](), before.links is not after.links
     for item in items:
@@ -73,7 +73,7 @@ def shown(item: IssueId, work: Work) -> object:
 
 
 def shape(item: IssueId, work: Work) -> object:
-    """All about ``item`` on which the status or the rank of another item can depend."""
+    """Everything about ``item`` that the status or rank of another item can depend on."""
     state, near = work.state, work.near(item)
     known = state.items.get(item)
     return (
@@ -89,7 +89,7 @@ def shape(item: IssueId, work: Work) -> object:
 def affected(
     seeds: Mapping[IssueId, bool], before: Callable[[IssueId], object], work: Work
 ) -> dict[IssueId, bool]:
-    """The items whose status may differ after ``seeds`` have :func:`changed`, and whether their shape does.
+    """The items whose status may differ after ``seeds`` have :func:`changed`, each with whether its shape differs.
 
     ``before`` returns the earlier :func:`shape` of an item.
     """

@@ -16,7 +16,7 @@ class Closer(Enum):
     GITHUB = "github"
     ECOS = "ecos"
     SIDE_BRANCH = "side-branch"
-    """This one and the following are reasons why nobody does."""
+    """This value and the following ones are reasons why the issue stays open."""
     PLAN = "plan"
     WORDS = "words"
 
@@ -40,9 +40,9 @@ class Model(Protocol):
 
 
 def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
-    """The open issues that the description says it closes, and those whose holder named it in ``done``.
+    """The open issues that the description of ``pull`` closes, and those whose holder named it in ``done``.
 
-    It has none while its branches are unknown, nor those that an earlier version of ecos read.
+    Empty while its branches are unknown. Statements that an earlier version of ecos read are left out.
     """
     state = work.state
     branches, statement = BRANCHES.of(state).get(pull), state.statements.get(Origin(pull))
@@ -71,7 +71,7 @@ def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
 
 
 def closer_by_words(issue: IssueId, work: Model) -> Closer:
-    """For words in a description that GitHub does not know."""
+    """Who closes ``issue`` if a description says so in words that GitHub does not recognize."""
     home = work.state.repositories[issue.repo]
     if issue in work.masters or work.open_work(issue):
         return Closer.PLAN

@@ -1,4 +1,4 @@
-"""What one entry of the log changes in the model, for the features that tell other programs of it."""
+"""What one log entry changes in the model of work, for the features that publish events."""
 
 from collections.abc import Iterator
 from functools import partial
@@ -10,19 +10,19 @@ from bot.work.changes import affected, changed, shape, touched
 from bot.work.status import Dependency, Work, for_readers
 
 Blockers = dict[IssueId, frozenset[RepoId]]
-"""Each with the repositories that one must see to know that it blocks the item."""
+"""Each blocker, with the repositories that a viewer must see to know that it blocks the item."""
 
 
 @dataclass(frozen=True, slots=True)
 class WorkStep:
-    """For a viewer who sees everything. ``items``, sorted: what :func:`affected` gives."""
+    """The model before and after, for a viewer who sees everything. ``items``: from :func:`affected`, sorted."""
 
     before: Work
     after: Work
     items: dict[IssueId, bool]
 
     def reblocked(self) -> Iterator[tuple[IssueId, Blockers, Blockers]]:
-        """The items that have other blockers, with those before and after. Closing an item does not free it."""
+        """The items whose blockers changed, with the old and new blockers. Closing an item does not unblock it."""
         known = self.after.state.items
         for item in (one for one, reshaped in self.items.items() if reshaped and one in known):
             before = _blockers(item, self.before, self.after)
@@ -35,7 +35,7 @@ _LAST: list[tuple[Transition, WorkStep]] = []
 
 
 def work_step(step: Transition) -> WorkStep:
-    """Several features ask about one entry in a row, so the last answer is kept."""
+    """The last result is cached, since several features ask about the same entry in a row."""
     if not _LAST or _LAST[0][0] is not step:
         before, after = for_readers(step.before, None), for_readers(step.after, None)
         seeds = changed(touched(step.before, step.payload), step.before, step.after)
@@ -52,7 +52,7 @@ def _blockers(item: IssueId, work: Work, other: Work) -> Blockers:
 
 
 def _exemption(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
-    """If in ``work`` it does not block since one is part of the other: the repositories between the two."""
+    """If ``dependency`` does not block because one end is part of the other: the repositories between the two."""
     pairs = [(item, dependency.item), (dependency.of, dependency.item)]
     pairs += [(dependency.item, dependency.of)] if dependency.of != item else []
     for part, whole in pairs:

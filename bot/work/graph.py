@@ -31,8 +31,8 @@ _ROLES = {
 class Near(NamedTuple):
     """The other ends of one item's confirmed links. ``served_by``: its work besides parts.
 
-    ``named``: what its description names, and ``named_by`` the reverse; both only for descriptions with entries.
-    ``unconfirmed``: links that only their source's own words state, by somebody without the right.
+    ``named``: the items that its description names, and ``named_by`` the reverse; only for descriptions with entries.
+    ``unconfirmed``: links that only their source states, written by somebody without triage rights.
     """
 
     parents: Ends = NONE
@@ -55,7 +55,7 @@ _UNLINKED = Near()
 
 @dataclass(frozen=True, slots=True)
 class _Listed:
-    """The entries of one plan. ``requires``: for each item that they stand for, what they say it waits for."""
+    """The entries of one plan. ``requires``: for each item in them, the dependencies that they state."""
 
     entries: tuple[PlanEntry, ...]
     requires: Mapping[IssueId, Ends]
@@ -66,7 +66,7 @@ _NO_ENTRIES = _Listed((), {}, {})
 
 
 class Graph:
-    """For somebody who ``sees`` some repositories: the others change nothing. It reads each item once, when asked."""
+    """The graph for a viewer who ``sees`` some repositories; others have no effect. Items are read lazily, once."""
 
     def __init__(self, state: State, sees: Callable[[RepoId], bool]) -> None:
         self.state, self.sees = state, sees
@@ -76,7 +76,7 @@ class Graph:
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
 
     def reuse(self, earlier: "Graph", changed: Iterable[IssueId]) -> None:
-        """Take what was read for the same viewer in an earlier state, except for the items that ``changed``."""
+        """Take over the cache of ``earlier``, a graph for the same viewer, except for the ``changed`` items."""
         near = self._near = earlier._near  # noqa: SLF001 of the same class
         earlier._near = {}  # noqa: SLF001 a copy would cost more than reading the few that it still needs
         for item in changed:
@@ -100,7 +100,7 @@ class Graph:
         return known
 
     def entries(self, plan: IssueId) -> tuple[PlanEntry, ...]:
-        """Those that count. They name only visible items, as far as somebody with the right confirmed that."""
+        """The entries of ``plan`` that count. They name only visible items whose mention is confirmed."""
         return self._list(plan).entries
 
     def parts(self, item: IssueId) -> Ends:
@@ -117,17 +117,17 @@ class Graph:
         }
 
     def work_of(self, item: IssueId) -> Ends:
-        """Its parts, what implements it, and what it coordinates."""
+        """The parts of ``item``, the items that implement it, and the items that it coordinates."""
         parts, others = self.parts(item), self.near(item).served_by
         return {**others, **parts} if others else parts
 
     def wholes(self, item: IssueId) -> Ends:
-        """The items whose work it is."""
+        """The inverse of :meth:`work_of`."""
         parents, others = self.parents(item), self.near(item).serves
         return {**others, **parents} if others else parents
 
     def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
-        """Its parents at any height, the nearest first, each with the part through which it is reached."""
+        """The ancestors of ``item``, nearest first, each with the child through which it is reached."""
         if (known := self._ancestors.get(item)) is None:
             found: dict[IssueId, IssueId] = {}
             for part in (queue := [item]):
@@ -139,7 +139,7 @@ class Graph:
         return known
 
     def needs(self, item: IssueId) -> Ends:
-        """What it is said to depend on: by links, and by the entries that stand for it."""
+        """The stated dependencies of ``item``: from links, and from the plan entries that stand for it."""
         near = self.near(item)
         found = near.needs
         for plan in near.named_by:
@@ -204,7 +204,7 @@ class Graph:
         return _Listed(tuple(entries), requires, required_by)
 
     def _may_be_part(self, item: IssueId, plan: IssueId) -> bool:
-        """A list may also name the issue's own parent, or siblings that have the same list."""
+        """Whether a listed ``item`` is work of ``plan``: a list may also name the parent, or siblings."""
         near = self.near(plan)
         if item in near.parts or item in near.served_by:
             return True
@@ -216,7 +216,7 @@ class Graph:
 
 
 def own_proofs(link: Link, state: State) -> list[Proof]:
-    """Those in the description of its source, and those with which the author of a pull request makes it wait."""
+    """The proofs in the source's description, and a pull request author's own comments that state a dependency."""
     source = state.items.get(link.source) if link.relation is Relation.DEPENDS_ON else None
     author = source.author.id if source and source.kind is ItemKind.PULL_REQUEST else None
     return [
@@ -228,7 +228,7 @@ def own_proofs(link: Link, state: State) -> list[Proof]:
 
 
 def reached(start: IssueId, onward: Callable[[IssueId], Iterable[IssueId]]) -> Iterator[IssueId]:
-    """Each item once, the nearest first, without ``start``."""
+    """The items reachable from ``start``, breadth first, without ``start``."""
     found, queue = {start}, [start]
     for item in queue:
         for one in onward(item):

@@ -16,15 +16,15 @@ from bot.work.plan import scope
 from bot.work.status import TAKEN, Status, Work, is_workable
 
 COUNTED = 100
-"""Of the items that wait for one, so many are counted."""
+"""The cap on the count of items that wait for one item."""
 IDLE_DAYS = 365
 
 
 @dataclass(frozen=True, slots=True)
 class Ranked:
-    """``frees``: the open items that it blocks, also through others. ``path``: the steps of its longest way to a
-    master issue, which is ``plan``. ``priority``: its own, or a higher one of something that waits for it. ``idle``:
-    nothing happened in it for a year.
+    """``frees``: how many open items it blocks, transitively. ``path``: the length of its longest path to a master
+    issue, ``plan``. ``priority``: its own, or a higher one inherited from an item that waits for it. ``idle``: it had
+    no activity for a year.
     """
 
     item: IssueId
@@ -36,7 +36,7 @@ class Ranked:
     idle: bool = False
 
     def urgency(self) -> tuple[int, ...]:
-        """The order without age."""
+        """The sort key, without age."""
         return self.priority > 0, -self.frees, -self.path, self.priority
 
     def order(self) -> tuple[int, ...]:
@@ -92,11 +92,11 @@ class Selection:
 
 
 _Way = tuple[int, IssueId]
-"""The steps to a master issue, and that one."""
+"""The distance to a master issue, and that issue."""
 
 
 class Ranker:
-    """Urgency passes from an item to its work, and to what it waits for. Ways within a cycle do not count."""
+    """Urgency propagates from an item to its work and its dependencies. Paths within a cycle do not count."""
 
     def __init__(self, work: Work) -> None:
         self._work = work
@@ -131,13 +131,13 @@ class Ranker:
 
 
 def is_backlog(item: IssueId, work: Work) -> bool:
-    """Whether it counts where no plan is named: an open issue that is neither a master issue nor for digests."""
+    """Whether ``item`` is listed when no plan is named: an open issue, but no master issue or digest thread."""
     special = item in work.masters or item in DIGESTS.of(work.state)
     return not special and is_workable(item, work.state) and work.sees(item.repo)
 
 
 def open_items(work: Work, plan: IssueId | None = None) -> Iterable[IssueId]:
-    """Those of ``plan``; without one, all issues."""
+    """The open items of ``plan``; without a plan, the whole backlog."""
     if plan is not None:
         return scope(plan, work)
     return (one for one in work.state.items if is_backlog(one, work))

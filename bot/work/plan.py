@@ -1,4 +1,4 @@
-"""The work of a plan: its pieces, how many are done, and all open items that stand between it and its end."""
+"""The work of a plan: its pieces, how many are done, and all open items that must end before it can."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -12,7 +12,7 @@ from bot.work.status import Status, Work, is_done, is_dropped
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """One piece of work: an ``entry``, or a linked item. It stands for ``items``; without any, its box decides.
+    """One piece of work: an ``entry``, or a linked item. Its ``items`` decide its status, else its checkbox does.
 
     ``end``: done, dropped, or ``None`` while it is open.
     """
@@ -39,7 +39,7 @@ class Progress:
 
     @property
     def total(self) -> int:
-        """What was dropped is no part of it."""
+        """Dropped pieces do not count."""
         return len(self.pieces) - self.dropped
 
     @property
@@ -85,7 +85,7 @@ def progress(plan: IssueId, work: Work) -> Progress:
 
 
 def scope(plan: IssueId, work: Work) -> set[IssueId]:
-    """The open items of its work at any depth, and all that these or the plan wait for."""
+    """The open items in the work of ``plan``, at any depth, and all items that they or the plan wait for."""
 
     def onward(item: IssueId) -> Iterator[IssueId]:
         if item != plan and is_dropped(item, work.state):
@@ -100,7 +100,7 @@ def scope(plan: IssueId, work: Work) -> set[IssueId]:
 
 
 def can_be_closed(plan: IssueId, work: Work) -> bool:
-    """Whether it is open although it has work, all of it is done, and it waits for nothing."""
+    """Whether ``plan`` is still open, although it has work, all of that is done, and nothing blocks it."""
     found = progress(plan, work)
     finished = work.is_open(plan) and 0 < found.total == found.done
     return finished and not work.blockers(plan) and not scope(plan, work)

@@ -26,9 +26,9 @@ from bot.work.closing import closings
 from bot.work.graph import Graph, own_proofs, reached
 
 OUTSIDER_DAYS = 14
-"""An outsider's pull request counts as work on an issue until it was idle for so long."""
+"""An outsider's pull request counts as work on an issue until it has been idle for this many days."""
 MOST_READ = 200
-"""Dependencies of one item that a decision reads. To it, the others are not done."""
+"""The most dependencies of one item that a decision reads. It treats the rest as not done."""
 
 
 class Status(StrEnum):
@@ -93,8 +93,8 @@ STATUS_OF = {
 
 @dataclass(frozen=True, slots=True)
 class Reason:
-    """``items``: the blockers, parts, pull request, parent or original that it is about. ``through``: the parent that
-    depends on them, if the item does not itself. ``taken``: who has it. ``label``: as the configuration spells it.
+    """``items``: the blockers, parts, pull request, parent or original in question. ``through``: the parent that has
+    the dependency, if it is inherited. ``taken``: who works on the item. ``label``: as the configuration spells it.
     ``plan``: the issue whose entry states the dependency.
     """
 
@@ -116,7 +116,7 @@ class Standing:
 
 @dataclass(frozen=True, slots=True)
 class Dependency:
-    """``of`` depends on ``item``, or on its duplicate ``named``. ``link``: the one whose evidence states that."""
+    """``of`` depends on ``item``, or on its duplicate ``named``. ``link`` has the evidence for that."""
 
     of: IssueId
     item: IssueId
@@ -125,7 +125,7 @@ class Dependency:
 
     @property
     def listed_in(self) -> IssueId | None:
-        """The plan whose entry states it, if one does."""
+        """The plan whose entry states the dependency, if any."""
         ends = {self.link.source, self.link.target} - {self.named, self.of}
         return ends.pop() if ends else None
 
@@ -155,7 +155,7 @@ def is_dropped(item: IssueId, state: State) -> bool:
 
 
 def is_workable(item: IssueId, state: State) -> bool:
-    """Whether it is an open issue in which people can work, and of which ecos hears."""
+    """Whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
     known, home = state.items.get(item), state.repositories.get(item.repo)
     if known is None or home is None or home.installation is None or home.snapshot.archived:
         return False
@@ -163,7 +163,7 @@ def is_workable(item: IssueId, state: State) -> bool:
 
 
 class Work(Graph):
-    """All answers for one viewer, state and day. ``now`` absent: the time of the newest entry."""
+    """The model of work for one viewer, state and day. ``now`` defaults to the time of the newest entry."""
 
     def __init__(
         self, state: State, sees: Callable[[RepoId], bool], now: Instant | None = None
@@ -240,7 +240,7 @@ class Work(Graph):
             yield Reason(Why.UPSTREAM)
 
     def _hold_labels(self, item: IssueId) -> Iterator[str]:
-        """Ecos sets the label for blocked items too. That is no hold while it is ecos's, or has a cause."""
+        """The labels that put ``item`` on hold. The "blocked" label counts only if set by hand without a blocker."""
         labels, home = marked(item, self.state).marks.labels, self.state.repositories[item.repo]
         if not labels:
             return
@@ -256,7 +256,7 @@ class Work(Graph):
                 yield name
 
     def _outlives(self, original: IssueId, item: IssueId) -> bool:
-        """Of two issues that are duplicates of each other, one stays work: the open one, else the older."""
+        """Of two issues that are duplicates of each other, one remains work: the open one, else the older."""
         if self.original(original) == item:
             return False
         mutual = item in self.near(original).originals and self.is_open(original)
@@ -278,7 +278,7 @@ class Work(Graph):
         return self.today - moved_at(known, self.state) // DAY if known else 0
 
     def original(self, item: IssueId) -> IssueId:
-        """What stands for an item that was closed as a duplicate; for any other, the item itself."""
+        """The original of an item that was closed as a duplicate; for any other item, the item itself."""
         at, seen = item, {item}
         while (originals := self.near(at).originals) and is_dropped(at, self.state):
             at = min(originals)
@@ -288,7 +288,7 @@ class Work(Graph):
         return at
 
     def dropped_parents(self, item: IssueId) -> tuple[IssueId, ...]:
-        """The dropped ones among its ancestors, unless it also belongs to something that is still wanted."""
+        """The dropped ancestors of ``item``; none if it also belongs to a plan that is still wanted."""
 
         def given_up(one: IssueId) -> bool:
             return is_dropped(self.original(one), self.state)
@@ -300,7 +300,7 @@ class Work(Graph):
         return () if any(not self.parents(one) for one in alive) else dropped
 
     def dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
-        """Its own, done or not. A part never waits for its whole."""
+        """The direct dependencies of ``item``, done or not. A part never waits for its ancestors."""
         if (known := self._dependencies.get(item)) is None:
             known = self._dependencies[item] = self._resolved(item, self.needs(item))
         return known
@@ -316,7 +316,7 @@ class Work(Graph):
         return tuple(found.values())
 
     def _is_spared(self, link: Link, item: IssueId) -> bool:
-        """Whether it is not done, and each text that states it names an alternative that is."""
+        """Whether the dependency is not done, but each text that states it names an alternative that is done."""
         record = self.state.links[link]
         if link.relation is not Relation.DEPENDS_ON or link.source != item:
             return False
@@ -335,10 +335,10 @@ class Work(Graph):
         return needless and not is_done(self.original(link.target), self.state)
 
     def _exempt(self, item: IssueId) -> Collection[IssueId]:
-        """The ancestors that it never waits for.
+        """The ancestors that ``item`` never waits for.
 
-        A pull request has none unless its own description says "Part of": else a comment could open its gate.
-        """
+        A pull request has none unless its own description says "Part of". Otherwise a comment could make its check
+        pass."""
         known, origin = self.state.items.get(item), Origin(item)
         if known is not None and known.kind is ItemKind.PULL_REQUEST:
             said = (self.state.links[one] for one in self.near(item).parents.values())
@@ -346,18 +346,18 @@ class Work(Graph):
         return self.ancestors(item)
 
     def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
-        """Only an open item is blocked."""
+        """The :meth:`unmet` dependencies of an open item; none for a closed one."""
         return self.unmet(item) if self.is_open(item) else ()
 
     def unmet(self, item: IssueId) -> tuple[Dependency, ...]:
-        """What it, or an open ancestor, depends on, as far as that is neither done nor waived."""
+        """The dependencies of ``item`` and of its open ancestors that are neither done nor waived."""
         if (known := self._unmet.get(item)) is None:
             needed = self._inherited(item)
             known = self._unmet[item] = tuple(one for one in needed if self.holds_up(item, one))
         return known
 
     def _inherited(self, item: IssueId) -> Sequence[Dependency]:
-        """Its own dependencies, then those of its ancestors. An ancestor's own work blocks none of its parts."""
+        """The dependencies of ``item``, then of its ancestors. An ancestor's own work blocks none of its parts."""
         found, wholes = {one.item: one for one in self.dependencies(item)}, self.ancestors(item)
         for whole in filter(self.is_open, wholes):
             for one in self.dependencies(whole):
@@ -375,16 +375,16 @@ class Work(Graph):
         return not self.is_met(item, dependency)
 
     def is_met(self, item: IssueId, dependency: Dependency) -> bool:
-        """A pull request need not wait until a change that its own branches have is on the default one."""
+        """Whether the dependency is done or, for a pull request, already merged into its head or base branch."""
         return is_done(dependency.item, self.state) or has_change_of(
             item, dependency.item, self.state
         )
 
     def to_merge(self, pull: IssueId) -> Iterator[tuple[Dependency, IssueId | None]]:
-        """What a pull request needs before it merges, done or not, each with the issue for which it needs that.
+        """The dependencies of ``pull`` for merging, done or not, each with the issue it is inherited from, if any.
 
-        That is more than its status says: also what the issues that it closes need, and what its author wrote without
-        the right to confirm it. It needs no issue that its merge will close, unless somebody else says so of it.
+        Unlike its status, this includes the dependencies of the issues that it closes, and its author's unconfirmed
+        ones. It excludes issues that the merge will close, unless somebody else stated that dependency.
         """
         near = self.near(pull)
         own = [link for link in near.unconfirmed if link.source == pull]
@@ -399,7 +399,7 @@ class Work(Graph):
                 yield one, None
 
     def _is_imposed(self, dependency: Dependency) -> bool:
-        """Whether somebody else than the author of a pull request states its dependency, outside its description."""
+        """Whether somebody other than the pull request's author states the dependency, outside the description."""
         record, author = self.state.links[dependency.link], self.state.items[dependency.of].author
         said = (
             record.declaration,
@@ -408,8 +408,8 @@ class Work(Graph):
         return any(one.provenance.by != author.id for one in said if one is not None)
 
     def open_work(self, item: IssueId) -> tuple[IssueId, ...]:
-        """The open items that its work stands for, except those that wait for it. Master issues may coordinate each
-        other, so that is none of it.
+        """The open items in the work of ``item``, except those that wait for it. Master issues that only coordinate
+        each other do not count as each other's work.
         """
         if not (work := self.work_of(item)):
             return ()
@@ -450,13 +450,13 @@ class Work(Graph):
         return sorted(found - {item})
 
     def obstacles(self, item: IssueId) -> tuple[Reason, ...]:
-        """Why it must not be closed as done."""
+        """The reasons why ``item`` must not be closed as done."""
         stopping = (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.OPEN_PARTS)
         return tuple(one for one in self.standing(item).reasons if one.why in stopping)
 
 
 def for_readers(state: State, where: RepoId | None, now: Instant | None = None) -> Work:
-    """For the readers of the repository ``where``; without one, for the terminal, which sees everything."""
+    """The model for the readers of the repository ``where``; ``None`` is the terminal, which sees everything."""
     if where is None:
         return Work(state, state.repositories.__contains__, now)
     return Work(state, cache(lambda repo: may_know(state, repo, where)), now)
@@ -480,7 +480,7 @@ def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
 
 
 def merge_grounds(pull: IssueId, state: State) -> Iterator[IssueId]:
-    """The same for :meth:`Work.to_merge`."""
+    """Like :func:`grounds`, for :meth:`Work.to_merge`."""
     links = (one for one in state.links_of.get(pull, ()) if one.relation is Relation.CLOSES)
     own = (
         one.target for one in state.links_of.get(pull, ()) if one.relation is Relation.DEPENDS_ON

@@ -9,7 +9,7 @@ from bot.work.status import Reason, Standing, Status
 
 TEXTS = Texts(__file__)
 NAMED = 3
-"""Items that one reason names."""
+"""The most items that one reason names."""
 
 Name = Callable[[IssueId], Markdown]
 
@@ -47,6 +47,6 @@ def reasons_words(
 
 
 def as_data(standing: Standing, name: Name, key: str = "status") -> dict[str, object]:
-    """The fields that JSON has for it."""
+    """``standing`` as JSON fields."""
     reasons = [str(reason_words(one, name)) for one in standing.reasons]
     return {key: standing.status.value, "reasons": reasons}

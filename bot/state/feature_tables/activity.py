@@ -1,4 +1,4 @@
-"""When an item last moved. GitHub's ``updated_at`` also rises with a bot's comment or label, which is no progress."""
+"""When an item last made progress. GitHub's ``updated_at`` does not tell: a bot's comment or label raises it too."""
 
 from bot.frozen import dataclass
 from bot.record.snapshots import ItemSnapshot

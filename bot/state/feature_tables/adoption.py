@@ -8,7 +8,7 @@ from bot.vocabulary import Index, InstallationId, RepoId
 
 @dataclass(frozen=True, slots=True)
 class Stop:
-    """``by_operator``: it overrides ``adopted`` in the policy, and ecos removes its things in muted threads too."""
+    """``by_operator``: the stop overrides ``adopted`` in the policy, and ecos cleans up in muted threads too."""
 
     since: Index
     by_operator: bool

@@ -19,7 +19,7 @@ class Consent:
 AGENTS = FeatureTable("agents", str, Agent, whole=True)
 CONSENTS = FeatureTable("consents", str, Consent, whole=True)
 PROFILES = FeatureTable("profiles", str, Profile, whole=True)
-"""Those that were set on the terminal. They replace those of the policy."""
+"""The profiles that were set on the terminal. They override those of the policy."""
 
 
 def agent_named(name: str, state: State) -> Agent | None:
@@ -41,7 +41,7 @@ def profiles(state: State) -> dict[str, Profile]:
 
 
 def agent_of_bot(login: str, state: State) -> Agent | None:
-    """The agent whose own account this is."""
+    """The agent whose bot account is ``login``."""
     bots = (one for one in (*state.policy.agents, *AGENTS.of(state).values()) if one.bot)
     found = (one for one in bots if str(one.bot).casefold() == login.casefold())
     return next((one for one in found if one == agent_named(one.name, state)), None)
@@ -54,7 +54,7 @@ def bot_works_in(actor: Actor, repo: RepoId, state: State) -> bool:
 
 
 def user_of(agent: Agent, state: State) -> Actor | None:
-    """The person whose rights it has, once they have confirmed that."""
+    """The person whose rights ``agent`` has, once they have consented."""
     consent = CONSENTS.of(state).get(agent.name)
     return consent.user if consent is not None and consent.agent == agent else None
 
@@ -66,5 +66,5 @@ def repositories_of(agent: Agent, state: State) -> set[RepoId]:
 
 
 def is_mute(author: Actor, repo: RepoId, state: State) -> bool:
-    """Whether it is a bot, and no registered agent there."""
+    """Whether ``author`` is a bot that is not registered as an agent in ``repo``."""
     return author.bot and not bot_works_in(author, repo, state)

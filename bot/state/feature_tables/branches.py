@@ -8,7 +8,7 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import IssueId, ItemState
 
 BRANCHES = FeatureTable("branches", IssueId, Branches)
-"""Of open pull requests, and of merged ones whose change is not on the default branch."""
+"""The branches of open pull requests, and of merged ones whose change is not on the default branch."""
 
 
 @kind("branches-observed")
@@ -21,7 +21,7 @@ class BranchesObserved(Fact):
 
 
 def is_on_side_branch(item: IssueId, state: State) -> bool:
-    """Whether it is merged, and its change has not reached the default branch."""
+    """Whether ``item`` is merged, but its change has not reached the default branch."""
     branches, known = BRANCHES.of(state).get(item), state.items.get(item)
     return bool(branches and branches.base and known and known.state is ItemState.MERGED)
 
@@ -35,7 +35,7 @@ def has_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
 
 
 def based_on(pull: IssueId, state: State) -> list[IssueId]:
-    """The open pull requests from the branch that is the base of ``pull``. It scans the table."""
+    """The open pull requests whose head is the base of ``pull``. Scans the table."""
     table = BRANCHES.of(state)
     if (own := table.get(pull)) is None or not own.base:
         return []

@@ -54,17 +54,17 @@ class Stage(StrEnum):
     """The holder was told that its claim ends soon."""
     IN_REVIEW = "in-review"
     DONE = "done"
-    """The holder said so, and the issue is to be closed."""
+    """The holder reported the work as done, and the issue is to be closed."""
     ASSIGNED = "assigned"
     MERGED = "merged"
     """The issue is still open, though a pull request that closes it was merged."""
     STUCK = "stuck"
-    """So many claims expired that it waits for a person."""
+    """So many claims expired that the issue waits for a person."""
 
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """``token``: the index of the entry that made it. ``seen``: the last sign of life. ``pull``: what is in review."""
+    """``token``: the index of the claim's entry. ``seen``: the last sign of life. ``pull``: the one in review."""
 
     holder: Holder
     token: Index
@@ -75,14 +75,14 @@ class Claim:
 
     @property
     def until(self) -> Instant | None:
-        """When it expires without a sign of life, while its holder works on it."""
+        """When the claim expires without a sign of life; ``None`` in a stage in which it does not expire."""
         expires = self.stage in (Stage.CLAIMED, Stage.ENDING)
         return Instant(self.seen + self.lasting) if expires else None
 
 
 @dataclass(frozen=True, slots=True)
 class Marked:
-    """``marks`` as of GitHub's time ``at``. ``ours``: the logins that ecos assigns or assigned, for their claims."""
+    """``marks`` as of GitHub's time ``at``. ``ours``: the logins that ecos itself assigns, because of a claim."""
 
     marks: Marks = Marks()
     at: Instant = Instant(0)
@@ -122,7 +122,7 @@ class Taken:
 
 
 def taken(item: IssueId, state: State) -> Taken | None:
-    """The same for all who may see ``item``."""
+    """Why ``item`` is taken, if it is. The answer is the same for every viewer who may see it."""
     claim, assigned = CLAIMS.of(state).get(item), marked(item, state).theirs
     by = str(claim.holder) if claim else f"@{assigned[0]}" if assigned else ""
     pull = deciding_pull(item, state)
@@ -160,7 +160,7 @@ def deciding_pull(item: IssueId, state: State) -> ItemSnapshot | None:
 
 
 def closers(item: IssueId, state: State) -> Iterator[IssueId]:
-    """What closes ``item``, as far as its readers may know."""
+    """The items with a confirmed "closes" link to ``item``, as far as its readers may know of them."""
     for link in state.links_of.get(item, ()):
         if link.relation is Relation.CLOSES and link.target == item:
             shown = may_know(state, link.source.repo, item.repo)
@@ -169,9 +169,9 @@ def closers(item: IssueId, state: State) -> Iterator[IssueId]:
 
 
 def is_promised(link: Link, state: State) -> bool:
-    """Whether the holder of its target named the source in ``done``.
+    """Whether the holder of the link's target named its source in ``done``.
 
-    Other declarations have a thread, or come from the terminal with every right.
+    Such a declaration has no origin and triage rights. Others have a thread, or the full rights of the terminal.
     """
     said = record.declaration if (record := state.links.get(link)) else None
     return said is not None and said.origin is None and said.provenance.right is Permission.TRIAGE

@@ -28,7 +28,7 @@ def _moved(known: Entries, item: IssueId, to: IssueId) -> Entries:
 
 ENTRIES = FeatureTable("entries", IssueId, Entries, moved=_moved)
 TRACKED = FeatureTable("tracked", IssueId, bool, whole=True, carried=unless_newer)
-"""The master issues that no file names."""
+"""The master issues that were made by ``/ecos track``, not by a file."""
 DIGESTS = FeatureTable("digests", IssueId, Instant, carried=unless_newer)
 """When the next digest is due in a thread."""
 

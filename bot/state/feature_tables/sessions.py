@@ -13,24 +13,24 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, TextId
 
 OPEN_FOR, KEPT_FOR, WARNED_FOR = Duration(90 * DAY), Duration(90 * DAY), Duration(14 * DAY)
-"""How long a session stays open, how long it is kept after that, and how long before both ecos warns."""
+"""How long a session stays open, how long it is then kept, and how early ecos warns of each end."""
 NOTE_SIZE = 4_000
-"""Characters."""
+"""The maximum length of a note, in characters."""
 MOST_LOGGED = 2_000
-"""Notes of one session that go through the log."""
+"""The maximum number of logged notes in one session."""
 MOST_SESSIONS = 20
-"""Of one issue, the closed ones included."""
+"""The maximum per issue, closed sessions included."""
 MOST_REPLICAS = 100
 MOST_PARTICIPANTS = 200
 MOST_EDITORS = 1_000
 """Yjs client ids of one participant in one session."""
 WARNING_SHARE = 0.8
-"""Of a limit."""
+"""The share of a limit at which ecos warns."""
 
 
 @dataclass(frozen=True, slots=True)
 class Logged:
-    """A note that went through the log: each one of a strong session, and those from comments."""
+    """A note in the log. All notes of a strong session are logged, and so are notes from comments."""
 
     by: str
     at: Instant
@@ -38,7 +38,7 @@ class Logged:
     words: Span
 
     def note(self, words: Callable[[TextId], str | None]) -> Note | None:
-        """``None`` if it is erased."""
+        """The note with its text; ``None`` if the text was erased."""
         span, text = self.words, words(self.words.text)
         if text is None:
             return None
@@ -67,10 +67,10 @@ class Source:
 
 @dataclass(frozen=True, slots=True)
 class Session:
-    """``index``: the entry that opened it. ``replicas``: how many copies its creator asked for, at least.
+    """``index``: the entry that opened the session. ``replicas``: the minimum number of copies that was asked for.
 
-    ``logged`` and ``erasures`` only grow, at their ends. ``closer`` is absent if it closed by itself. ``warned``: its
-    thread was told that it will.
+    ``logged`` and ``erasures`` are append-only. ``closer`` is ``None`` if the session closed automatically. ``warned``:
+    its thread was warned of that.
     """
 
     item: IssueId
@@ -88,11 +88,11 @@ class Session:
 
     @property
     def ends(self) -> Instant:
-        """When it closes by itself; once it is closed, when it is deleted."""
+        """When the session closes automatically or, once it is closed, when it is deleted."""
         return Instant(self.opened + OPEN_FOR if self.closed is None else self.closed + KEPT_FOR)
 
     def is_expired(self, now: Instant) -> bool:
-        """Whether it is to be deleted."""
+        """Whether the session is due for deletion."""
         return self.closed is not None and now >= self.ends
 
 
@@ -107,9 +107,9 @@ SESSIONS = FeatureTable(
 
 @dataclass(frozen=True, slots=True)
 class Contents:
-    """A session as one replica has it. ``notes``: the oldest first. ``filled``: the used share of the document's limit.
+    """One replica's copy of a session. ``notes``: oldest first. ``filled``: the used share of the size limit.
 
-    ``unheard``: how many replicas may have more.
+    ``unheard``: how many replicas may have updates that this one lacks.
     """
 
     notes: tuple[Note, ...] = ()
@@ -119,7 +119,7 @@ class Contents:
 
 
 def sessions_at(item: IssueId, state: State) -> list[tuple[SessionId, Session]]:
-    """The open ones first, and of each sort the newest. The first is "the session of the issue"."""
+    """The sessions of ``item``: open before closed, then newest first. The first is "the session of the issue"."""
     found = [(name, one) for name, one in SESSIONS.of(state).items() if one.item == item]
     return sorted(found, key=lambda pair: (pair[1].closed is not None, -pair[1].index, pair[0]))
 

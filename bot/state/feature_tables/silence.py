@@ -15,7 +15,7 @@ def silent_until(item: IssueId, state: State) -> Instant:
 
 
 def changed(before: State, after: State) -> frozenset[IssueId]:
-    """The items of a slice for which that time has changed."""
+    """The items of a slice whose :func:`silent_until` may have changed."""
     if before.tables is after.tables:
         return frozenset()
     return frozenset(item for table in _silences() for item in table.changed(before, after))

@@ -11,7 +11,7 @@ from bot.vocabulary import Instant, IssueId, TextId
 class Waiver:
     """Somebody with the right to merge lets a pull request merge before ``targets``. ``reason``: in their words.
 
-    ``body``: the description at that time. Until it changes, its lines that name nothing do not count.
+    ``body``: the description at that time. Until it changes, its dependency lines that name no item are ignored.
     """
 
     targets: tuple[IssueId, ...]
@@ -21,7 +21,7 @@ class Waiver:
     body: TextId | None = None
 
     def covers(self, target: IssueId, since: Instant) -> bool:
-        """Whether a dependency on ``target`` is waived that exists ``since`` then."""
+        """Whether the waiver covers a dependency on ``target`` that began at ``since``."""
         return target in self.targets and since <= self.at
 
 

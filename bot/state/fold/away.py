@@ -1,8 +1,7 @@
-"""The current and former names of repositories, and what is kept for a repository that is out of reach until it
-returns.
+"""The current and former names of repositories, and the data kept for an unreachable repository until it returns.
 
-Links from texts are found again when the texts are read again. What people said about a link by command is in none of
-these texts, so it is kept. All of it is bounded.
+Links from texts are found again when the texts are read again. Commands about links are in none of these texts, so
+their effects are kept. All of this data is bounded.
 """
 
 from bot.frozen import replace
@@ -20,8 +19,8 @@ MOST = 1_000
 
 
 def call(branch: State, repository: RepositorySnapshot, other: RepoName | None) -> None:
-    """Give ``repository`` its current name, even if another repository had it. Its former names, ``other`` among them,
-    lead to it until another repository gets them.
+    """Give ``repository`` its current name, even if another repository had it. Its former names, including ``other``,
+    resolve to it until another repository takes them.
     """
     name, repo = repository.name.folded(), repository.id
     bearer, known = branch.names.get(name), other is None or branch.former.get(other.folded())
@@ -58,7 +57,7 @@ def _distrust(branch: State, name: RepoName) -> None:
 
 
 def keep(branch: State, repo: RepoId) -> None:
-    """Before ``repo`` is removed, keep its names, and what people said about its links by command: it may return."""
+    """Before ``repo`` is removed, keep its names and the effects of commands on its links: it may return."""
     for name in _borne(branch, repo):
         branch.former = branch.former.set(name, repo)
     _unname(branch, repo)
@@ -83,11 +82,11 @@ def forget(branch: State, repo: RepoId) -> None:
 
 
 def restore(branch: State, link: Link, index: Index) -> None:
-    """Restore what is kept for ``link``, whose ends are both known again: which texts are overruled, and what ecos
-    knows of its own relation on GitHub. Links that people declared have facts of their own.
+    """Restore the kept data of ``link``, whose ends are both known again: which texts are overruled, and the state of
+    ecos's own relation on GitHub. Declared links are restored by facts of their own.
 
-    An overruled text is recognised by its place, since it is read again with its repository. One that is not read again
-    yet stays overruled.
+    An overruled text is identified by its origin, since it is read again with its repository. A text that has not been
+    read again yet stays overruled.
     """
     kept = branch.away.get(link)
     if kept is None:
@@ -109,7 +108,7 @@ def restore(branch: State, link: Link, index: Index) -> None:
 
 
 def _said(record: LinkRecord) -> LinkRecord | None:
-    """What no text says of ``record``, and those of its proofs that somebody overruled."""
+    """The part of ``record`` that reading the texts again cannot rebuild, with its overruled proofs."""
     overruled = {*record.declined, *(record.native.declined or ())}
     proofs = tuple(proof for proof in record.proofs if proof.words.text in overruled)
     kept = replace(record, proofs=proofs, unlabelled=None)
@@ -117,7 +116,7 @@ def _said(record: LinkRecord) -> LinkRecord | None:
 
 
 def _now(texts: tuple[TextId, ...], kept: LinkRecord, record: LinkRecord) -> tuple[TextId, ...]:
-    """The texts of ``record`` at the places where ``texts`` were."""
+    """The texts of ``record`` that now have the origins which ``texts`` had in ``kept``."""
     places = {proof.origin for proof in kept.proofs if proof.words.text in texts}
     return tuple(sorted({proof.words.text for proof in record.proofs if proof.origin in places}))
 

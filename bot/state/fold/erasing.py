@@ -1,4 +1,4 @@
-"""The texts to erase because their place is gone, until an ``Erased`` says that it is done.
+"""Tracks the texts to erase because their place is gone, until an ``Erased`` entry confirms the erasure.
 
 The fold never reads texts. It stores their places, so that the next leader can finish what the last one left undone.
 """
@@ -23,7 +23,7 @@ from bot.state.pending import DueErasure, Waiting
 from bot.vocabulary import Index, IssueId, Visibility
 
 _REMOVING = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
-"""The facts after which texts are gone, besides the statement of a deleted comment."""
+"""The facts that remove texts. ``EvidenceStated`` for a deleted comment does so too."""
 
 
 def schedule(branch: State, fact: Fact, cause: str, index: Index) -> None:
@@ -44,7 +44,7 @@ def schedule(branch: State, fact: Fact, cause: str, index: Index) -> None:
 
 
 def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
-    """Note the texts of a late webhook from a repository that left, unless ecos still follows that as a public one."""
+    """Schedule erasure for a late webhook of a removed repository, unless ecos still follows it as a public one."""
     assert waiting.repo is not None
     place, known = Place(waiting.repo), branch.repositories.get(waiting.repo)
     if known is None or known.snapshot.visibility is not Visibility.PUBLIC:
@@ -56,7 +56,7 @@ def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
 
 
 def told_of(state: State, gone: Place) -> list[Place]:
-    """The places of what crews were given, and wrote, about texts at ``gone``. Crews are never given comments."""
+    """The places of crews' inputs and outputs that are based on texts at ``gone``. Crews are never given comments."""
     return [
         Place(target.repo, target.number, CREW)
         for target, others in state.briefed.items()
@@ -65,8 +65,8 @@ def told_of(state: State, gone: Place) -> list[Place]:
 
 
 def schedule_late(branch: State, inbound: Inbound, cause: str, index: Index) -> None:
-    """Note what arrives after its place is gone: a webhook with the text of a deleted comment, or a crew's report on
-    items that were removed meanwhile.
+    """Schedule erasure for a text that arrives after its place is gone: a webhook for a deleted comment, or a crew's
+    report on items that were removed meanwhile.
     """
     match inbound:
         case CommentWritten():
@@ -103,7 +103,7 @@ def _schedule_report(branch: State, inbound: CrewInbound, cause: str, index: Ind
 
 
 def settle(branch: State, erased: Erased, key: str) -> None:
-    """Drop the place of ``erased``, unless something is left there or another cause noted it again."""
+    """Stop tracking the place of ``erased``, unless texts are left there or another cause scheduled it again."""
     place = erased.place
     if place is None or erased.rest:
         return

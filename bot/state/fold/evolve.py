@@ -77,8 +77,8 @@ def fold(state: State, committed: Committed, payload: Payload | None) -> State:
 def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -> State:
     """The state after entry ``upto``, from ``rows`` that follow ``start`` or begin the log.
 
-    For a sound log, the result is that of :func:`evolve`. Nobody sees the states between, so one is changed in place.
-    Of the most frequent entries, only what the fold needs is decoded.
+    For a sound log, the result is that of :func:`evolve`. Intermediate states are not needed, so one state is changed
+    in place. The most frequent entries are decoded only as far as the fold needs.
     """
     state = (State() if start is None else start).transient()
     wanted = islice(rows, max(0, min(upto - state.applied, maxsize)))
@@ -97,7 +97,7 @@ def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -
 
 
 def _pass(branch: State, index: Index, kind: str, key: str, recorded_at: Instant) -> None:
-    """What every entry changes, also a repeated one."""
+    """Apply the changes that every entry makes, even a duplicate."""
     if index != branch.applied + 1:
         raise BrokenInvariant(f"entry {index} after {branch.applied}: the log has a gap")
     branch.applied = index

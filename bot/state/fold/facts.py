@@ -190,7 +190,7 @@ def _vouch(branch: State, fact: LinkVouched, index: Index, now: Instant) -> None
 
 
 def _handle_commands(branch: State, fact: CommandsHandled, index: Index, now: Instant) -> None:
-    """Store which commands of a comment are mistakes. The item gets a new version, to which later entries refer."""
+    """Store which commands of a comment are mistakes, and bump the item's version, to which later entries refer."""
     item, comment = fact.origin.item, fact.origin.comment
     before = branch.mistaken.get(item, ())
     after = tuple(one for one in before if one.comment != comment)
@@ -206,7 +206,7 @@ def _handle_commands(branch: State, fact: CommandsHandled, index: Index, now: In
 
 
 def _keep_replies(branch: State, item: IssueId, forgotten: tuple[Mistaken, ...]) -> None:
-    """Replies to mistakes that are not remembered any more stay for good."""
+    """Never withdraw the replies to the mistakes in ``forgotten``, which are no longer tracked."""
     gone = {command for one in forgotten for command in one.commands}
     if gone:
         spoken = (

@@ -1,7 +1,7 @@
 """What a transfer changes: the item's links, the texts that name it, and what ecos wrote about it.
 
-What ecos wrote then names the item's new repository. So, like all that names a repository, it is withdrawn once its
-readers may not know that one.
+Ecos's texts about the item then count as naming its new repository. So they are withdrawn if their readers may not know
+of that repository.
 """
 
 from operator import attrgetter
@@ -17,8 +17,8 @@ MOST = 5_000
 
 
 def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Note in everything that ecos wrote about ``item`` that it is ``to`` now. A roll-up that names the old repository
-    may show the item, so it counts too.
+    """Record, for everything that ecos wrote about ``item``, that the item is now ``to``. This includes roll-ups that
+    name the old repository, since they may show the item.
     """
     for action, pending in [*branch.outbox.items()]:
         if item in pending.titles:  # its text may be on GitHub already
@@ -45,10 +45,10 @@ def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
 
 
 def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Give the links of ``item`` to ``to``, with the same proofs and declarations, and let what names ``item`` lead to
-    ``to``.
+    """Move the links of ``item`` to ``to``, with their proofs and declarations, and make mentions of ``item`` resolve
+    to ``to``.
 
-    Its own texts go on to count only where ecos receives their edits. What is known of ``to`` already is newer.
+    The item's own texts still count only if ecos receives their edits there. Existing data of ``to`` is newer and wins.
     """
     home = branch.repositories.get(to.repo)
     heard = home is not None and home.installation is not None

@@ -31,10 +31,10 @@ BUDGET_WINDOW = HOUR
 """How long a reply counts against its thread's budget."""
 
 SPOKEN_WINDOW = Duration(90 * DAY)
-"""How long ecos remembers why a reply may have to go."""
+"""How long ecos tracks a reply that it may have to withdraw."""
 
 RESTORES = 8
-"""How many restored edits of an item are remembered, so that their own webhooks do not count as lost edits again."""
+"""How many restored edits of an item are remembered, so that their webhooks are not taken for more lost edits."""
 
 
 WRITTEN = 500
@@ -66,7 +66,7 @@ def recent_replies(state: State, item: IssueId, now: Instant) -> tuple[Instant, 
 
 
 def _count(branch: State, reply: Reply, now: Instant) -> None:
-    """Count a reply. The message that the thread gets no more replies does not count; ``limited`` stores its time."""
+    """Count a reply against the budget. The "limit reached" notice does not count; ``limited`` stores its time."""
     if reply.messages == (LimitReached(),):
         branch.limited = branch.limited.set(reply.item, now)
     else:
@@ -135,7 +135,7 @@ def settle(branch: State, settled: Settled, index: Index) -> None:
 
 
 def fail(branch: State, failed: Failed, index: Index, now: Instant) -> None:
-    """Schedule the action again, or give it up. A refresh that had begun gives way to a newer one that waits."""
+    """Schedule a retry, or give the action up. A refresh that had begun is replaced by a newer one that waits."""
     pending = branch.outbox.get(failed.action)
     if pending is None:
         return
@@ -177,7 +177,7 @@ def _drop(branch: State, action: ActionId) -> None:
 
 
 def _await(branch: State, wanted: Action, action: ActionId | None) -> None:
-    """Note that ``action`` will bring about ``wanted``, or for ``None`` that nothing in the outbox will."""
+    """Record ``action`` as the pending action for ``wanted``; ``None`` if there is none."""
     if isinstance(wanted, Desired):
         key = (wanted.item, wanted.what)
         table = branch.desired
@@ -196,7 +196,7 @@ def _superseding(branch: State, wanted: Desired, newer: Pending) -> Pending:
 
 
 def _waiting(branch: State, action: Action) -> ActionId | None:
-    """The action for the same desired state that nobody has begun."""
+    """The pending action for the same desired state, if it has not begun."""
     if not isinstance(action, Desired):
         return None
     return branch.desired.get((action.item, action.what))
@@ -207,12 +207,12 @@ def _place(refresh: Refresh) -> tuple[IssueId, Aspect]:
 
 
 def _heir(older: Pending, newer: Pending) -> Pending:
-    """``newer``, with what is known from ``older``: what may be on GitHub already, and when to try again."""
+    """``newer`` with the progress of ``older``: what may be on GitHub already, and when to retry."""
     return replace(older, cause=newer.cause, place=newer.place, as_of=newer.as_of)
 
 
 def _keep_spoken(branch: State, pending: Pending, done: Done, index: Index) -> None:
-    """Store why a reply may have to go, for :data:`SPOKEN_WINDOW`; drop one that was withdrawn."""
+    """Track a reply that may have to be withdrawn, for :data:`SPOKEN_WINDOW`; forget a withdrawn one."""
     item, now = pending.action.item, branch.recorded_at
     before = branch.spoken.get(item, ())
     gone = pending.action.comment if isinstance(pending.action, Withdraw) else None

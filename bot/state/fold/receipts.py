@@ -1,4 +1,4 @@
-"""What the end of an action changes in the state, besides the outbox. For what is kept up to date, see ``kept``."""
+"""The effects of a finished action on the state, besides the outbox. For refreshes, see ``kept``."""
 
 from collections.abc import Callable
 from functools import cache
@@ -21,7 +21,7 @@ def _nothing(branch: State, *ended: object) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Receipt(Generic[Wanted]):
-    """What else changes in the state when an ``action`` is ``done``, or permanently ``refused``, for a reason."""
+    """The folds for when an ``action`` is ``done``, and for when it is permanently ``refused`` with a reason."""
 
     action: type[Wanted]
     done: Callable[[State, Pending, Done, Index, Instant], None] = _nothing

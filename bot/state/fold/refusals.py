@@ -1,4 +1,4 @@
-"""What GitHub permanently refused: kept with the item until it succeeds, so that it is not tried again."""
+"""Writes that GitHub permanently refused. Each is kept with its item until it succeeds, to prevent retries."""
 
 from bot.record.action import Action, Desired, Withdraw
 from bot.record.payload import Refused
@@ -14,7 +14,7 @@ def last_refusal(state: State, action: Action) -> Refused | None:
 
 
 def keep(branch: State, action: Action, refused: Refused | None) -> None:
-    """Note how GitHub refused ``action``, or that it is done."""
+    """Record GitHub's refusal of ``action``; ``None`` clears it."""
     before = branch.refused.get(action.item, ())
     if refused is None and not before:
         return
@@ -29,7 +29,7 @@ def keep(branch: State, action: Action, refused: Refused | None) -> None:
 
 
 def _what(action: Action) -> str | None:
-    """Names what may be decided on repeatedly at one item; ``None`` for what happens once, for its cause."""
+    """The key of an action that may recur at one item; ``None`` for an action that happens once per cause."""
     match action:
         case Desired():
             return action.what
