@@ -1,4 +1,4 @@
-"""What a feature is: all that it contains, in tables that the core reads like its own.
+"""The definition of a feature: tables that the core reads like its own.
 
 Each table has one row for each class that it is about. ``bot/feature_list.py`` lists the features.
 """
@@ -29,7 +29,7 @@ from bot.vocabulary import Index, InstallationId, Instant, IssueId
 
 @dataclass(frozen=True, slots=True)
 class Feature:
-    """Each command has a row and a meaning, each fact a fold and a sentence, each message a wording."""
+    """Each command needs a spec and a handler, each fact a fold and a description, each message a renderer."""
 
     rows: tuple[CommandSpec[Any], ...] = ()
     """How its commands are written, who may use them, and their help."""
@@ -40,9 +40,9 @@ class Feature:
     tables: tuple[FeatureTable[Any, Any], ...] = ()
     """The tables that it adds to the state."""
     silences: tuple[FeatureTable[IssueId, Instant], ...] = ()
-    """Those of its tables that say until when ecos writes nothing in a thread."""
+    """Its tables that say until when a thread is muted."""
     allowed: tuple[FeatureTable[InstallationId, Index], ...] = ()
-    """Those of its tables that say in which installations ecos is adopted, and since which entry."""
+    """Its tables that say in which installations ecos is adopted, and since which entry."""
     wordings: tuple[MessageRenderer[Any], ...] = ()
     """The text of its messages in threads."""
     sentences: tuple[LogDescription[Any], ...] = ()
@@ -54,23 +54,23 @@ class Feature:
     previews: tuple[Preview, ...] = ()
     """What it would keep on GitHub if ecos were adopted, a line each."""
     reversals: tuple[Reversal, ...] = ()
-    """What it did at an item that people can take back with `/ecos undo`."""
+    """Its acts at an item that `/ecos undo` can revert."""
     writes: tuple[WriteKind[Any], ...] = ()
     """Its writes on GitHub: a row for each of its actions, and for each aspect of items that it keeps up to date."""
     kept: tuple[Kept, ...] = ()
-    """Those aspects, as the state knows them."""
+    """The aspects of items that it keeps up to date."""
     receipts: tuple[Receipt[Any], ...] = ()
-    """What else the ends of actions change in the state."""
+    """Further effects of finished actions on the state."""
     rules: tuple[Rule, ...] = ()
-    """What it decides about inbounds that are no commands."""
+    """Its rules for inbounds other than commands."""
     needs: tuple[Needs, ...] = ()
     """What these decisions read besides what is gathered for every inbound."""
     works: tuple[type[FeatureWorker], ...] = ()
     """Its coroutines, which run while a replica leads."""
     last_rules: tuple[LastRule, ...] = ()
-    """What it must do on GitHub after a decision. They are called last, with the state before and after; but not
+    """Its rules that return actions after a decision. They run last, with the state before and after. They are skipped
     for a new comment that changes at most the ``updated_at`` of its item."""
     follow_ups: tuple[FollowUp, ...] = ()
-    """What it must do when the status of an item changes through others, which no single decision reads."""
+    """What to do when the status of an item changes indirectly, through items that no single decision reads."""
     events: tuple[EventSource, ...] = ()
-    """What other programs hear of it."""
+    """The events that it publishes to other programs."""

@@ -1,6 +1,6 @@
-"""Everything that a replica does while it leads: a few coroutines for each kind of work, started again with each term.
+"""The workers that a replica runs while it leads. They are restarted with each term.
 
-They store nothing that must outlive them: pending work is in the log.
+They keep no state that must outlive them: pending work is in the log.
 """
 
 from collections.abc import Callable
@@ -46,7 +46,7 @@ from bot.state.imports import scanned
 
 
 class _Onlooker:
-    """Takes the place of the ``DecisionWorker``. It only starts the surveys that a decision waits for."""
+    """Replaces the ``DecisionWorker`` if others decide. It only starts the surveys that decisions wait for."""
 
     def __init__(self, context: Context, _: GatherDependencies, surveying: SurveyWorker) -> None:
         self._context, self._surveying = context, surveying
@@ -111,7 +111,7 @@ class Leader:
         self._sweep()
 
     def dismiss(self) -> None:
-        """End the work that others do for features: it writes nothing on GitHub, and the next leader continues it."""
+        """Cancel the work that features delegated. It writes nothing on GitHub, and the next leader continues it."""
         for work in self._features:
             work.dismiss()
 

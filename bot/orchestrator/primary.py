@@ -15,12 +15,12 @@ from bot.record.payload import Payload, Received, Unparked
 from bot.vocabulary import InstallationId, Instant
 
 TRIES = 3
-"""Of each primary, before it parks a cause."""
+"""The tries that each primary makes before it parks a cause."""
 
 
 class _Deciding(DecisionWorker):
     def _failing_since(self, cause: str, first: Instant, failures: int) -> Instant:
-        """A cause that waits makes the primary change, so none would see a whole day of failures by itself."""
+        """Counts from the cause's receipt: a stuck cause changes the primary, so none sees a whole day fail."""
         waiting = self._context.state.waiting.get(cause)
         if waiting is None or failures < TRIES:
             return first
@@ -28,9 +28,9 @@ class _Deciding(DecisionWorker):
 
 
 class _AwaitedSurvey:
-    """The executor makes the surveys. What one found is decided first, as with ``SurveyWorker``.
+    """The executor makes the surveys. Their results are decided first, as with ``SurveyWorker``.
 
-    Causes of an unknown installation wait for it, but not for ever. ``found``: its causes that are not decided.
+    Causes of an unknown installation wait for a survey, up to a timeout. ``found``: the survey's undecided causes.
     """
 
     def __init__(self, context: Context) -> None:
@@ -81,7 +81,7 @@ class Primary:
         context.scheduler.start(self._deciding.run())
 
     def dismiss(self) -> None:
-        """Nobody works for it."""
+        """A primary delegates no work."""
 
     def hear(self, payload: Payload | None, key: str) -> None:
         self._survey.hear(key)

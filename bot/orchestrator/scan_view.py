@@ -1,7 +1,7 @@
 """The state as the views of a scan show it. Pure; no rule and no write sees it.
 
-A scan has no file that names master issues, so they are found here. And texts count although GitHub would not tell the
-rights of their writers: otherwise a scan of other people's repositories would show nothing.
+A scan has no file that names master issues, so they are detected here. Texts count even if GitHub hides the rights of
+their writers: otherwise a scan of other people's repositories would show nothing.
 """
 
 from collections.abc import Iterator
@@ -20,7 +20,7 @@ from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 from bot.work.status import Work, for_readers
 
 LISTED = 3
-"""An issue that lists so many items is a plan."""
+"""An issue that lists at least this many items is a plan."""
 _LABELS = frozenset(
     digest(prefix + name)
     for prefix, name in product(
@@ -74,7 +74,7 @@ def _plans(work: Work) -> Iterator[IssueId]:
 
 
 def _has_parts(item: IssueId, state: State) -> bool:
-    """One sub-issue is enough. Texts call many an issue their parent, so of those it takes as many as of a list."""
+    """One native sub-issue is enough. Parts stated in texts are less reliable, so it takes :data:`LISTED`."""
     links = state.links_of.get(item, ())
     parts = [
         state.links[one] for one in links if one.relation is Relation.PART_OF and one.target == item
@@ -83,7 +83,7 @@ def _has_parts(item: IssueId, state: State) -> bool:
 
 
 def _has_list(item: IssueId, work: Work) -> bool:
-    """A checklist counts with all that it names, another list with the issues that it stands for."""
+    """Whether ``item`` lists enough: checkboxes count all that they name, other entries only their issues."""
     known, listed = ENTRIES.of(work.state).get(item), set[IssueId]()
     for entry in known.entries if known else ():
         if entry.ticked is not None:

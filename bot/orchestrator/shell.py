@@ -19,7 +19,7 @@ from bot.vocabulary import Index, Instant
 _logger = structlog.get_logger()
 
 STOP_TIMEOUT = 8.0
-"""Seconds that a write in flight gets at the end, so that GitHub's answer still becomes a receipt."""
+"""Seconds that a write in flight gets at shutdown, so that GitHub's answer still becomes a receipt."""
 
 
 class Leading(Protocol):
@@ -100,7 +100,7 @@ class Shell:
         self._context.scheduler.tick()
 
     def clock_corrected(self) -> None:
-        """As after a start, holders of claims get time to show up: they could not reach a machine that slept."""
+        """Give holders of claims a grace period, as after a start: they could not reach a machine that slept."""
         self._context.since = self._context.now
         self.roused()
 
@@ -145,7 +145,7 @@ class Shell:
             self._leader.begin(persistent=True)
 
     def _begin_anew(self) -> None:
-        """The clock was ahead. What waits for a time would wait too long, so everything except crews starts again."""
+        """Restart all workers except crews after the clock was set back, since their timers would fire late."""
         if self.leading:
             self._leader.begin(persistent=False)
 

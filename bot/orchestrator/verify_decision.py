@@ -1,4 +1,4 @@
-"""Checks a decision that another replica proposes, by making it again: with its time and its salts, and nothing else.
+"""Verifies another replica's decision by making it again. Only the time and the salts are taken from the proposal.
 
 This replica asks GitHub itself, so an invented right or item is noticed as well as an invented fact.
 """
@@ -133,7 +133,7 @@ class Recheck:
         return codec.encode(Parked(cause, TOO_LARGE), cause)
 
     def _may_give_up(self, proposal: Proposal, said: Decided | Parked) -> bool:
-        """GitHub does not answer this replica either. Whether the cause has waited long enough to be parked."""
+        """When GitHub fails this replica too: whether the cause has waited long enough to be parked."""
         context, waiting = self.context, self.context.state.waiting.get(said.cause)
         if waiting is None or not isinstance(said, Parked) or len(said.reason) > LONGEST_REASON:
             return False
@@ -142,7 +142,7 @@ class Recheck:
         return plain and said.reason.startswith(OUTAGE) and waited >= context.limits.outage
 
     def _is_outdated(self, said: Decided | Parked) -> bool:
-        """Such a decision would have no effect, but other parts of ecos read it too."""
+        """Whether the decision would have no effect. It is refused, since other parts of ecos would read it."""
         state = self.context.state
         waiting = state.waiting.get(said.cause)
         if waiting is None or waiting.parked is not None:

@@ -1,9 +1,8 @@
-"""Selects the action of the outbox to run next.
+"""Selects the next action of the outbox to run.
 
-Only the first action of each target may run. It waits until it is due, then for its turn among the actions of its kind
-in its installation. Only a few of these run at once, the pacer holds them back together, and none runs while the
-installation is suspended. An event costs the same however long the outbox is, except for a mute and its end, which
-search all of it. This module must not render any text.
+Only the first action of each target may run. Once due, it queues with the actions of the same kind and installation.
+Only a few of these run at once, the pacer holds them back together, and none runs while the installation is suspended.
+No operation scans the outbox, except for a mute and its end. This module must not render any text.
 """
 
 from collections import deque
@@ -36,7 +35,7 @@ Turn = tuple[Urgency, tuple[Index, int], ActionId]
 class _Like:
     """The actions of one kind in one installation. ``ready``: a heap for each repository that has any.
 
-    ``shut``: the pacer allows none before this time; 0 if it has held none of them back.
+    ``shut``: the pacer allows none before this time; 0 if it is not holding them back.
     """
 
     ready: dict[RepoId, list[Turn]] = field(default_factory=dict)
@@ -45,10 +44,10 @@ class _Like:
 
 
 class ActionQueue:
-    """The outbox by target, time and turn. At most ``most`` actions of one kind and installation run at once.
+    """The outbox by target, due time and urgency. At most ``most`` actions of one kind and installation run at once.
 
-    ``held``: says whether much is changing in a repository, so that updates of what is kept there wait for the end of
-    it. An action that has left the outbox is skipped when its turn comes.
+    ``held``: whether a repository is changing a lot, so that its refreshes should wait. An action that has left the
+    outbox is skipped lazily.
     """
 
     def __init__(self, state: Callable[[], State], most: int, held: Held = lambda _: False) -> None:
@@ -63,7 +62,7 @@ class ActionQueue:
         self._now = Instant(0)
 
     def fill(self) -> None:
-        """Start again with all that the outbox holds; nothing runs yet."""
+        """Rebuild the queue from the outbox, with nothing running."""
         for table in (self._targets, self._target_of, self._likes, self._in_hand):
             table.clear()
         self._later.clear()
@@ -87,7 +86,7 @@ class ActionQueue:
             self._advance(target)
 
     def settled(self, action: ActionId) -> None:
-        """The end of a run is in the log: the first action of its target can run when it is due."""
+        """The result of ``action`` is in the log, so the next action of its target can run when it is due."""
         self.drop(action)
         target = self._target_of.get(action)
         if target is not None:
@@ -121,7 +120,7 @@ class ActionQueue:
         return action
 
     def drop(self, action: ActionId) -> None:
-        """``action`` does not run any more, and is not queued again."""
+        """Mark ``action`` as no longer running, without queuing it again."""
         like = self._in_hand.pop(action, None)
         if like is not None:
             like.in_hand -= 1
@@ -132,10 +131,9 @@ class ActionQueue:
         heappush(self._later, (until, action))
 
     def reconsider(self, item: IssueId) -> None:
-        """Queue the actions in the thread of ``item`` again, since the time when ecos may write there changed.
+        """Queue the actions in the thread of ``item`` again, since its mute changed.
 
-        A mute may be permanent, and an action that it held back may have nothing left to do, so nothing else would run
-        it.
+        A mute may be permanent, and a held action may have nothing left to do, so nothing else would run it.
         """
         for action, pending in self._state().outbox.items():
             if item in pending.action.threads and self._is_first(action):
@@ -149,17 +147,17 @@ class ActionQueue:
         _push(like, action, self._state().outbox[action])
 
     def wakes(self) -> Iterator[Instant]:
-        """When to look again, unless something happens before."""
+        """The times at which to call :meth:`take` again, if nothing happens earlier."""
         if self._later:
             yield self._later[0][0]
         for like, _ in self._open():
             yield like.shut
 
     def _open(self) -> Iterator[tuple[_Like, RepoId]]:
-        """Where one more action may start. What is kept up to date waits while its repository is held, and, unless
-        merging depends on it, until all checks of its installation are written.
+        """The queues in which another action may start. Refreshes wait while their repository is held and, unless
+        merging depends on them, until all checks of the installation are written.
 
-        Behind the pacer they run one at a time: each reads before it writes, and only one could write.
+        While the pacer holds a queue back, its actions run one at a time: each reads first, and only one could write.
         """
         suspended = self._state().suspended
         gates = {place[0] for place, like in self._likes.items() if self._gates(place, like)}
@@ -173,7 +171,7 @@ class ActionQueue:
                         yield like, repo
 
     def _gates(self, place: Place, like: _Like) -> bool:
-        """Whether checks wait there that may be written."""
+        """Whether ``like`` has checks that are ready to be written."""
         gate = writes()[place[1]].urgency is Urgency.GATE
         return gate and not all(map(self._held, like.ready))
 

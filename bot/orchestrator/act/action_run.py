@@ -21,7 +21,7 @@ MOVED = (301, 302, 307, 308)
 """The redirects that GitHub answers to a write under a repository's former name. For reads they are followed."""
 
 SHORT_WAIT = 2_000
-"""If the pacer holds a write back for longer (ms), its action starts again then, with what it reads and a new text."""
+"""If the pacer delays a write by more than this (ms), its action restarts later, with fresh reads and a new text."""
 
 
 class Superseded(Exception):
@@ -29,7 +29,7 @@ class Superseded(Exception):
 
 
 class NotYet(Exception):
-    """The pacer holds the first write back until then."""
+    """The pacer delays the first write until ``until``."""
 
     def __init__(self, until: Instant) -> None:
         self.until = until
@@ -37,7 +37,7 @@ class NotYet(Exception):
 
 @dataclass(slots=True)
 class ActionRun:
-    """The calls of one action. ``settling``: it is done, and checked once more."""
+    """The calls of one action. ``settling``: the action is done, and this is its final check."""
 
     context: Context
     task: Task
@@ -86,20 +86,20 @@ class ActionRun:
 
 
 async def perform(task: Task) -> Result:
-    """Perform ``task`` once, whatever earlier attempts have left."""
+    """Perform ``task`` idempotently: it has one effect, whatever earlier attempts left."""
     return await row_of(task.action).perform(task)
 
 
 async def settle(task: Task) -> Settlement:
-    """Check once more at ``Performed.settle_at``, and repair what earlier writes did that took effect late.
+    """Check once more at ``Performed.settle_at``, and repair the effects of earlier writes that arrived late.
 
-    ``task.tries`` counts all attempts, the successful one too. Safe to repeat. A desired state is set to what the task
+    ``task.tries`` counts all attempts, the successful one too. Idempotent. A desired state is set to what the task
     says, which may be newer than the receipt.
     """
     return await row_of(task.action).settle(task)
 
 
 def earliest(task: Task) -> Instant:
-    """Before this time :func:`perform` could only look and wait; 0 for at once."""
+    """The earliest time at which :func:`perform` may repeat its write; 0 for at once."""
     harmful = row_of(task.action).late_duplicate is Harm.TWIN
     return repeatable_at(task) if harmful else Instant(0)

@@ -1,8 +1,8 @@
 """Runs the actions of the outbox, one at a time for each target, and writes their receipts to the log.
 
-The start of an action is committed before its first call that writes. If the replica stops after that, the next one to
-run the action looks at GitHub before it writes. An exception before a write ends the action as failed, and is
-parked: the next leader would raise it too, and the other actions would never run.
+The start of an action is committed before its first call that writes. If the replica stops after that, the next leader
+checks GitHub before it writes. An exception before a write fails the action and is parked: otherwise the next leader
+would raise it too, and the other actions would never run.
 """
 
 from collections.abc import Callable, Mapping
@@ -61,7 +61,7 @@ class ActionWorker:
         self._agenda.fill()
 
     async def run(self) -> None:
-        """Start what is due: replies to people first, then in the order of the log, one for each target."""
+        """Start the due actions: replies to people first, then in log order, one for each target."""
         while True:
             wake = None
             if (me := self._me()) is not None:
@@ -73,11 +73,11 @@ class ActionWorker:
             await self._due.wait(wake)
 
     def look(self) -> None:
-        """Look again, since something may be due."""
+        """Wake the worker, since an action may be due."""
         self._due.set()
 
     def decided(self, decided: Decided) -> None:
-        """A decision is in the log. If it is valid, its actions are in the outbox."""
+        """Queue the actions of a committed decision, if it took effect."""
         for ordinal in range(len(decided.actions)):
             self._agenda.add(action_id(decided.cause, ordinal))
         for fact in decided.facts:
@@ -86,7 +86,7 @@ class ActionWorker:
         self.look()
 
     def settled(self, action: ActionId) -> None:
-        """The end of a run is in the log."""
+        """Called when the result of ``action`` is in the log."""
         self._agenda.settled(action)
         self.look()
 
@@ -117,7 +117,7 @@ class ActionWorker:
         self.look()
 
     async def _sessions(self, action: Action) -> dict[Message, Contents]:
-        """The sessions that a reply shows. It does not wait for one that cannot be read, but says so."""
+        """Read the sessions that a reply shows. An unreadable session is reported, not waited for."""
         found, read = {}, self._context.session
         for message in action.messages if isinstance(action, Reply) else ():
             if read and (wanted := wordings()[type(message)].session):
@@ -130,7 +130,7 @@ class ActionWorker:
     def _prepared(
         self, action: ActionId, pending: Pending, me: UserId, sessions: Mapping[Message, Contents]
     ) -> Task | Instant | End:
-        """The task to perform, or when to ask again, or how the action ends without a call."""
+        """The task to perform, the time to try again, or the result if no call is needed."""
         context, state = self._context, self._context.state
         task = task_of(action, pending, me, context)
         if isinstance(task, str):
@@ -213,12 +213,12 @@ class ActionWorker:
 
 
 def _was_restored(task: Task) -> bool:
-    """Whether it is a reply that may be on GitHub although the log has no attempt, as after a restore."""
+    """Whether the reply may be on GitHub although the log has no attempt, as after restoring a backup."""
     return task.tries.unlogged is not None and not task.tries.count
 
 
 def _may_have_moved(end: End, pending: Pending) -> TypeGuard[GivenUp]:
-    """Whether a reply found nothing at its target, for the first time."""
+    """Whether a reply got a 404 at its first attempt."""
     first = isinstance(pending.action, Reply) and not pending.postponed
     return isinstance(end, GivenUp) and end.status == 404 and first
 

@@ -1,8 +1,8 @@
-"""Whether something that GitHub refused may succeed now: only if something that the refusal may depend on has changed.
+"""Decides whether to retry a write that GitHub refused: only if a possible cause of the refusal has changed.
 
-Pure. A refusal is stored with a digest of what it may depend on: the repositories and the App's permissions there, the
-items, and for a relation the words that state it and the relations beside it. So no webhook, sweep or restart alone
-leads to a new try.
+Pure. A refusal is stored with a digest of these causes: the repositories and the App's permissions there, the items,
+and for a relation the words that state it and the relations beside it. So no webhook, sweep or restart alone leads to a
+retry.
 """
 
 from hashlib import sha256
@@ -15,12 +15,12 @@ from bot.state.model import State
 from bot.vocabulary import IssueId
 
 _PERHAPS_FOR_A_WHILE = (403, 404, 410)
-"""A conversation may be locked, or an item out of reach; an event of the item suggests that this has ended."""
+"""Possibly temporary, such as a locked conversation: any event of the item allows a retry."""
 _INVALID = 422
 
 
 def refusal_of(task: Task, state: State, status: int) -> Refused:
-    """GitHub answered ``task`` with ``status``, and would do so again while the state is the same in what matters."""
+    """The record that GitHub refused ``task`` with ``status``, with a digest of the relevant state."""
     return Refused(status, _read_set(task, state, status))
 
 
@@ -33,7 +33,7 @@ def still_refused(task: Task, state: State) -> bool:
 
 
 def left_undone(task: Task) -> Performed | GivenUp:
-    """How a refused task ends without a call."""
+    """The result of a task that is still refused, without a call."""
     if row_of(task.action).grounds is not None:
         return Performed(status=0, as_of=task.as_of, already=True)
     return GivenUp(

@@ -26,7 +26,7 @@ from bot.state.pending import Pending, is_ahead
 from bot.vocabulary import Instant, UserId
 
 UPGRADE_PAUSE = 1_000
-"""Milliseconds after which a write looks again whether the upgrade of the log has ended."""
+"""Milliseconds between two checks whether the upgrade of the log has ended."""
 
 
 def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) -> Task | str:
@@ -52,7 +52,7 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
 
 
 def rested(action: Action, context: Context) -> Instant:
-    """The earliest time for ``action``. What ecos keeps up to date also waits while its thread is muted.
+    """The earliest time for ``action``. A ``Desired`` action also waits while its thread is muted.
 
     Checks do not: they notify nobody, and merging may depend on them. Nor does anything after `ecos leave`.
     """
@@ -89,8 +89,8 @@ def worded(task: Task, context: Context, sessions: Mapping[Message, Contents]) -
 
 
 def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
-    """An attempt without an end was made by an earlier leader, so its write was sent before this one began to lead. The
-    same holds for an attempt in the future, by a clock that was ahead; then the time of the first one is unknown.
+    """An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an attempt
+    dated in the future by a clock that was ahead; the time of the first attempt is then unknown.
     """
     first, last = pending.first_attempt, pending.last_attempt
     if last is not None and (pending.attempting or is_ahead(last, context.now)):

@@ -27,7 +27,7 @@ class Urgency(IntEnum):
 
     @property
     def background(self) -> bool:
-        """Whether it leaves a share of the rate limits to others."""
+        """Whether such writes leave a share of the rate limits to others."""
         return self not in (Urgency.ANSWER, Urgency.ONCE)
 
 
@@ -56,7 +56,7 @@ def _at_once(action: Action, context: Context) -> Instant:
 
 
 def _unseen(task: Task, state: State) -> Performed | None:
-    """The receipt if nothing is to be shown and nothing of ecos is there."""
+    """The receipt if there is nothing to show and nothing to remove."""
     action = task.action
     if not isinstance(action, Refresh) or task.tries.uncertain:
         return None
@@ -75,22 +75,22 @@ class WriteKind(Generic[Wanted]):
     urgency: Urgency
     late_duplicate: Harm
     lookup: str
-    """For operators: how an earlier attempt is looked up …"""
+    """For operators: how an earlier attempt is looked up."""
     already: str
-    """… and recognized."""
+    """For operators: how an earlier attempt is recognized."""
     perform: Callable[[Task], Awaitable[Result]]
-    """Does it once, whatever earlier attempts have left."""
+    """Performs the action idempotently, whatever earlier attempts left."""
     settle: Callable[[Task], Awaitable[Settlement]]
-    """Checks once more, and repairs what earlier writes did that took effect late."""
+    """Checks once more, and repairs the effects of earlier writes that arrived late."""
     told: Callable[[Wanted, LogText], str]
     """How `ecos why` describes it."""
     aspect: Aspect | None = None
     worded: Callable[[Task, Wanted, Audience], Task] = _as_it_is
     """The task with the text to write now. Rendered right before the write, since what may be shown can change."""
     shown: Callable[[Wanted, Audience], str | None] = lambda action, audience: None
-    """What `ecos receive` says that it would write."""
+    """The text that `ecos receive` prints as a preview."""
     rested: Callable[[Wanted, Context], Instant] = _at_once
-    """The earliest time for it. A ``Desired`` one also waits while one of its threads is muted."""
+    """The earliest time for the action. A ``Desired`` action also waits while one of its threads is muted."""
     idle: Callable[[Task, State], Performed | None] = _unseen
     """The receipt if no call is needed."""
     grounds: Callable[[Wanted, State], Sequence[Any]] | None = None

@@ -47,7 +47,7 @@ def restored(task: Task, action: Restore, audience: Audience) -> Task:
 
 
 def _restored(action: Restore) -> str:
-    """A doubtful case waits long and does not write the body, so it must not delay writes of it."""
+    """The target of a restore. A doubted one waits long and leaves the body alone, so it gets its own target."""
     return place("doubt" if action.doubted else "body")(action)
 
 

@@ -26,7 +26,7 @@ class CauseQueue:
         self._queues: dict[InstallationId | None, deque[tuple[int, Signal]]] = {}
 
     async def enter(self, inbound: Inbound) -> bool:
-        """Return when it is the turn of ``inbound``, and whether :meth:`leave` must be called at its end.
+        """Wait for the turn of ``inbound``. Returns whether :meth:`leave` must be called afterwards.
 
         Commands on the terminal do not wait, nor do changes of an installation, which may unblock the others.
         """

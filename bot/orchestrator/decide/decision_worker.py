@@ -62,9 +62,9 @@ AT_ONCE = Duration(0)
 TOO_LARGE = "its decision is too large for one entry"
 GATHERING, DECIDING = "gathering", "deciding"
 QUICK_DISPUTES, DISPUTE_PAUSE = 6, Duration(4)
-"""So often, a disputed cause is decided again after a pause that doubles from this one, and without a warning."""
+"""Number and base pause of the quick retries of a disputed cause. The pause doubles, and no warning is logged."""
 OUTAGE = "outage: "
-"""Begins the reason for a cause that was parked because GitHub did not answer."""
+"""The prefix of the reason for a cause that was parked because GitHub did not answer."""
 
 
 class Surveying(Protocol):
@@ -91,7 +91,7 @@ class _Work:
     targets: int = TARGET_LIMIT
 
     async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
-        """Send ``calls``, except for those that were answered in an earlier round, which failed for another call."""
+        """Send the ``calls`` that have no cached answer."""
         return await self.context.scheduler.together([self._answer(call) for call in calls])
 
     async def look(self, look: TextRequest) -> ParsedTexts:
@@ -107,7 +107,7 @@ class _Work:
 
 
 class DecisionWorker:
-    """The causes that wait for a decision, in lanes by what they concern. Only the first of each lane is handled."""
+    """The undecided causes, in a lane for each item or repository. Only the first of each lane is handled."""
 
     def __init__(self, context: Context, around: GatherDependencies, surveying: Surveying) -> None:
         self._context = context
@@ -157,7 +157,7 @@ class DecisionWorker:
         await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
 
     async def _decide(self, cause: str) -> None:
-        """Try until the log says what became of ``cause``: decided, parked, or superseded and to be decided again."""
+        """Retry until the log shows ``cause`` as decided, parked or superseded."""
         work = _Work(self._context, cause, self._context.inbounds[cause])
         while True:
             pause: Duration | None = AT_ONCE
@@ -220,11 +220,11 @@ class DecisionWorker:
         return Duration(again - context.now)
 
     def _failing_since(self, cause: str, first: Instant, failures: int) -> Instant:
-        """``first``: the time of the first of the ``failures`` that this leader has seen."""
+        """Since when ``cause`` has been failing. ``first``: the first of the ``failures`` that this leader saw."""
         return first
 
     def _disputed(self, work: _Work, reason: str) -> Duration:
-        """The other replicas of a PBFT group got another result. Mostly they know a newer entry, which arrives soon."""
+        """The pause after the other PBFT replicas got another result. Usually they know a newer entry."""
         context = self._context
         work.answers, work.targets, work.disputes = ResponseCache(), TARGET_LIMIT, work.disputes + 1
         if work.disputes <= QUICK_DISPUTES:
@@ -249,7 +249,7 @@ class DecisionWorker:
 
 
 def lane_for(inbound: Inbound, cause: str) -> Hashable:
-    """The item, else the repository or installation. Commands on the terminal and listed pages wait for nothing."""
+    """The lane: the item, else the repository or installation. Terminal commands and pages get their own."""
     item = lane_of(inbound)
     if item is not None:
         return item

@@ -1,6 +1,6 @@
-"""Gathers everything that a decision needs from outside the log. It is asked for once and frozen.
+"""Gathers everything that a decision needs from outside the log. Each input is fetched once and frozen.
 
-It reads the state only to know what to ask. What a decision may read is the slice that ``wanted`` names.
+It reads the state only to know what to ask. The decision may read only the slice that ``wanted`` names.
 """
 
 from collections.abc import Callable
@@ -37,7 +37,7 @@ from bot.vocabulary import (
 
 @dataclass(frozen=True, slots=True)
 class Gathered:
-    """The results. ``state``: the one that gathering read. ``texts``: new ones that the facts will name."""
+    """The gathered inputs. ``state``: the state that was read. ``texts``: new texts that the facts will refer to."""
 
     state: State
     app: AppSeen
@@ -65,8 +65,8 @@ class Gathered:
 class GatherDependencies:
     """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
 
-    ``rights``: of the repositories that are being imported; the import adds and removes them. Without ``fetches``, no
-    item that an imported text names is asked for.
+    ``rights``: a cache for the repositories that are being imported, managed by the import. If ``fetches`` is false,
+    items that an imported text names are not fetched.
     """
 
     state: Callable[[], State]
@@ -139,7 +139,7 @@ async def gather(
 
 
 async def _identify(asking: Asking, inbound: Inbound, around: GatherDependencies) -> AppSeen:
-    """Ask for ecos's own account, once a process: it does not change while it runs."""
+    """Fetch ecos's own account, once per process."""
     (answer,) = await _ask(asking, (reader.app_call(),))
     slug = reader.read_app(answer).slug
     state = around.state()
@@ -167,7 +167,7 @@ def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
 
 
 async def _related(asking: Asking, call: Call, target: IssueRef) -> RelationSeen:
-    """Whether a doubtful relation exists."""
+    """Ask GitHub whether a relation exists, after contradictory webhooks."""
 
     async def send(one: Call) -> Outcome:
         (outcome,) = await _ask(asking, (one,))
@@ -195,7 +195,7 @@ async def _lacks(asking: Asking, installation: InstallationId | None) -> Lacks |
 async def _answer(
     asking: Asking, questions: Questions, own: InstallationId | None, remembered: Rights
 ) -> None:
-    """Ask for the comment, rights that are not ``remembered`` and repositories, then for what needs these."""
+    """Fetch the comment, the uncached rights and the repositories, then whatever depends on them."""
     rights, names = questions.rights(remembered), questions.unknown_repositories()
     unclear = questions.unclear_comment()
     outcomes = await _ask(asking, (*unclear, *rights.values(), *names.values()), own)

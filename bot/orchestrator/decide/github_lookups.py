@@ -53,7 +53,7 @@ from bot.vocabulary import (
 )
 
 TARGET_LIMIT = 500
-"""Distinct items that are looked up for one text; further ones are ignored. An entry has room for fewer new ones."""
+"""The most distinct items that are looked up for one text; the rest are ignored. Fewer new ones fit into an entry."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,9 +90,9 @@ class Questions:
         self._repositories: dict[RepoName, RepositorySnapshot] = {}
         self._elsewhere: dict[tuple[Actor, RepoId], None] = {}
         self._awaited: list[tuple[Actor | None, list[IssueRef]]] = []
-        """What open items are said to depend on, by writer of a text or command."""
+        """The stated dependencies of open items, by the writer of the text or command."""
         self._unserved: set[IssueRef] = set()
-        """Those of them that are asked for even if they are known, since no webhook tells of them."""
+        """The dependencies that are fetched even if they are known, since they send no webhooks."""
         self._hidden: set[RepoName] = set()
         for one in needs():
             self._actors |= dict.fromkeys(one.people(inbound, state) if one.people else ())
@@ -164,7 +164,7 @@ class Questions:
         return self.learn_right_in((actor, self._where.id), outcome)
 
     def unclear_comment(self) -> tuple[Call, ...]:
-        """A call for the comment, if the known version has the same second and other words."""
+        """A call to fetch the comment, if the known version has the same timestamp and another text."""
         known = self._known_comment()
         if known is None or self._comment is None or known.at != self._comment.updated_at:
             return ()
@@ -216,7 +216,7 @@ class Questions:
         }
 
     def learn_upstream_repository(self, name: RepoName, outcome: Outcome) -> None:
-        """Outside the ecosystem only a public one counts. Nor does one that has taken the name of a known one."""
+        """Outside the ecosystem only a public repository counts, and never one that took a known one's name."""
         found, known = reader.read_repository(outcome), self._state.meant(name)
         same = found is not None and (known is None or known.snapshot.id == found.id)
         if found and same and (found.visibility is Visibility.PUBLIC or self._is_ours(found.name)):
@@ -225,7 +225,7 @@ class Questions:
             self._hidden.add(name)
 
     def awaited(self) -> Iterator[Awaited]:
-        """The items that open ones are said to depend on, as far as they were found."""
+        """The stated dependencies of open items, as far as they were found."""
         for ref in dict.fromkeys(ref for _, refs in self._awaited for ref in refs):
             home, seen = self._repository(ref.repo), self.items.get(ref)
             installation = self._installation_for(ref)
@@ -366,7 +366,7 @@ class Questions:
         return self._installation or upstream.reader_of(self._state, scans=self._scans)
 
     def _snapshot(self, id_: IssueId, found: reader.ItemRead) -> ItemSnapshot:
-        """What was fetched, as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
+        """The fetched item as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
         title = salted(found.title, self._inputs.salt(), Place(id_.repo, id_.number))
         self.texts.append(title)
         body = self._body_of_own(found) if self._own and self._own.id == id_ else None
@@ -382,7 +382,7 @@ class Questions:
         )
 
     def _body_of_own(self, found: reader.ItemRead) -> TextId | None:
-        """Which of the two known texts is on GitHub. A third one will come with its own webhook."""
+        """Which of the two known bodies GitHub shows. A third version will arrive with its own webhook."""
         assert self._own is not None
         before = self._state.items.get(self._own.id)
         stands = found.body or ""

@@ -32,7 +32,7 @@ class Outcome(StrEnum):
     """A text that was read then is erased, and the result without it differs."""
     OTHER_RULES = "other-rules-version"
     VOID = "void"
-    """It had no effect: what it had read had changed, or its cause was decided already."""
+    """The decision had no effect: its inputs had changed, or its cause was decided already."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +91,7 @@ def _again(decided: Decided, inbound: Inbound, state: State, words: Words) -> tu
 
 
 def _forget(inbounds: dict[str, Inbound], payload: Payload | None, state: State) -> None:
-    """Drop what a cause received once it is decided."""
+    """Drop the inbound of a cause once it is decided."""
     match payload:
         case Decided(cause) | Parked(cause) | Unparked(cause):
             if cause not in state.waiting:

@@ -10,7 +10,7 @@ from bot.state.model import Repository, State
 
 
 async def await_return(asking: Asking, inbound: Inbound, state: State) -> None:
-    """For a webhook from a repository that left. Raises Outage if that has returned, until a survey has recorded it."""
+    """For a webhook from a removed repository: if the repository is back, raise Outage until a survey records it."""
     assert isinstance(inbound, Webhook), "nothing else comes from a repository that left"
     home, installation = inbound.source.repository, inbound.source.installation
     if home is None or installation not in state.installations:
@@ -25,7 +25,7 @@ async def await_return(asking: Asking, inbound: Inbound, state: State) -> None:
 
 
 async def visibility(asking: Asking, inbound: Inbound, state: State) -> VisibilitySeen | None:
-    """The current one, if a webhook about something else shows another one than the state."""
+    """Fetch the repository's visibility, if a webhook about something else contradicts the state."""
     known = _disputed(inbound, state)
     if known is None or known.installation is None:
         return None
@@ -37,7 +37,7 @@ async def visibility(asking: Asking, inbound: Inbound, state: State) -> Visibili
 
 
 def is_outdated(inbound: Inbound, asked: State, now: State) -> bool:
-    """Whether the questions to GitHub are others ``now`` than when it was ``asked``."""
+    """Whether the state ``now`` needs other lookups than the state ``asked`` did."""
     left = has_left(inbound, asked) is not has_left(inbound, now)
     return left or _disputed(inbound, asked) != _disputed(inbound, now)
 

@@ -11,7 +11,7 @@ from bot.vocabulary import InstallationId
 
 
 def admitted(inbound: Inbound, state: State) -> bool:
-    """Whether the event's owner belongs to the ecosystem. While no owner is known, the first one does."""
+    """Whether the event's owner belongs to the ecosystem. While no owner is known, any owner is admitted."""
     listed, source = name_lookup.served(state), source_of(inbound)
     if source is not None and _is_known(source.installation, listed, state):
         return True
@@ -26,7 +26,7 @@ def admitted(inbound: Inbound, state: State) -> bool:
 def of_the_ecosystem(
     installations: Iterable[InstallationRead], state: State
 ) -> tuple[InstallationRead, ...]:
-    """The installations of the ecosystem's owners, oldest first; while none is known, those of the oldest's owner."""
+    """The installations of the ecosystem's owners, oldest first. The default owner is the oldest one's."""
     by_age = sorted({one.id: one for one in installations}.values(), key=lambda one: one.id)
     first = {one.account.login.casefold() for one in by_age[:1]}
     owners = name_lookup.served(state)

@@ -1,7 +1,7 @@
-"""Adoption: whether ecos may write on its own initiative somewhere, or only observes and answers commands there.
+"""Adoption: whether ecos may write on its own initiative in a repository, or only observes and answers commands.
 
-Pure. Where neither the policy nor a feature's table allows it to write, it observes: one comment shows what it would
-do, and it does nothing else. Updates of what is kept on GitHub are decided there too, but write nothing yet.
+Pure. Unless the policy or a feature's table allows writing, ecos observes: one comment shows what it would do.
+Refreshes are still decided there, but write nothing yet.
 """
 
 from functools import cache

@@ -1,6 +1,6 @@
 """What one decision changes, and who can see it. From this ecos finds what it must update on GitHub.
 
-Pure. A rule of this kind says what to check, never what to write: that is determined when the action runs.
+Pure. A ``LastRule`` says what to check, never what to write: that is determined when the action runs.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -23,10 +23,10 @@ Needed = frozenset[RepoId]
 
 @dataclass(frozen=True, slots=True)
 class Moved:
-    """Something changed at ``item``, visible only to readers who know of all of ``needed``.
+    """A change at ``item``, visible only to readers who know of all of ``needed``.
 
-    ``face``: how ``item`` is shown may have changed. ``waits``: what it waits for changed. ``told``: readers must also
-    know one of the repositories that the event is about.
+    ``face``: its title or state may have changed. ``waits``: its dependencies changed. ``told``: readers must also know
+    of one of the repositories that the event is about.
     """
 
     item: IssueId
@@ -52,12 +52,12 @@ class Changes:
     again: tuple[IssueId, ...]
 
     def shows(self, moved: Moved, where: IssueId) -> bool:
-        """Whether the readers of ``where`` can see the change. What is hidden from them changes nothing there."""
+        """Whether the readers of ``where`` can see the change. A hidden change must have no effect there."""
         told = not moved.told or self.readers.hear(where.repo)
         return told and self.readers.know(moved.needed, where.repo)
 
     def waits_at(self, item: IssueId) -> Iterator[Link]:
-        """The links by which ``item`` waits for others or they for it, before or after the decision."""
+        """The dependency links of ``item`` in both directions, before or after the decision."""
         for link in {*self.before.links_of.get(item, ()), *self.after.links_of.get(item, ())}:
             if link.relation is Relation.DEPENDS_ON:
                 yield link
@@ -102,7 +102,7 @@ def _moved(
 
 
 def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:
-    """Where ecos was silent and may write again, or at another time than before: updates were held back there."""
+    """The muted items whose mute ended or changed: updates were held back there."""
     return sorted(
         item for item in silence.changed(before, after) if silence.silent_until(item, before)
     )

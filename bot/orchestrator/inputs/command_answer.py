@@ -1,4 +1,4 @@
-"""What a command means: who gives it, and what follows from it."""
+"""The types for handling a command: its speaker, its handler and its answer."""
 
 from collections.abc import Callable, Iterable, Iterator
 from typing import Generic, TypeVar
@@ -41,9 +41,9 @@ class Speaker:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """``message`` absent: the effect is answer enough. ``in_silence``: the answer is also written in a muted thread.
+    """``message`` is ``None`` if the effect needs no reply. ``in_silence``: reply even in a muted thread.
 
-    ``failed``: the command did not do what it asks for, as with each message that is ``failed``.
+    ``failed``: the command did not do what it asks for. A message that is ``failed`` implies this.
     """
 
     message: Message | None
@@ -59,10 +59,10 @@ Said = TypeVar("Said", bound=Command)
 class CommandHandler(Generic[Said]):
     """``answer`` carries out a ``command`` that the speaker may give.
 
-    ``reads``: the keys of the state that the command reads in the thread of an item, besides those of the items that it
-    names. ``elsewhere``: the other repositories in which it does something, so that the speaker's right is checked
-    there too. ``removes``: the links that it may remove, as far as they are known before it is carried out.
-    ``in_order``: it sees what such commands above it in the same text did. ``awaits``: what it makes an item depend on.
+    ``reads``: the state keys that it reads in an item's thread, besides those of the items that it names.
+    ``elsewhere``: the other repositories that it affects, where the speaker's right is checked too. ``removes``: the
+    links that it may remove, as far as they are known in advance. ``in_order``: it sees the effects of earlier
+    ``in_order`` commands in the same text. ``awaits``: the dependencies that it adds.
     """
 
     command: type[Said]
@@ -92,7 +92,7 @@ def holder_of(speaker: Speaker, state: State) -> Holder:
 def other_repository(
     mention: Mention | None, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
-    """That of ``mention``, if it is not ``where`` and may be known there."""
+    """The repository of ``mention``, if it is not ``where`` and may be known there."""
     found = name_lookup.look_up(mention, where, state) if mention else None
     if found and where and found[1].repo != where.id and may_know(state, found[1].repo, where.id):
         yield found[1].repo

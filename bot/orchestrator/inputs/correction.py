@@ -1,4 +1,4 @@
-"""Which commands of a comment are mistakes, and what ecos takes back once they are corrected. Pure."""
+"""Tracks which commands of a comment are mistakes, and what ecos removes once they are corrected. Pure."""
 
 from collections.abc import Collection, Iterator
 from hashlib import sha256
@@ -34,7 +34,7 @@ def corrected_in(item: IssueId, state: State) -> Iterator[CommentId]:
 
 
 def unreact(origin: Origin, now: Collection[str], known: State) -> Iterator[Unreact]:
-    """Takes back the reaction that does not apply any more after an edit."""
+    """Remove the reaction that no longer applies after an edit."""
     wrong = before(origin, known)
     if bool(wrong) is not bool(now):
         for face in react(origin, Reaction.CONFUSED if wrong else Reaction.ROCKET):
@@ -42,21 +42,21 @@ def unreact(origin: Origin, now: Collection[str], known: State) -> Iterator[Unre
 
 
 def react(origin: Origin, reaction: Reaction) -> tuple[React, ...]:
-    """None for a review: GitHub's REST API has no reactions to them."""
+    """The action that adds ``reaction``; none for a review, where GitHub's REST API has no reactions."""
     if origin.comment and comment_of(origin.comment)[0] is CommentKind.REVIEW:
         return ()
     return (React(origin.item, origin.comment or None, reaction),)
 
 
 def outdated(action: Action, state: State) -> bool:
-    """Whether it is a reply that explains only mistakes which were corrected since."""
+    """Whether ``action`` is a reply that only explains mistakes that were corrected since."""
     if not isinstance(action, Reply) or not action.mistaken:
         return False
     return not _standing(action.item, state).intersection(action.mistaken)
 
 
 def needless(task: Task, state: State) -> Performed | None:
-    """The end of a reply that was outdated before it was written."""
+    """The receipt of a reply that was outdated before it was written."""
     if task.tries.uncertain or not outdated(task.action, state):
         return None
     return Performed(status=0, as_of=task.as_of, already=True)

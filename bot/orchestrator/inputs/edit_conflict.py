@@ -1,9 +1,9 @@
-"""Finds a person's edit that a write of ecos has replaced.
+"""Finds a person's edit that a write of ecos has overwritten.
 
-GitHub has no write that fails if somebody was faster. So each edit of a body that ecos writes to is stored, whoever
-made it, with GitHub's time. An edit is lost if it is the last one by a person, and a later write of ecos left an older
-text. It is put back only if the webhook of such a write says that it replaced the same text. That field alone proves
-nothing. Without it, a person may have gone back to the older text in an edit whose webhook is late.
+GitHub has no conditional write. So every edit of a body that ecos writes to is stored, with GitHub's time. An edit is
+lost if it is the last one by a person, and a later write of ecos left an older text. It is restored only if the webhook
+of that write also names it as the replaced text. That field alone proves nothing; but without it, a person may have
+reverted to the older text in an edit whose webhook is late.
 """
 
 from collections.abc import Iterator, Mapping
@@ -22,7 +22,7 @@ Contents = Mapping[TextId, str]
 
 
 def seen(inbound: Inbound, known: State, me: UserId) -> tuple[BodySeen, ...]:
-    """The edit that ``inbound`` reports, after the body that was known before, if it is the first one."""
+    """The edit that ``inbound`` reports. The first edit of an item is preceded by the body known before."""
     if not isinstance(inbound, ItemWritten):
         return ()
     if inbound.moved_from is not None:
@@ -105,9 +105,9 @@ def lost(inbound: Inbound, known: State, me: UserId, contents: Contents) -> tupl
 def _replaced(
     stands: str, people: list[_Edit], ours: list[_Edit], put: list[tuple[str | None, str | None]]
 ) -> _Edit | None:
-    """The newest edit by ``people``, if a write of ecos says that it replaced it and other words are there now.
+    """The newest edit by ``people``, if a write of ecos reports replacing it and the body now differs.
 
-    GitHub's times are in seconds, so there may be several. One that ecos replaced to put back another is not returned.
+    GitHub's times are in seconds, so there may be ties. An edit that ecos replaced to restore another is ignored.
     """
     newest = [one for one in people if one.at == people[-1].at]
     tied = any(one.words == stands for one in newest)
@@ -123,7 +123,7 @@ def _replaced(
 def _passed_over(
     people: list[_Edit], ours: list[_Edit], put: list[tuple[str | None, str | None]]
 ) -> _Edit | None:
-    """An edit that ecos replaced by an older text, on which somebody wrote before the webhook of the edit came."""
+    """An edit that ecos overwrote with an older text, which somebody then edited before the first webhook came."""
     kept = {text for _, text in put}
     writes = [one for one in ours if (one.replaced, one.words) not in put]
     for nth, edit in enumerate(people[:-1]):
@@ -140,7 +140,7 @@ def _passed_over(
 def _meant(
     restores: tuple[Restore, ...], contents: Contents
 ) -> list[tuple[str | None, str | None]]:
-    """The changes that ecos made to people's texts on purpose: the words before and after."""
+    """The restores that ecos made on purpose, as the words before and after."""
     return [
         (_words(one.over, contents), _words(one.text, contents))
         for one in restores
@@ -149,7 +149,7 @@ def _meant(
 
 
 def _same(wanted: Restore, decided: Restore) -> bool:
-    """Whether it was decided already. For a doubtful case, the thread gets one notice for each edit."""
+    """Whether ``wanted`` repeats ``decided``. For a doubted restore, the thread gets one notice for each edit."""
     if (wanted.text, wanted.doubted) != (decided.text, decided.doubted):
         return False
     return wanted.doubted or wanted.over == decided.over
@@ -162,7 +162,7 @@ def stands(restore: Restore, state: State) -> bool:
 
 
 def _words(text: TextId | None, contents: Contents) -> str | None:
-    """With plain line ends; ``None`` for an erased text."""
+    """The text with normalized line ends; ``None`` if it was erased."""
     if text is None:
         return ""
     return with_plain_ends(contents[text]) if text in contents else None

@@ -1,7 +1,7 @@
 """Which texts an inbound contains, who is responsible for them, and whether they are new.
 
-Pure; it never looks at what a text says. Texts of bots are mute: they confirm nothing and ask for nothing, and what a
-person had written there before does not count any more. Registered agents count as people. Texts of ecos are skipped.
+Pure; it never parses a text. Texts of bots are "mute": they confirm nothing, give no commands, and void what a person
+had written there before. Registered agents count as people. Texts of ecos are skipped.
 """
 
 from typing import assert_never
@@ -51,10 +51,10 @@ class IncomingText:
     """``by`` wrote ``text``, which is at ``origin`` since ``at``; ``before`` is the text that was known there.
 
     ``commands``: commands that ``by`` added are carried out. ``edited``: ``by`` changed a text; ``replaced`` is the
-    text before, absent where GitHub did not send it. ``late``: a newer version of the text came before. ``owed``: this
-    webhook says who changed the words, which came with somebody else's webhook before. So the words are known, and
-    their author is new. ``unrecorded``: the state has no statement or entries of it, and it is no edit of a comment.
-    Such a text can be ignored if it has no links or commands. ``newer``: a comment changed after its known version.
+    text before, if GitHub sent it. ``late``: a newer version arrived first. ``owed``: the words arrived earlier with
+    somebody else's webhook, and only this one names their author. ``unrecorded``: the state has no statement or entries
+    for it, and it is not an edit of a comment; it can be ignored if it has no links or commands. ``newer``: the comment
+    changed after its known version.
     """
 
     origin: Origin
@@ -88,7 +88,7 @@ def source_of(inbound: Inbound) -> Source | None:
 def place_of(
     inbound: Inbound, state: State
 ) -> tuple[RepositorySnapshot | None, InstallationId | None]:
-    """Where ``inbound`` happened, and the installation to ask with there."""
+    """The repository of ``inbound``, and the installation for requests there."""
     source = source_of(inbound)
     if source is not None:
         return source.repository, source.installation
@@ -152,13 +152,13 @@ def repositories_of(inbound: Inbound) -> frozenset[RepoId]:
 
 
 def is_imported(inbound: Inbound) -> bool:
-    """Whether it comes from an import or is read again, instead of from a webhook."""
+    """Whether ``inbound`` comes from an import or a re-read, not from a webhook."""
     listed = isinstance(inbound, (CommentWritten, ItemWritten)) and inbound.imported
     return listed or isinstance(inbound, (TextDue, PageListed))
 
 
 def has_left(inbound: Inbound, known: State) -> bool:
-    """Whether it is a webhook of a repository or installation that has left. News of a deletion still counts."""
+    """Whether ``inbound`` is a webhook of a removed repository or installation, other than its deletion."""
     if not (known.left or known.uninstalled) or not isinstance(inbound, Webhook):
         return False
     if isinstance(inbound, (RepositoryChanged, InstallationChanged)) and inbound.change in _DELETED:
@@ -169,7 +169,7 @@ def has_left(inbound: Inbound, known: State) -> bool:
 
 
 def is_late(inbound: Inbound, known: State) -> bool:
-    """Whether it was listed in a repository, or for an item, that ecos lost access to before the decision."""
+    """Whether ``inbound`` was imported from a repository or item that ecos lost access to before the decision."""
     if isinstance(inbound, PageListed):
         return not _reached(inbound.source, known)
     if not isinstance(inbound, (CommentWritten, ItemWritten)) or not inbound.imported:
@@ -198,7 +198,7 @@ def _of_agent(text: IncomingText, known: State, me: UserId) -> IncomingText:
 
 
 def brought(inbound: Inbound, text: TextId) -> IncomingText | None:
-    """``text`` as ``inbound`` brought it, read with an empty state; ``None`` if it did not."""
+    """``text`` as ``inbound`` contains it, regardless of the state; ``None`` if it does not contain it."""
     if isinstance(inbound, PageListed):
         items = (one.item for one in inbound.items if one.item.body == text)
         said = [(Origin(one.id), one.author, one.updated_at) for one in items]

@@ -1,8 +1,7 @@
-"""Finds the item that a text names: by aliases and names, as the settings and the state know them.
+"""Resolves the item that a text names, by the aliases and repository names in the settings and the state.
 
-Pure, and never asks GitHub: what is unknown here is fetched while gathering. A name that may not be shown in a thread
-means nothing there, so nobody finds out by trying whether it exists. Without a thread, on the terminal, all names may
-be shown.
+Pure, and never asks GitHub: unknown names are fetched while gathering. A name that is hidden from a thread does not
+resolve there, so nobody can probe whether it exists. On the terminal, which has no thread, all names resolve.
 """
 
 from collections.abc import Iterator
@@ -57,22 +56,22 @@ def called(state: State) -> frozenset[str]:
 
 
 def home(state: State) -> RepoName:
-    """The repository for words on the terminal, which have no thread: a nameless one of the first owner."""
+    """The default repository for the terminal, which has no thread: the first owner, with an empty name."""
     owner = next(iter(state.policy.owners), None) or state.first_owner
     return RepoName(owner or min(_scanned(state), default=""), "")
 
 
 def installation_of(owner: str, state: State) -> InstallationId | None:
-    """The one to ask with about repositories of ``owner``."""
+    """The installation for requests about repositories of ``owner``."""
     known = state.installations.items()
     return min((id_ for id_, one in known if one.called(owner) and not one.suspended), default=None)
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Names:
-    """The short names that mean something in a thread of ``where``; each is looked up when it occurs.
+    """The short names that resolve in a thread of ``where``, looked up lazily.
 
-    Two are equal if they were made from the same tables.
+    Two instances are equal if they were made from the same tables.
     """
 
     policy: Policy
@@ -101,7 +100,7 @@ class Names:
     __hash__ = None  # type: ignore[assignment]
 
     def meant(self, alias: str) -> RepoName | None:
-        """The repository with this folded short name, else one of the thread's owner, else the only one."""
+        """Resolve a case-folded name: an alias, else a repository of the thread's owner, else the only match."""
         for repo in self._short(alias):
             return repo
         known = list(self._borne(alias))
@@ -114,7 +113,7 @@ class Names:
         yield from self._borne(alias)
 
     def _short(self, alias: str) -> Iterator[RepoName]:
-        """Only the policy may give short names to repositories of other owners than the ecosystem's."""
+        """The targets of ``alias``. Only the policy may give aliases to repositories outside the ecosystem."""
         for row in self.aliases:
             if row.alias.casefold() != alias or not self._may_say(row.repo):
                 continue
@@ -140,7 +139,7 @@ class Names:
 
 
 def names_in(where: RepositorySnapshot | None, state: State) -> Names:
-    """The names that may be shown in a thread of ``where``, of the ecosystem's owners and of its own."""
+    """The names for a thread of ``where``: the visible repositories of its owner and of the ecosystem's."""
     near = (where.name if where else home(state)).owner.casefold()
     inside = called(state) | {near}
     tables = (state.names, state.former, state.repositories)
@@ -168,7 +167,7 @@ def grammar_of(state: State, app: AppSeen, where: RepositorySnapshot | None) -> 
 
 MOST_GRAMMARS = 64
 _GRAMMARS: dict[tuple[AppSeen, RepositorySnapshot | None], tuple[tuple[object, ...], Grammar]] = {}
-"""The last grammar for each thread's repository, with the objects that it was made from."""
+"""A cache of the last grammar for each repository, with the objects that it was made from."""
 
 
 def is_ours(name: RepoName, where: RepositorySnapshot | None, state: State) -> bool:

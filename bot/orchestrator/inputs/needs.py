@@ -27,7 +27,7 @@ class Asking(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Awaited:
-    """An item that an open one is said to depend on, or that a ``LookDue`` is about, and how to ask for it."""
+    """A dependency of an open item, or the item of a ``LookDue``, with the data to fetch it."""
 
     item: ItemSnapshot
     repository: RepoName

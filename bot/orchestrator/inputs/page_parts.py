@@ -34,7 +34,7 @@ def removed_after(seen: Index, item: IssueId, known: State) -> bool:
 
 
 def is_overtaken(part: Part, page: PageListed, known: State) -> bool:
-    """Whether a webhook about ``part`` was decided first. A page does not wait in the order of each of its items."""
+    """Whether a webhook about ``part`` was decided first. A page does not queue in the lanes of its items."""
     match part:
         case ItemWritten(item=item):
             return item.id in known.items or known.version(keys.item_key(item.id)) > page.seen

@@ -1,6 +1,6 @@
-"""Quotes the words that a mistake is about. Those of a comment are in the side table, those of the terminal are not.
+"""Quotes the words that a mistake is about.
 
-A line from the terminal is in the log itself, in :class:`OperatorSpoke`, where the code that shows the answer has it.
+A comment's words are in the side table. A terminal line is in the log itself, in :class:`OperatorSpoke`.
 """
 
 from collections.abc import Callable, Sequence

@@ -14,7 +14,7 @@ from bot.state.pending import is_recent
 from bot.vocabulary import Instant, IssueId
 
 REPLY_BUDGET = 20
-"""Replies that one thread gets within an hour."""
+"""The most replies that one thread gets within an hour."""
 
 
 def has_room(item: IssueId, situation: Situation) -> bool:

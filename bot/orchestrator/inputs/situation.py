@@ -29,8 +29,8 @@ from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId,
 class ParsedText:
     """What one text says: a pure function of the text, the policy's words and the known names.
 
-    ``whole`` is false for a text that is too long to be read to its end. ``outline``: of a description that lists work.
-    ``unread``: it states a dependency on something that is no mention.
+    ``whole`` is false for a text that is too long to be read to its end. ``outline``: the work that a description
+    lists. ``unread``: the text states a dependency on something that is not a mention.
     """
 
     claims: tuple[LinkStatement, ...] = ()
@@ -41,14 +41,14 @@ class ParsedText:
 
     @property
     def awaited(self) -> list[Mention]:
-        """What its item, or the work of one of its entries, is said to depend on."""
+        """The stated dependencies of the text's item and of its entries."""
         entries = self.outline.entries if self.outline and self.claims else ()
         own = (one.mention for one in self.claims if one.waits)
         return [*own, *(one for entry in entries for one in entry.requires)]
 
 
 SILENT = ParsedText()
-"""The reading of a text that says nothing to ecos."""
+"""The result for a text without links or commands."""
 _NO_KEYS: frozenset[str] = frozenset()
 
 
@@ -56,10 +56,10 @@ _NO_KEYS: frozenset[str] = frozenset()
 class TextRequest:
     """The texts that a decision needs.
 
-    ``texts`` are fetched from the side table. ``parse``: those of them to parse, each with the known text that makes
-    this unnecessary if it is equal. ``spoken``: the texts with their authors. ``plans``: those that may list work.
-    ``mute``: those of them that state no link. ``bodies``: the descriptions. ``pulls``: those of pull requests, in
-    which a bot can state what that waits for and closes.
+    ``texts`` are fetched from the side table. ``parse``: the texts to parse, each with a known text; if both are equal,
+    parsing is skipped. ``spoken``: the texts with their authors. ``plans``: texts that may list work. ``mute``: texts
+    of bots, which state no link. ``bodies``: descriptions. ``pulls``: descriptions of pull requests, in which even a
+    bot can state dependencies and closed issues.
     """
 
     texts: tuple[TextId, ...]
@@ -88,9 +88,9 @@ class ParsedTexts:
 
 @dataclass(frozen=True, slots=True)
 class ReadText:
-    """What is new in a text: its links if its words are new in their place, and the commands that its writer added.
+    """What is new in a text: its links if its words changed, and the commands that its writer added.
 
-    ``stands`` is false if newer words are known there: then only commands count. ``keys``: those of all commands in the
+    ``stands`` is false if a newer version is known: then only commands count. ``keys``: the keys of all commands in the
     text, whoever wrote them.
     """
 
@@ -102,11 +102,11 @@ class ReadText:
 
 @dataclass(frozen=True, slots=True)
 class Situation:
-    """``known`` is the slice of the state that ``based_on`` names; ``heard`` are the new texts, body first,
-    without those that have no links or commands and had none before.
+    """``known`` is the slice of the state that ``based_on`` names. ``heard``: the new texts, body first, that have or
+    had links or commands.
 
-    ``kept``: new text id → the known one with the same words, so that equal texts stay one text. ``lost``: a person's
-    edit that a write of ecos has replaced.
+    ``kept``: new text id → the known one with the same words, so that equal texts stay one text. ``lost``: people's
+    edits that a write of ecos overwrote.
     """
 
     cause: str
@@ -162,7 +162,7 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
 
 
 def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
-    """Whether it describes an issue. The boxes of a pull request are a form, unless that is a master issue."""
+    """Whether ``text`` is the description of an issue or master issue. A pull request's checkboxes are a form."""
     if text.origin.comment:
         return False
     item = item_of(inbound) or known.items.get(text.origin.item)
@@ -233,8 +233,8 @@ def _commands(
 ) -> tuple[Placed, ...]:
     """The commands that the writer added; none for an edit if the text before it is unknown.
 
-    A line that was there before, and was no command because of the text around it, becomes a mistake, since its writer
-    expects an answer.
+    An old line that only becomes a command because the text around it changed is reported as a mistake, since its
+    writer expects an answer.
     """
     if not incoming.commands or not reading.placed:
         return ()
@@ -267,7 +267,7 @@ def is_news(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
 
 
 def _reverts(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
-    """Whether an edit restored the known words. It counts, so that the earlier edit is late when its webhook comes."""
+    """Whether an edit reverted to the known words. It counts, so that the reverted edit's webhook is seen as late."""
     replaced = contents.get(incoming.replaced) if incoming.replaced is not None else None
     now = contents[incoming.text] if incoming.text is not None else ""
     return incoming.newer and replaced not in (None, now)

@@ -22,11 +22,11 @@ from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, Relation, RepoId
 
 DEPENDANTS = 50
-"""So many of the items that wait for a changed item are read, so that the size of a decision is limited."""
+"""The most dependents of a changed item that are read. It bounds the size of a decision."""
 
 
 def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
-    """The item of ``inbound``; if a repository changed or was removed, everything linked with it: it may be hidden."""
+    """The key of the inbound's item. If a repository changed or left, also all that links to it: it may be hidden."""
     if isinstance(inbound, PageListed):
         for part in parts(inbound):
             yield from keys_read(part, state)
@@ -43,7 +43,7 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 def _elsewhere(inbound: Inbound, state: State) -> Iterator[str]:
-    """What the rarer inbounds concern besides their own item."""
+    """The keys that the rarer inbounds read besides their own item."""
     if isinstance(inbound, RelationChanged):
         yield keys.item_key(inbound.link.target)
     if isinstance(inbound, ItemDeleted):
@@ -61,12 +61,12 @@ def _elsewhere(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 def _scanned(repo: RepoId, state: State) -> bool:
-    """Whether only a scan has read it. Then ecos shows nothing of it anywhere."""
+    """Whether only a scan has read ``repo``. Then ecos shows nothing of it anywhere."""
     return repo in state.repositories and is_scan(state.repositories[repo].installation)
 
 
 def _showing(changed: frozenset[RepoId], state: State) -> Iterator[str]:
-    """Where ecos may show something of these repositories."""
+    """The keys of the items at which ecos may show something of the ``changed`` repositories."""
     for item, links in state.links_of.items():
         if item.repo in changed:
             yield from (keys.item_key(end) for one in links for end in (one.source, one.target))
@@ -79,7 +79,7 @@ def _showing(changed: frozenset[RepoId], state: State) -> Iterator[str]:
 
 
 def _tells_of(item: IssueId, state: State) -> Iterator[IssueId]:
-    """Where ecos may have written the title of ``item``."""
+    """The items at which ecos may have written the title of ``item``."""
     yield from (at for at, told in state.spoken.items() if any(item in one.titles for one in told))
     for (at, _), own in state.own.items():
         if item.repo in (at.repo, *own.names):
@@ -87,7 +87,7 @@ def _tells_of(item: IssueId, state: State) -> Iterator[IssueId]:
 
 
 def _refused(installation: InstallationId, state: State) -> Iterator[str]:
-    """Where GitHub refused something that it may allow now, since the App's permissions may have changed."""
+    """The keys of items with a refused write, which GitHub may allow now that the App's permissions changed."""
     for item in state.refused:
         home = state.repositories.get(item.repo)
         if home is not None and home.installation == installation:
@@ -95,7 +95,7 @@ def _refused(installation: InstallationId, state: State) -> Iterator[str]:
 
 
 def _related(item: IssueId, state: State) -> Iterator[IssueId]:
-    """Where GitHub's own relation with ``item`` is gone: it may have a place for another one now."""
+    """The other ends of the native relations of ``item``. They may have a free slot once it is gone."""
     for link in state.links_of.get(item, ()):
         native = state.links[link].native
         if native.ours or native.theirs:

@@ -10,13 +10,13 @@ from bot.record.message import MistakeKind, MistakeNoted
 from bot.state import keys
 
 FEWEST_TARGETS = 50
-"""At least so many are always looked up."""
+"""The minimum number of named items that are looked up."""
 
 
 def shortfall(
     heard: ReadText, where: RepositorySnapshot, situation: Situation
 ) -> tuple[MistakeNoted, ...]:
-    """The notices for the writer of a text, in ``where``, on what does not count in it."""
+    """The notices that tell the writer of a text in ``where`` which parts of it were ignored."""
     cut = () if heard.reading.whole else (MistakeNoted(MistakeKind.READ_IN_PART),)
     if leaves_out(heard, where, situation):
         return (*cut, MistakeNoted(MistakeKind.TOO_MANY_ITEMS))

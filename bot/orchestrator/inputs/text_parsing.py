@@ -19,7 +19,7 @@ from bot.vocabulary import TextId
 
 _FOLDED = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)
 PLAIN = 1_000
-"""Texts of at most so many characters are not parsed if they contain no sign of a link or command."""
+"""Texts up to this length are not parsed if they contain no sign of a link or command."""
 _SIGNS = ("@", "/", "&", "\\", ":", "：", "|")
 """Each command, and each label with a value, contains one of them."""
 
@@ -46,7 +46,7 @@ def parsed(look: TextRequest, contents: Mapping[TextId, str]) -> ParsedTexts:
 
 
 def without_notes(description: str) -> str:
-    """A bot's ``description`` with blanks for its folded part: release notes of other projects, or logs."""
+    """A bot's ``description`` with its collapsed part blanked out: release notes of other projects, or logs."""
     return _FOLDED.sub(lambda notes: re.sub(r"[^\r\n]", " ", notes[0]), description, count=1)
 
 
@@ -56,7 +56,7 @@ def _of_bot(reading: ParsedText, *, pull: bool) -> ParsedText:
 
 
 def unread(look: TextRequest, contents: Mapping[TextId, str]) -> list[TextId]:
-    """The texts that must be parsed: not those that are equal to the known version."""
+    """The texts that must be parsed, since they differ from the known version."""
     return [
         text
         for text, known in look.parse
@@ -73,7 +73,7 @@ def _is_plain(content: str, grammar: Grammar) -> bool:
 def reading_of(
     content: str, grammar: Grammar, *, plan: bool, description: bool = True
 ) -> ParsedText:
-    """``plan``: its lists may be work."""
+    """Parse ``content``. ``plan``: its lists may be work."""
     lists = plan and may_list_work(content)
     if not lists and _is_plain(content, grammar):
         return SILENT

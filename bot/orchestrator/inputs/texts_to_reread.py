@@ -30,7 +30,7 @@ NOBODY = Actor(UserId(0), "")
 
 
 def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterator[TextDue | None]:
-    """Texts up to entry ``since`` that may name an item of ``repo``. At each ``None`` other coroutines should run."""
+    """The texts up to entry ``since`` that may name an item of ``repo``. At each ``None``, yield to other tasks."""
     words = sorted(_called(repo, state))
     either = "|".join(map(re.escape, words))
     names = re.compile(rf"(?i)(?<![\w.-])(?:{either})(?:\W{{0,4}}#|/(?:issues|pull)/)\d")
@@ -45,7 +45,7 @@ def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterat
 
 
 def text_at(origin: Origin, state: State) -> TextDue | None:
-    """The known text at ``origin``, to be read again, if ecos can ask for rights there."""
+    """The inbound to read the text at ``origin`` again, if ecos can ask for rights there."""
     item, statement = state.items.get(origin.item), state.statements.get(origin)
     if item is None:
         return None
@@ -70,7 +70,7 @@ def linked(repo: RepoId, state: State) -> Iterator[SweepDue]:
 
 
 def links(repo: RepoId, state: State) -> list[Link]:
-    """The links of ``repo`` of which something was kept while ecos had no access to it."""
+    """The links of ``repo`` whose data was kept while ecos had no access to it."""
     return sorted(link for link in state.away if repo in (link.source.repo, link.target.repo))
 
 
@@ -104,7 +104,7 @@ def _called(repo: RepoId, state: State) -> set[str]:
 
 
 def _due(text: TextId, index: Index, state: State, history: Reading) -> TextDue | None:
-    """``text``, from the entry at ``index``, if it may state a link and ecos can ask for rights there."""
+    """The inbound to read ``text`` of entry ``index`` again, if it may state a link and rights can be fetched."""
     entry = history.entry(index)
     payload = codec.decode(entry.entry) if entry is not None else None
     if not isinstance(payload, Received):

@@ -1,6 +1,6 @@
-"""Upstream items: those in public repositories that ecos does not serve. No webhook tells of them.
+"""Upstream items: items in public repositories that ecos does not serve. They send no webhooks.
 
-ecos reads one only if an open item is said to depend on it, and within these limits. Pure.
+ecos reads one only if an open item depends on it, and within these limits. Pure.
 """
 
 from collections.abc import Iterator, Sequence
@@ -13,9 +13,9 @@ from bot.vocabulary import InstallationId, IssueId, IssueRef, Relation
 from bot.work.status import for_readers
 
 MOST, PER_TEXT = 200, 20
-"""Items that are followed at a time, and that one text or command can add."""
+"""The most items that are followed at a time, and the most that one text or command can add."""
 OUTSIDERS_MOST, OUTSIDERS_PER_TEXT = 50, 3
-"""A writer without triage rights adds none once so many such items are known, followed or not."""
+"""The limits for writers without triage rights. The first counts all known upstream items, followed or not."""
 
 
 def is_upstream(item: IssueId, state: State) -> bool:
@@ -37,9 +37,9 @@ def followed(state: State) -> Iterator[IssueId]:
 def admitted(
     wanted: Sequence[IssueRef], state: State, *, by_right: bool, taken: int
 ) -> list[IssueRef]:
-    """Those of the items that one text names which are read. ``taken``: how many this decision has added already.
+    """The ``wanted`` items of one text that are within the limits. ``taken``: how many this decision already added.
 
-    Those that are followed already take no room, so that reading a text again adds further ones.
+    Items that are already followed do not count, so reading a text again adds further ones.
     """
     if not wanted:
         return []
@@ -53,6 +53,6 @@ def admitted(
 
 
 def reader_of(state: State, *, scans: bool = False) -> InstallationId | None:
-    """An installation to ask with: each can read public repositories."""
+    """An installation for these requests: any can read public repositories."""
     usable = (one for one in state.installations if is_scan(one) is scans)
     return min((one for one in usable if not state.suspended(one)), default=None)

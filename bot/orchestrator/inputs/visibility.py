@@ -1,6 +1,6 @@
-"""Readers: who can see that something happened, depending on what they may know.
+"""Decides which readers can see a change.
 
-Pure. What no reader of a place can see must change nothing there: no word, no call, no time of a call.
+Pure. A change that a thread's readers cannot see must not affect that thread: not its text, calls or their timing.
 """
 
 from collections.abc import Iterable
@@ -26,7 +26,7 @@ class Readers:
     told: frozenset[RepoId]
 
     def know(self, needed: Iterable[RepoId], where: RepoId) -> bool:
-        """Whether the readers of ``where`` may know of all of ``needed``, or might before."""
+        """Whether the readers of ``where`` may know of all of ``needed``, before or after the decision."""
         repos = tuple(needed)
         return any(
             all(may_know(state, repo, where) for repo in repos)

@@ -28,7 +28,7 @@ def activity(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _is_remark(update: _Update, state: State) -> bool:
-    """What a registered agent does is progress, and so are a bot's pushes, edits, assignments and closings."""
+    """Whether a bot's update is no progress. Its pushes, edits, assignments and closings are, as is an agent's."""
     sender = update.source.sender
     if not sender.bot or agent_of_bot(sender.login, state):
         return False

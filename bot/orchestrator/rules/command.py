@@ -43,7 +43,7 @@ def command(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _corrected(origin: Origin, now: tuple[str, ...], situation: Situation) -> Decision:
-    """Notes that fewer commands of a text are mistakes, where none is new."""
+    """Record that an edit or deletion left fewer mistaken commands, and added none."""
     fewer = correction.before(origin, situation.known) != {*now}
     return Decision((CommandsHandled(origin, (), now),)) if fewer else NOTHING
 
@@ -96,7 +96,7 @@ def _failed(answered: Answer) -> bool:
 
 
 def _acts(placed: Placed) -> bool:
-    """Whether it is a command that does something, so that a reaction is answer enough."""
+    """Whether the command changes something, so that a reaction is enough of an answer."""
     if isinstance(placed.command, said.Mistake):
         return False
     row = row_of(placed.command)

@@ -1,6 +1,6 @@
-"""What each command means: one row for each, from the parsed command to its facts and message.
+"""The handler of each command, which turns the parsed command into facts and a message.
 
-A refusal reveals nothing: what may not be named in the thread does not exist there.
+A refusal reveals nothing: an item that is hidden from the thread is treated as nonexistent.
 """
 
 from collections.abc import Iterable, Iterator

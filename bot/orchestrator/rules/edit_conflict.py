@@ -1,4 +1,4 @@
-"""Puts back a person's edit that crossed with a write of ecos and was replaced by it.
+"""Restores a person's edit that a concurrent write of ecos overwrote.
 
 Runs before ``track``: the first edit that is stored needs the body that was known before it.
 """

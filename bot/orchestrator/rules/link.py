@@ -43,7 +43,7 @@ from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 
 def link(inbound: Inbound, situation: Situation) -> Decision:
-    """State what each new text proves now, and restore what people had stated of links that are back."""
+    """Record the evidence of each new text, and restore the commands' effects on links that are back."""
     if isinstance(inbound, SweepDue):
         return Decision(tuple(_restored(situation.known)))
     if not situation.heard and not isinstance(inbound, CommentDeleted):
@@ -96,7 +96,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _entries(heard: ReadText, where: RepositorySnapshot, known: State) -> Iterator[Fact]:
-    """The work that a description lists, if that is news."""
+    """The entries that a description lists, if they changed."""
     item, text, outline = heard.incoming.origin.item, heard.incoming.text, heard.reading.outline
     entries = entries_in(outline, item, where, known) if outline else ()
     now = Entries(text, entries) if text and entries else None
@@ -107,7 +107,7 @@ def _entries(heard: ReadText, where: RepositorySnapshot, known: State) -> Iterat
 def entries_in(
     outline: Outline, plan: IssueId, where: RepositorySnapshot, known: State
 ) -> tuple[PlanEntry, ...]:
-    """Also with items that do not exist yet: they count once they are linked to the plan."""
+    """The entries of ``outline``. Items that do not exist yet are included: they count once they are linked."""
 
     def items(mentions: Iterable[Mention]) -> tuple[IssueId, ...]:
         found = filter(None, (name_lookup.look_up(one, where, known) for one in mentions))
@@ -128,7 +128,7 @@ def entries_in(
 
 
 def _mentions(found: Iterable[Evidence], origin: Origin, known: State) -> Iterator[Evidence]:
-    """Plain mentions of the items that the text did not name before, so that nothing new is copied to GitHub."""
+    """Downgrade links to newly named items to plain mentions, so that nothing new is mirrored on GitHub."""
     before = known.statements.get(origin)
     named = {other_end(one.link, origin.item) for one in (before.evidence if before else ())}
     for one in found:
@@ -138,7 +138,7 @@ def _mentions(found: Iterable[Evidence], origin: Origin, known: State) -> Iterat
 
 
 def _still_meant(before: tuple[Evidence, ...], heard: ReadText) -> tuple[Evidence, ...]:
-    """Without what earlier versions of ecos took for the plan's own dependency or solution, and is one entry's."""
+    """``before`` without an entry's "depends on" and "closes" links, which earlier versions gave to the plan."""
     outline = heard.reading.outline
     ends = {one.end for one in (*outline.aside, *outline.numbers)} if outline else ()
     wrong = (Relation.DEPENDS_ON, Relation.CLOSES)
@@ -148,10 +148,9 @@ def _still_meant(before: tuple[Evidence, ...], heard: ReadText) -> tuple[Evidenc
 
 
 def _restored(known: State) -> Iterator[Fact]:
-    """What people had stated by command about the links of a repository that is accessible again, if both ends are
-    known.
+    """The facts that restore commands about links of a repository that is accessible again, if both ends are known.
 
-    If somebody declined the link since then, that counts.
+    A link that somebody declined since then stays declined.
     """
     for link, kept in sorted(known.away.items(), key=itemgetter(0)):
         if link.source not in known.items or link.target not in known.items:
@@ -167,7 +166,7 @@ def _restored(known: State) -> Iterator[Fact]:
 def _added(
     before: tuple[Evidence, ...], now: tuple[Evidence, ...], origin: Origin, known: State
 ) -> tuple[Evidence, ...]:
-    """What a text that is read again proved before, and what ``now`` adds.
+    """The evidence of a text that is read again: ``before``, plus what ``now`` adds.
 
     Names that were read before keep their item, whichever they refer to today. In an issue they keep their relation
     too, since another one could be copied to GitHub; a pull request's check must follow today's reading.
@@ -181,7 +180,7 @@ def _added(
 
 
 def _withdrawn(inbound: CommentDeleted) -> EvidenceStated:
-    """Keep a record that the comment was deleted, so that its late ``created`` does not bring it back."""
+    """A tombstone for the deleted comment, so that a late ``created`` webhook does not bring it back."""
     origin = Origin(inbound.item.id, inbound.comment)
     sender = inbound.source.sender
     remover = Provenance(sender.id, sender.login, Permission.NONE)
@@ -200,7 +199,7 @@ def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[LinkStatem
 def _named(
     heard: ReadText, inbound: Inbound, where: RepositorySnapshot, known: State
 ) -> Iterator[tuple[LinkStatement, IssueId]]:
-    """The claims with their items, known or not. An item outside the ecosystem is linked only if it is awaited."""
+    """The statements with their items, known or not. Items outside the ecosystem count only as dependencies."""
     awaited = heard.reading.awaited
     for claim in _claims(heard, inbound, known):
         found = name_lookup.look_up(claim.mention, where, known)
@@ -227,7 +226,7 @@ def _missing(
 def _evidence(
     named: list[tuple[LinkStatement, IssueId]], incoming: IncomingText, known: State
 ) -> Iterator[Evidence]:
-    """Two names may mean one item: a statement then replaces a guess, and that a plain mention."""
+    """If two names mean one item, a statement wins over a guess, and a guess over a plain mention."""
     item, found = incoming.origin.item, dict[tuple[Link, int], Evidence]()
     typed = {other for claim, other in named if claim.relation is not Relation.RELATES}
     for claim, other in named:

@@ -1,4 +1,4 @@
-"""Tells authors who name more items than one decision takes that some are not linked, also without a command.
+"""Notifies authors whose text names more items than one decision links.
 
 Without a command this is written once in a thread. That a text is too long to be read whole is only in the reply to a
 command and in `/ecos why`: long logs are pasted every day, and most contain nothing relevant at their end.

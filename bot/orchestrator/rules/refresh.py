@@ -36,7 +36,7 @@ def refresh(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[A
 
 
 def _brought_along(inbound: Inbound) -> Iterator[CleanUp]:
-    """A transferred issue brings what ecos wrote on it. Replies stay if the former repository was public."""
+    """Clean up what ecos wrote on a transferred issue. Replies stay if the former repository was public."""
     if isinstance(inbound, ItemWritten) and inbound.moved_from is not None:
         hidden = inbound.moved_from.visibility is not Visibility.PUBLIC
         yield CleanUp(inbound.item.id, inbound.item.updated_at, hidden)

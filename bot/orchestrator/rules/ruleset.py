@@ -65,7 +65,7 @@ def _of_rules(inbound: Inbound, now: Situation) -> tuple[Decision, Situation]:
 
 
 def _of_page(page: Inbound, situation: Situation) -> tuple[Decision, Situation]:
-    """The same for a listed page: for the page itself, then for each part with its own text."""
+    """Like :func:`_of_rules`, for a listed page: first the page itself, then each part with its own text."""
     assert isinstance(page, PageListed)
     if is_late(page, situation.known):
         return NOTHING, situation

@@ -104,7 +104,7 @@ def _since(inbound: Inbound, item: ItemSnapshot) -> Instant | None:
 
 
 def _late_turn(inbound: Inbound, state: State) -> Iterator[Fact]:
-    """A closing or reopening that comes after newer events still says since when the item has its state."""
+    """A late webhook of a closing or reopening still tells since when the item has its state."""
     if isinstance(inbound, ItemWritten) and inbound.change in _TURNS:
         item, known = inbound.item, state.items.get(inbound.item.id)
         at = item.updated_at
@@ -117,7 +117,7 @@ def _late_turn(inbound: Inbound, state: State) -> Iterator[Fact]:
 
 
 def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> bool:
-    """Whether it only reports a write by ecos. That ecos opened or closed an issue is news."""
+    """Whether ``inbound`` only echoes a write by ecos. Opening or closing an issue is not an echo."""
     if source is None or source.sender.id != situation.me:
         return False
     news = (ItemChange.OPENED, ItemChange.CLOSED)
@@ -130,7 +130,7 @@ _STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)
 def _where(
     source: Source, situation: Situation, told: bool, former: RepoName | None
 ) -> Iterator[Fact]:
-    """``told``: the event is about the repository. Others may be late, so they do not rename or move it.
+    """Track the repository. Only an event about it (``told``) renames or moves it, since others may be late.
 
     Its visibility is what GitHub shows now, or else the stricter one.
     """
@@ -192,7 +192,7 @@ def _item(item: ItemSnapshot, situation: Situation, since: Instant | None) -> It
 
 
 def _head(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
-    """The newest commit of an open pull request, unless a younger webhook told of another one, or of its end."""
+    """The head commit of an open pull request, unless a newer webhook reported another head or the closing."""
     item, known = _as_fetched(written.item, situation), situation.known
     commit, at = written.head, written.item.updated_at
     if commit is None or item.state is not ItemState.OPEN or known.heads.get(item.id) == commit:
@@ -253,7 +253,7 @@ def _installation(changed: InstallationChanged, situation: Situation) -> Iterato
 
 
 def _account(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:
-    """Record the account, and whether it is suspended; for the latter, older webhooks than the state are ignored."""
+    """Record the account and whether it is suspended. A webhook older than the state does not change the latter."""
     known = situation.known.installations.get(changed.installation)
     account, suspended, at = changed.account, changed.suspended, changed.at
     if known is not None and changed.at < known.at:

@@ -1,7 +1,6 @@
-"""Calls that the pacer holds back, in queues; each is sent as soon as the pacer allows it.
+"""Queues of calls that the pacer holds back; each is sent as soon as the pacer allows it.
 
-The pacer is asked only about the first of the calls that it treats alike, so holding thousands back costs no more than
-one.
+The pacer is asked only about the first call of each queue, so the cost does not grow with their length.
 """
 
 from collections import deque
@@ -13,7 +12,7 @@ from bot.orchestrator.runtime.scheduler import Scheduler, Signal
 from bot.vocabulary import InstallationId, Instant
 
 Like = tuple[bool, InstallationId | None, bool, bool]
-"""The first element: ``background``, nobody waits for the call."""
+"""The key of a queue: background, installation, whether the call writes, whether it creates content."""
 
 
 class CallQueue:
@@ -25,7 +24,7 @@ class CallQueue:
         self._now = now
         self._queues: dict[Like, deque[Signal]] = {}
         self.held: dict[tuple[InstallationId | None, bool], Instant] = {}
-        """By installation, for reads and for writes (true): until when the last one that was too early had to wait."""
+        """(installation, whether it writes) → until when the last held call had to wait."""
 
     async def admitted(self, call: Call, background: bool) -> None:
         """Return when the pacer allows ``call``, which then counts as sent."""

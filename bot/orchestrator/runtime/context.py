@@ -48,13 +48,13 @@ GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """Changes after which texts may be erased."""
 
 SHORT = 2_000
-"""Characters that are parsed on the event loop, since handing them to a thread would take longer."""
+"""Up to this many characters are parsed on the event loop, since handing them to a thread would take longer."""
 
 BUSY_PAUSE = 0.05
 """Seconds until a proposal is offered again when the log is full or has no leader."""
 
 CONFIRMED = Duration(250)
-"""A write confirms the lead again if it leaves later than this: after a new token, a slow connection, or a freeze."""
+"""A write that is delayed by more than this, by a new token, a slow connection or a freeze, confirms the lead again."""
 
 
 @dataclass(slots=True)
@@ -66,11 +66,10 @@ class _Watch:
 
 class Context:
     """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, or when its clock was
-    corrected after that. ``inbounds``: what each waiting cause received; ``leaving``: those of them after which texts
-    may be erased. ``surveyed``: whether GitHub has said where the App is installed since the start. ``upgrading``: see
-    ``earlier_entries.py``. ``shut_out`` is
-    called with an installation that gives no token, ``clock_set_back`` when all waits must start again. ``broken`` is
-    done when this replica must end.
+    last corrected. ``inbounds``: the inbound of each waiting cause; ``leaving``: the causes among them that may erase
+    texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``earlier_entries.py``.
+    ``shut_out`` is called with an installation that gives no token, ``clock_set_back`` when all waits must restart.
+    ``broken`` is done when this replica must end.
     """
 
     def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
@@ -105,8 +104,7 @@ class Context:
         self.begin(persistent=True)
 
     def begin(self, *, persistent: bool) -> None:
-        """Cancel what is in progress, since all pending work is in the log; ``persistent``: the persistent coroutines
-        too."""
+        """Cancel all coroutines, the persistent ones only if ``persistent``. All pending work is in the log."""
         self.scheduler.cancel(persistent=persistent)
         self.since = self.now
         self.locks = Locks(self.scheduler)
@@ -139,7 +137,7 @@ class Context:
 
     @property
     def now(self) -> Instant:
-        """Stands still while the clock catches up after a correction by seconds."""
+        """The current time. After a small step back of the clock, it stands still until the clock catches up."""
         told = self._ports.now()
         if told >= self._latest:
             self._latest = told
@@ -156,7 +154,7 @@ class Context:
         return self.fence.term
 
     def put_off(self, work: str, why: str, failures: int, name: str = "") -> Instant:
-        """Say why ``work`` waits after ``failures`` in a row. Returns when to try again. ``name``: for the log."""
+        """Report why ``work`` waits after ``failures`` in a row, and return the retry time. ``name``: for logs."""
         wait = self.limits.pause(failures)
         again = Instant(self.now + wait)
         self.delays.note(work, why, again, self.now)
@@ -164,7 +162,7 @@ class Context:
         return again
 
     def watch(self, look: Callable[[State], object], signal: Signal | None = None) -> Signal:
-        """A signal that is set whenever ``look`` finds another object in the state."""
+        """A signal that is set whenever ``look`` returns another object than before."""
         signal = signal or Signal(self.scheduler)
         self._watches.append(_Watch(look, look(self.state), signal))
         return signal
@@ -194,7 +192,7 @@ class Context:
         return payload
 
     def recorded(self) -> None:
-        """Several entries are folded: set the signals of the watches whose object changed."""
+        """After a batch of entries is folded, set the signals of the watches whose object changed."""
         for watch in self._watches:
             seen = watch.look(self.state)
             if seen is not watch.seen:

@@ -1,4 +1,4 @@
-"""Why work waits at present, and until when: kept in memory, for the terminal. The log has the work itself."""
+"""Why and until when work is delayed. Kept in memory for the terminal; the work itself is in the log."""
 
 from collections.abc import Mapping
 
@@ -10,7 +10,7 @@ FEW = 1_000
 
 @dataclass(frozen=True, slots=True)
 class Delay:
-    """``planned``: nothing fails, it waits by intention."""
+    """``planned``: the delay is intended, not caused by a failure."""
 
     why: str
     until: Instant
@@ -18,7 +18,7 @@ class Delay:
 
 
 class Delays:
-    """By work, as in :mod:`bot.state.backlog`. Those that have ended are dropped when there are many."""
+    """The delays by name of work, as in :mod:`bot.state.backlog`. Expired ones are dropped when there are many."""
 
     def __init__(self) -> None:
         self._known: dict[str, Delay] = {}

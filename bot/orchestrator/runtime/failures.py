@@ -19,7 +19,7 @@ def broken(error: Exception, doing: str) -> str:
 
 
 def raised_at(error: Exception) -> str:
-    """For a bug report."""
+    """Where ``error`` was raised, for a bug report."""
     last = extract_tb(error.__traceback__)[-1]
     return f"a bug in ecos, raised in {last.name}, line {last.lineno}"
 

@@ -80,7 +80,7 @@ class ServiceUnavailable(Outage):
 
 
 Ask = Callable[[Query], Awaitable[tuple[Paper, ...]]]
-"""Raises Away."""
+"""Raises ServiceUnavailable."""
 
 
 async def _absent(query: Query) -> tuple[Paper, ...]:

@@ -12,17 +12,16 @@ MOST_DOUBLINGS = 20
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """``first_retry`` doubles up to ``longest_retry``. A cause that cannot be gathered for ``outage`` is parked, as is
-    one whose decision was superseded ``superseded`` times. ``gathering``: causes gathered for at once. ``acting``:
-    actions of one kind in one installation that run at once; GitHub asks for few. ``roll_up_gap``: between two edits of
-    one roll-up, so that a burst of events costs a few. ``suspended``: after how long a suspended installation is
-    checked again, as is a list that GitHub did not show. ``reconcile``: how often GitHub's deliveries are listed,
-    without those younger than ``grace``, which may still arrive; ``overlap``: how far each look goes back before the
-    end of the last one, since GitHub may list a delivery late. ``renamed``: until a reply is written again where
-    GitHub found nothing; the names of repositories are looked up meanwhile. ``thumbs``: how often a proposal is checked
-    for reactions. ``redraft``: how long after a change of its facts a section is drafted again, so that a burst leads
-    to one draft. ``expiry``: how long a proposal waits for an answer. ``run``, ``day``: how much one draft, and all
-    drafts of a day (UTC), may use models.
+    """``first_retry`` doubles up to ``longest_retry``. A cause is parked once gathering has failed for ``outage``, or
+    its decision was superseded ``superseded`` times. ``gathering``: concurrent causes. ``acting``: concurrent actions
+    of one kind in one installation; GitHub asks for few. ``roll_up_gap``: the minimum time between two edits of a
+    roll-up. ``suspended``: the retry interval for a suspended installation, and for a list that GitHub refused.
+    ``reconcile``: how often GitHub's deliveries are listed, without those younger than ``grace``, which may still
+    arrive. ``overlap``: how far each listing overlaps the previous one, since GitHub may list a delivery late.
+    ``renamed``: the retry delay of a reply after a 404; the names of repositories are looked up meanwhile. ``thumbs``:
+    how often a proposal is polled for reactions. ``redraft``: the delay between a change of its facts and a new draft
+    of a section, so that a burst leads to one draft. ``expiry``: how long a proposal waits for an answer. ``run``,
+    ``day``: the model budget of one draft, and of all drafts of a day (UTC).
     """
 
     first_retry: Duration = Duration(1_000)

@@ -1,8 +1,8 @@
-"""Locks: the keys that decisions and receipts on their way into the log will change.
+"""Locks on the state keys that uncommitted decisions and receipts will change.
 
-A decision that reads one of them waits, since it would be superseded. When a key is free, only the first that waits for
-it is woken: it may well take it again, so many that wait for one key cost no more than one. The fold checks that
-nothing changed, so a missing lock costs a second try, but never correctness.
+A decision that reads a locked key waits, since it would be superseded. A release wakes only the first waiter, which may
+take the lock again, so many waiters cost no more than one. The fold checks that nothing changed, so a missing lock
+costs a retry, but never correctness.
 """
 
 from collections import deque
@@ -24,14 +24,14 @@ class Locks:
         self._free: deque[str] = deque()
 
     async def free(self, keys: frozenset[str]) -> None:
-        """Return when no entry on its way changes one of ``keys``. The caller can rely on that until it next awaits."""
+        """Wait until none of ``keys`` is locked. The caller can rely on that until it next awaits."""
         while (key := self._taken(keys)) is not None:
             signal = Signal(self._scheduler)
             self._behind.setdefault(key, deque()).append(signal)
             await signal.wait()
 
     def held(self, keys: Collection[str]) -> AbstractContextManager[None]:
-        """Lock ``keys`` while an entry that changes them is on its way into the log."""
+        """Lock ``keys`` while an entry that changes them is being committed."""
         return self._held(keys) if keys else _NONE
 
     @contextmanager
@@ -54,7 +54,7 @@ class Locks:
         return min(key for key in keys if key in self._writer)
 
     def _wake(self) -> None:
-        """Wake the first that waits for a free key; the next one after it ran, if it did not take the key."""
+        """Wake the first waiter of a free key. Once it has run, wake the next, unless it took the lock."""
         while self._free:
             key = self._free[0]
             behind = self._behind.get(key)

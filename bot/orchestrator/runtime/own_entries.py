@@ -6,11 +6,11 @@ from bot.record.payload import Payload
 from bot.record.text import Text
 
 MOST = 256
-"""At most so many payloads are remembered; at this limit all are dropped."""
+"""The size of the cache. It is cleared when it is full."""
 
 
 class OwnEntries:
-    """Has the ``encode`` and ``decode`` of the codec. Relies on its promise that decoding returns an equal value."""
+    """The codec's ``encode`` and ``decode`` with a cache. Relies on decoding to return an equal value."""
 
     def __init__(self) -> None:
         self._proposed: dict[tuple[str, bytes], Payload] = {}

@@ -1,4 +1,4 @@
-"""Everything outside of a replica that it uses; production, the simulation and tests pass in their own."""
+"""The interfaces of a replica to the outside. Production, the simulation and tests each pass in their own."""
 
 from collections.abc import Awaitable, Callable
 from typing import Protocol
@@ -26,7 +26,7 @@ def _warn(text: str) -> None:
 
 class SessionReader(Protocol):
     def __call__(self, session: SessionId, until: Instant | None = None, /) -> Awaitable[Contents]:
-        """``until``: as it was then."""
+        """Read a session; with ``until``, as it was at that time."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -56,7 +56,7 @@ def from_snapshot(history: Reading, end: Index) -> State | None:
 
 
 def received(history: Reading, cause: str) -> Inbound:
-    """What was received as ``cause``. Invariant: the log contains it."""
+    """The inbound of ``cause``. Invariant: the log contains it."""
     for committed in history.by_key(cause):
         payload = codec.decode(committed.entry) if committed.first else None
         if isinstance(payload, Received):
@@ -65,7 +65,7 @@ def received(history: Reading, cause: str) -> Inbound:
 
 
 def waiting_inbounds(history: Reading, state: State) -> dict[str, Inbound]:
-    """What each waiting cause received, oldest first."""
+    """The inbound of each waiting cause, oldest first."""
     causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
     return {cause: received(history, cause) for cause in causes}
 

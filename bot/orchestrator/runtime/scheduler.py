@@ -14,7 +14,7 @@ from bot.vocabulary import Instant
 Result = TypeVar("Result")
 
 TIMER_SLACK = 0.01
-"""Seconds by which a timer may be later than what it was set for."""
+"""Seconds by which a timer may miss its time before it is set again."""
 
 
 class Signal:
@@ -81,7 +81,7 @@ class Scheduler:
     def start(
         self, work: Coroutine[Any, Any, Result], *, persistent: bool = False
     ) -> "asyncio.Task[Result]":
-        """``persistent``: it continues when all others are started again."""
+        """Start ``work``. ``persistent``: it keeps running when the other coroutines are restarted."""
         task = self._loop.create_task(work)
         self._tasks[task] = persistent
         task.add_done_callback(self._ended)
@@ -92,7 +92,7 @@ class Scheduler:
         self._loop.call_soon(self._guarded, call)
 
     async def together(self, works: Sequence[Coroutine[Any, Any, Result]]) -> tuple[Result, ...]:
-        """The results of all, in their order; none may raise."""
+        """Run ``works`` concurrently, and return their results in order. None may raise."""
         if len(works) == 1:
             return (await works[0],)
         done = Signal(self)
@@ -108,7 +108,7 @@ class Scheduler:
             await Signal(self).wait(at)
 
     async def let_others_go(self) -> None:
-        """Return after everything that is ready now has run."""
+        """Yield to all coroutines that are ready."""
         await asyncio.sleep(0)
 
     async def for_ever(self) -> None:

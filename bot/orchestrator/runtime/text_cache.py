@@ -7,13 +7,13 @@ from bot.record.text import Text
 from bot.vocabulary import TextId
 
 MOST = 2_000_000
-"""Characters."""
+"""The size of the cache, in characters."""
 LONGEST = 20_000
-"""Characters of one text."""
+"""The longest text that is cached, in characters."""
 
 
 class TextCache:
-    """``read`` returns a text of the side table, ``None`` once it is erased. Then it must be forgotten here as well."""
+    """``read`` returns a text of the side table, or ``None`` once it is erased. Erased texts must be evicted."""
 
     def __init__(self, read: Callable[[TextId], str | None]) -> None:
         self._read = read

@@ -1,4 +1,4 @@
-"""Who reads a text of ecos in its place, and so what it may name there, and how.
+"""The readers of a text by ecos, and so which items it may name, and how.
 
 Pure. Everything that a thread shows of an item goes through here, so that nothing private shows: no name, no number, no
 gap.
@@ -44,11 +44,11 @@ def _may_name(state: State, where: RepositorySnapshot | None, repo: RepoId) -> b
 
 @dataclass(frozen=True, slots=True)
 class Audience:
-    """``where`` absent: the terminal, whose reader may read everything.
+    """``where`` is ``None`` for the terminal, whose reader may read everything.
 
-    ``words`` returns a text of the side table, ``None`` once it is erased. ``pages``: the address of GitHub's pages,
-    without a slash at the end. ``now`` absent: the time of the newest entry. ``named`` collects the repositories whose
-    items were named, ``titled`` the items whose titles were shown. ``sessions``: what was read for messages.
+    ``words`` returns a text of the side table, ``None`` once it is erased. ``pages``: the base URL of GitHub's pages,
+    without a trailing slash. ``now`` defaults to the time of the newest entry. ``named`` collects the repositories
+    whose items were named, ``titled`` the items whose titles were shown. ``sessions``: those that messages show.
     """
 
     state: State
@@ -100,7 +100,7 @@ class Audience:
         ]
 
     def onward(self, relation: Relation) -> Onward:
-        """Returns the function from an item to the items that it has ``relation`` to and that the readers may see."""
+        """A function from an item to the visible items to which it has ``relation``."""
         steps = onward(self.state, relation)
         return lambda item: filter(self.readable, steps(item))
 
@@ -140,7 +140,7 @@ class Audience:
         return Markdown(f"{self.repository(item.repo)}#{item.number}")
 
     def repository(self, repo: RepoId) -> Markdown:
-        """Its name, with the owner if that is another one than here. Only where :meth:`may_name`."""
+        """The name of ``repo``, with its owner if that differs from the thread's. Requires :meth:`may_name`."""
         self.named.add(repo)
         name = self.state.repositories[repo].snapshot.name
         if self.where is not None:
@@ -172,7 +172,7 @@ Said = TypeVar("Said", bound=Message)
 
 @dataclass(frozen=True, slots=True)
 class MessageRenderer(Generic[Said]):
-    """``text`` puts a ``message`` into words for its audience. ``session``: which one to read first, and as of when."""
+    """``text`` renders a ``message`` for its audience. ``session``: the session to read first, and as of when."""
 
     message: type[Said]
     text: Callable[[Said, Audience], str]

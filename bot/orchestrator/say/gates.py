@@ -1,6 +1,6 @@
-"""Which links keep a pull request from merging: only who may waive what its check asks for may remove them.
+"""Protects links that keep a pull request from merging: removing one needs the right to waive its check.
 
-Pure. Only pull requests count that the readers of the thread may know of.
+Pure. Only pull requests that the readers of the thread may know of count.
 """
 
 from collections.abc import Iterable, Iterator
@@ -25,9 +25,9 @@ WAIVING = Permission.WRITE
 
 
 def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
-    """The pull requests behind a gate that wait because of ``link``, as far as ``where`` may know of them.
+    """The gated pull requests that wait because of ``link``, as far as ``where`` may know of them.
 
-    Also closed ones: who may remove the link could close and reopen them.
+    Closed ones count too: otherwise somebody could close one, remove the link and reopen it.
     """
     return [
         pull
@@ -42,7 +42,7 @@ def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
 
 
 def _waiting(link: Link, state: State) -> Iterator[IssueId]:
-    """What waits because of ``link``: items, their parts, and what closes these."""
+    """The items that wait because of ``link``, their parts, and the pull requests that close these."""
     record = state.links.get(link)
     if record is None or not (record.confirmed or own_proofs(link, state)):
         return

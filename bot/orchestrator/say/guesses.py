@@ -9,7 +9,7 @@ from bot.vocabulary import Relation
 
 
 def guesses(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
-    """Those in the texts that prove ``mentions``, each with its words, unless the link is known already."""
+    """The guesses in the texts that prove ``mentions``, each with its words, unless the link is known."""
     found: dict[Link, Proof] = {}
     for mention in mentions:
         for link, proof in _guessed(mention, state) if mention.relation is Relation.RELATES else ():

@@ -20,7 +20,7 @@ from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 @dataclass(frozen=True, slots=True)
 class LogText:
-    """Uses today's names, and the words of the side table."""
+    """Names things for ``ecos why``, with current names and the texts of the side table."""
 
     audience: Audience
 
@@ -85,7 +85,7 @@ class Traced:
 
 @dataclass(frozen=True, slots=True)
 class Trace:
-    """``named``: the history of the thing with this name, if there is one. ``at``: the lines about all at an item."""
+    """``named`` finds the history of a thing by its name. ``at`` describes all such things at an item."""
 
     named: Callable[[str, Reading, LogText], Traced | None]
     at: Callable[[IssueId, Reading, LogText], Iterable[str]]

@@ -1,6 +1,6 @@
 """Suggests a repository for a name that does not exist, among those that the readers of a thread may know.
 
-Pure. A hidden repository is treated like one that does not exist, so nobody finds out by trying whether it does.
+Pure. A hidden repository is treated as nonexistent, so that nobody can probe for it.
 """
 
 import re

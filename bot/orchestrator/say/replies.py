@@ -59,7 +59,7 @@ BODY_LIMIT = 60_000
 """Code points of one comment; GitHub refuses more than 65,536 and the marker needs room."""
 
 PARTLY = 10
-"""At most so many names or texts are listed."""
+"""The most names or texts that are listed."""
 
 
 def reply(messages: tuple[Message, ...], audience: Audience) -> str:
@@ -186,7 +186,7 @@ def _status(said: StatusShown, audience: Audience) -> str:
 
 
 def _standing(item: IssueId, audience: Audience) -> Markdown:
-    """Its status with the reasons, and how far its own work is."""
+    """The status of ``item`` with its reasons, and the progress of its work."""
     standing, language = audience.work.standing(item), audience.language
     found = progress(item, audience.work)
     counted = found.items or item in audience.work.masters
@@ -206,7 +206,7 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
 
 
 def _unfound(item: IssueId, audience: Audience) -> str:
-    """What its texts say that it depends on, as far as its own readers cannot find it."""
+    """The notice about stated dependencies of ``item`` that its own readers cannot find."""
     home = audience.state.repositories[item.repo].snapshot
     found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
     named = (one for one in found if one.words and one.cause is not Cause.LATE)
@@ -257,7 +257,7 @@ def _why(said: WhyShown, audience: Audience) -> str:
 
 
 def _partly(item: IssueId, audience: Audience) -> str:
-    """The texts of ``item`` whose end, or some of whose items, did not count."""
+    """The notice about texts of ``item`` that were read or linked only in part."""
     say = TEXTS[audience.language]
     known = (
         (one, audience.state.statements[one]) for one in audience.state.origins_of.get(item, ())

@@ -1,4 +1,4 @@
-"""What ecos did and can take back. Each feature lists its own acts; the command is in ``bot/features/undo/``."""
+"""The acts of ecos that can be undone. Each feature lists its own; the command is in ``bot/features/undo/``."""
 
 from collections.abc import Callable, Iterable
 
@@ -23,10 +23,9 @@ class Act:
 
 @dataclass(frozen=True, slots=True)
 class Reversal:
-    """``acts``: what ecos did at an item and nobody took back yet. ``take_back`` does that for one of them, for people
-    with the right ``needed`` to do it by hand on GitHub. ecos does not repeat it until somebody asks for it.
-    ``offered``: whether a reply lists them as what can be taken back. ``enables``: what ecos does for older links
-    afterwards follows from this act.
+    """``acts``: ecos's acts at an item that are not undone yet. ``take_back`` undoes one; ecos does not repeat it until
+    somebody asks. ``needed``: the right to do the same by hand on GitHub. ``offered``: whether a reply lists these acts
+    as undoable. ``enables``: ecos's later acts for older links count as results of this act.
     """
 
     acts: Callable[[IssueId, State], Iterable[Act]]

@@ -1,6 +1,6 @@
 """The dependencies that an item's texts state and that lead to no link. Pure.
 
-The texts are read here again, so that nothing between reading and linking can let a pull request merge too early.
+The texts are parsed again here, so that a dependency lost before linking cannot let a pull request merge too early.
 """
 
 import re
@@ -25,7 +25,7 @@ _MAY_WAIT = re.compile(
     r"^.*?(?:d[eé]pend|block|bloqu|need|besoin|requi|n[eé]cessit|wait|attend|stack|top of|based on|after|apr[eè]s).*",
     re.IGNORECASE | re.MULTILINE,
 )
-"""The lines that are read of what follows the limit of a text."""
+"""Matches the lines that are still read past the length limit of a text."""
 
 
 class Cause(StrEnum):
@@ -33,12 +33,12 @@ class Cause(StrEnum):
 
     UNKNOWN = "unknown"
     FOREIGN = "foreign"
-    """Of another owner, and not found in a public repository within the limits."""
+    """It belongs to another owner, and was not found in a public repository within the limits."""
     ADDRESS = "address"
     WORDS = "words"
     """The value of a label, which looks like no reference."""
     LATE = "late"
-    """It exists, but the text was read before that, or by an earlier version of ecos."""
+    """The item exists, but the text was read before it did, or by an earlier version of ecos."""
     CUT = "cut"
     """It comes after the point up to which the text is read."""
     LOST = "lost"
@@ -47,9 +47,9 @@ class Cause(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Unresolved:
-    """``words`` of the text at ``origin``, in this ``line``, counted from 1. ``meant``: what they may be meant to say.
+    """``words`` in ``line`` (from 1) of the text at ``origin``. ``meant``: a suggested correction.
 
-    ``inverse``: they say what waits for the pull request, which is only worth a warning.
+    ``inverse``: they name an item that waits for the pull request, which only causes a warning.
     """
 
     origin: Origin
@@ -61,7 +61,7 @@ class Unresolved:
 
 
 def texts_of(item: IssueId, state: State) -> dict[Origin, TextId]:
-    """Its description, and the comments that can make it wait and say that it does."""
+    """The description of ``item``, and the comments that state a dependency and have the right to."""
     known = state.items.get(item)
     found = {Origin(item): known.body} if known is not None and known.body else {}
     for origin in state.origins_of.get(item, ()) if known else ():
@@ -145,9 +145,9 @@ def _cause(mention: Mention, origin: Origin, audience: Audience) -> Cause | None
 
 
 def _has_lost(item: IssueId, audience: Audience) -> bool:
-    """GitHub answers alike for another owner's repository that is private and one that is gone, so this tells nothing.
+    """Whether ``item`` depends on an upstream item that is no longer public and that its own texts do not name.
 
-    What its own texts name is reported there.
+    This reveals nothing: GitHub answers alike for another owner's private and deleted repositories.
     """
     state = audience.state
     lost = {

@@ -1,8 +1,8 @@
-"""Gets the webhooks that are logged as missing, as fast as the pacer allows, commands first.
+"""Fetches the webhooks that are logged as missing, as fast as the pacer allows, commands first.
 
-Their payloads are read from GitHub's record: a read costs a fifth of a request to send one again, needs no pause, and
-works while GitHub cannot reach the endpoint. GitHub is asked to send one again if it does not show the payload, and as
-the first try if only a few are missing: its own page of deliveries then shows whether the endpoint works again.
+Their payloads are read from GitHub's record: a read costs a fifth of a redelivery, needs no pause, and works while
+GitHub cannot reach the endpoint. Redelivery is used if GitHub does not show the payload, and as the first try if only a
+few are missing: GitHub's page of deliveries then shows whether the endpoint works again.
 """
 
 from collections import Counter
@@ -29,9 +29,9 @@ from bot.vocabulary import Duration, Instant
 AT_ONCE = 10
 """Payloads that are read at the same time."""
 FEW = 5
-"""So many requests to send again need no pause between them."""
+"""Up to this many redeliveries need no pause between them."""
 TRIES = 5
-"""Requests to send one delivery again, in one term."""
+"""The most redelivery requests for one webhook in one term."""
 COMMITTED = 202
 
 _ACCESS = ("installation", "installation_repositories", "installation_target", "repository")
@@ -46,10 +46,10 @@ Receive = Callable[[Attempt, bytes], Awaitable[int]]
 
 
 def rank(missed: DeliveryMissed) -> int:
-    """First what changes who may see a repository, since replies depend on it. Then all that can contain a command.
+    """Changes of access go first, since replies depend on them. Then all events that can contain a command.
 
-    A comment's webhook shows the text, state and labels of its item. What it does not show, and a command can take back
-    or depend on, keeps its place among the comments: assignments, relations, buttons, and a pull request's base.
+    A comment's webhook shows the text, state and labels of its item. Other changes that a command can undo or depend on
+    stay in order with the comments: assignments, relations, buttons, and a pull request's base.
     """
     if missed.event in _ACCESS:
         return 0
@@ -83,7 +83,7 @@ class CatchUp:
 
     @contextmanager
     def paused(self) -> Iterator[None]:
-        """While more are added, which may have to go first."""
+        """Pause while more deliveries are added, since they may have to go first."""
         self._paused = True
         try:
             yield
@@ -92,7 +92,7 @@ class CatchUp:
             self._due.set()
 
     async def run(self) -> None:
-        """Several are read at once, and they enter the log in order."""
+        """Fetch several payloads at once, and log them in order."""
         context, failures = self._context, 0
         while True:
             while self._paused or not self._heap:
@@ -124,7 +124,7 @@ class CatchUp:
         del self._asked[cause], self._failures[cause]
 
     def _next(self) -> dict[str, DeliveryMissed]:
-        """Without those that came meanwhile, or that GitHub keeps no more."""
+        """The next batch, without deliveries that arrived meanwhile or that GitHub no longer keeps."""
         state, batch = self._context.state, dict[str, DeliveryMissed]()
         while self._heap and len(batch) < AT_ONCE:
             _, at, _, cause = heappop(self._heap)
@@ -135,7 +135,7 @@ class CatchUp:
         return batch
 
     async def _get(self, cause: str, missed: DeliveryMissed) -> bytes | Outage | None:
-        """Its payload, or why that cannot be read now; ``None`` if it comes another way."""
+        """The payload, or the outage that prevents reading it; ``None`` if it arrives another way."""
         if self._holds(cause):  # it arrived while it was noted
             await self._ignore(cause)
             return None
@@ -161,14 +161,14 @@ class CatchUp:
             return None
 
     async def _ask(self, cause: str, missed: DeliveryMissed, wait: Duration) -> None:
-        """Have it sent again, and try once more if it is still missing after ``wait``. Raises Outage."""
+        """Request a redelivery, and retry if the webhook is still missing after ``wait``. Raises Outage."""
         promised = read_redelivery(await self._context.send(redelivery_call(missed.attempt)))
         self._asked[cause] += 1
         pause = wait if promised else self._context.limits.first_retry
         self._context.scheduler.start(self._later(cause, missed, pause))
 
     async def _receive(self, cause: str, missed: DeliveryMissed, payload: bytes) -> None:
-        """One that the endpoint would refuse stays missing; what it changed is imported when GitHub has dropped it."""
+        """A payload that the endpoint refuses stays missing. Its changes are imported once it expires on GitHub."""
         sent = Attempt(missed.attempt, missed.delivery, missed.at, missed.event, missed.action, 0)
         try:
             status = await self._take(sent, payload)

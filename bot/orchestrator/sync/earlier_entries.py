@@ -24,9 +24,9 @@ from bot.text.outline import Outline, may_list_work
 from bot.vocabulary import IssueId, ItemKind, TextId
 
 SINCE = 8
-"""The version of the rules from which on entries are in the log."""
+"""The first rules version that logs entries."""
 UPGRADED = "entries:all"
-"""The cause with which a log from before that notes that it has them."""
+"""The cause that marks an older log as upgraded."""
 
 Words = Callable[[TextId], str | None]
 
@@ -44,7 +44,7 @@ def lacks_entries(history: Reading, state: State) -> bool:
 
 
 def with_entries(state: State, history: Reading) -> State:
-    """For reading a log, or an early part of one, that no server has upgraded."""
+    """``state`` with entries added, for reading a log, or a prefix of it, that no server has upgraded."""
     if not lacks_entries(history, state):
         return state
     view = state.branch()
@@ -56,7 +56,7 @@ def with_entries(state: State, history: Reading) -> State:
 
 
 def _description(item: ItemSnapshot, state: State) -> TextId | None:
-    """The one whose links count. A later webhook may have stored the same words under another id."""
+    """The description whose links count. A later webhook may have stored the same words under another id."""
     statement = state.statements.get(Origin(item.id))
     return item.body and (statement.text if statement else item.body)
 
@@ -64,7 +64,7 @@ def _description(item: ItemSnapshot, state: State) -> TextId | None:
 def _outlines(
     items: Iterable[IssueId], state: State, words: Words
 ) -> Iterator[tuple[ItemSnapshot, Outline] | None]:
-    """``None`` for each description that was read in vain."""
+    """The outlines of ``items``, with ``None`` for each description that was read and has none."""
     plans = masters(state)
     for item in filter(None, map(state.items.get, sorted(items))):
         may_be = item.kind is ItemKind.ISSUE or item.id in plans
@@ -78,7 +78,7 @@ def _outlines(
 
 
 class EarlierEntries(FeatureWorker):
-    """While it upgrades a log, nothing that ecos keeps up to date is written: it would lack the entries."""
+    """Upgrades a log. Meanwhile no refresh is written, since it would lack the entries."""
 
     @property
     def busy(self) -> bool:

@@ -9,9 +9,9 @@ from bot.record.payload import Decided
 
 
 class FeatureWorker:
-    """One coroutine, started again with each term. It keeps nothing that must outlive it: pending work is in the log.
+    """One coroutine, restarted with each term. It keeps nothing that must outlive it: pending work is in the log.
 
-    ``persistent``: it continues when others start again because the clock was set back.
+    ``persistent``: it keeps running when the others restart because the clock was set back.
     """
 
     persistent: ClassVar[bool] = False
@@ -35,4 +35,4 @@ class FeatureWorker:
         """Called with each decision after it is folded."""
 
     def dismiss(self) -> None:
-        """End the work that others do for it: this replica stops, and the next leader continues."""
+        """Cancel delegated work: this replica stops, and the next leader continues."""

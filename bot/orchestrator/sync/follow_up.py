@@ -26,16 +26,16 @@ from bot.work.status import for_readers
 
 PREFIX = "follow-up"
 MANY, PAUSE = 100, Duration(1_000)
-"""While more items than this wait for their writes, they are looked at only so often."""
+"""While more than ``MANY`` items wait for their writes, they are checked only once per ``PAUSE``."""
 SLICE = 20
-"""Items after which other work goes first."""
+"""The worker yields after this many items."""
 
 
 @dataclass(frozen=True, slots=True)
 class FollowUp:
-    """``due`` gets an item and its readers, and returns what is to be decided now, if anything.
+    """``due`` gets an item and its readers, and returns the inbound to decide now, if any.
 
-    ``aspect``: what it keeps up to date. It is not asked if that was refreshed after the change.
+    ``aspect``: what it keeps up to date. ``due`` is skipped if that aspect was refreshed after the change.
     """
 
     due: Callable[[IssueId, Audience], Inbound | None]
@@ -51,7 +51,7 @@ class FollowUps(FeatureWorker):
         self._dirty: dict[IssueId, Index | None] = {}
         """The items to ask about, each with the entry that may have changed it, if one did."""
         self._asked: dict[Refresh, tuple[Index, ActionId]] = {}
-        """For each, the last entry that asked for it, and its action."""
+        """For each refresh, the last entry that requested it, and its action."""
         self._consulted: dict[IssueId, Collection[IssueId]] = {}
         """For master issues: the items on which the last answers depended, if that is known."""
 
@@ -150,7 +150,7 @@ class FollowUps(FeatureWorker):
             self._consulted[item] = {item, *audience.work.consulted}
 
     def _is_due(self, item: IssueId) -> bool:
-        """Not while an earlier refresh waits: whether that shows the change is known once it is written."""
+        """False while an earlier refresh is pending: only its write shows whether it includes the change."""
         since, outbox = self._dirty[item], self._context.state.outbox
         if since is None:
             return True
@@ -159,7 +159,7 @@ class FollowUps(FeatureWorker):
         return all(one is None or one.settle_at is not None for one in earlier)
 
     def _is_covered(self, refresh: Refresh, since: Index | None, state: State) -> bool:
-        """Whether it was asked for after the change. Without a change: whether its last write waits, or failed."""
+        """Whether ``refresh`` was requested after the change; without a change, whether it is pending or failed."""
         own = state.own.get((refresh.item, refresh.aspect))
         asked = self._asked[refresh][0] if refresh in self._asked else 0
         written = own.as_of if own else 0

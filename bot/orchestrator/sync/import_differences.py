@@ -51,7 +51,7 @@ async def find_gone(work: Import, since: Instant, listed: Mapping[int, ItemRead]
 
 
 async def look_for(work: Import, item: IssueId) -> ItemRead | None:
-    """Ask for a known item. Returns it if it is in its place; else says that it was deleted or transferred."""
+    """Fetch a known item. If it is not in its place, log that it was deleted or transferred, and return ``None``."""
     asked = work.ref(item.number)
     outcome = await work.ask(item_call(work.access, asked))
     found = None if _gone(outcome) else read_item(outcome)
@@ -67,7 +67,7 @@ async def look_for(work: Import, item: IssueId) -> ItemRead | None:
 
 
 async def repository_named(work: Import, name: RepoName) -> Repository | None:
-    """The one in the state, else as GitHub shows it."""
+    """The repository ``name``, from the state or else from GitHub."""
     if (known := work.state.named(name)) is not None:
         return known
     outcome = await work.ask(repository_call(work.access, name))
@@ -80,7 +80,7 @@ def is_at(found: ItemRead, ref: IssueRef) -> bool:
 
 
 async def _transferred(work: Import, item: IssueId, found: ItemRead) -> None:
-    """As GitHub says it with two webhooks: that it left, and that it opened elsewhere."""
+    """Log a transfer as GitHub reports it, with two inbounds: the item left, and it opened elsewhere."""
     there, name = await repository_named(work, found.repository), f"gone/{item.number}"
     if there is None:
         await work.say(Piece(name, ItemTransferred(work.source(GHOST), item, None, None)))

@@ -1,7 +1,7 @@
 """Turns listed items and comments into entries of the log.
 
-What ecos did not know shares one entry with the rest of its page, and a comment that cannot name an item gets none.
-What changed is decided alone, like a late webhook. Commands are not answered, since they were not meant for ecos.
+The new parts of a page share one entry, and a comment that cannot name an item gets none. A changed part is decided
+alone, like a late webhook. Commands are not answered, since they were not meant for ecos.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -37,7 +37,7 @@ from bot.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 
 TEXTS = 100
 MENTIONS = TARGET_LIMIT * 4 // 5
-"""So many texts, which name at most so many items, share an entry."""
+"""The most texts, and the most items named in them, that share an entry."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,12 +55,12 @@ class Entries:
 
     work: Import
     _asking: list[Signal] | None = None
-    """Those who wait while the rights are being asked for."""
+    """The coroutines that wait while the rights are being fetched."""
 
     async def items(self, page: Sequence[ItemRead], step: ImportStep | None = None) -> None:
-        """The bodies of new items are not read here: see :meth:`bodies`.
+        """Log a page of items. The bodies of new items are read later, by :meth:`bodies`.
 
-        After lost webhooks, that of a new open pull request is, since its check may be written at once.
+        After lost webhooks, a new open pull request's body is read now, since its check may be written at once.
         """
         work, batch = self.work, Batch(self.work.state.applied)
         for found in filter(self._is_news, page):
@@ -142,9 +142,9 @@ class Entries:
         await work.say_page("heads", Batch(work.state.applied, step=step))
 
     async def unknown_rights(self) -> None:
-        """Read again the texts of whose writers a scan could not learn the rights, if they can be asked for now.
+        """Re-read the texts whose writers' rights a scan could not fetch, if they can be fetched now.
 
-        A server also reads those that may name a repository which it removed: it may be public.
+        A server also re-reads texts that may name a repository which it removed: that may be public.
         """
         work = self.work
         if work.repo not in SCANS.of(work.state):
@@ -179,7 +179,7 @@ class Entries:
         return work.around.rights[work.repo]
 
     def _may_read(self, origin: Origin) -> bool:
-        """A text counts as it was first read. But a scan of one issue reads texts without all that they name."""
+        """A text is read only once, except in or after a scan, which may not have known all that it names."""
         state = self.work.state
         return (
             origin not in state.statements or self.work.scans or self.work.repo in SCANS.of(state)
@@ -222,7 +222,7 @@ class Entries:
         await work.say(Piece(name, written, texts.all))
 
     def _holds(self, item: IssueId, comment: str) -> bool:
-        """Whether a comment that names no item may keep a gate shut."""
+        """Whether a comment that names no item still states a dependency, which may block a merge."""
         state = self.work.state
         if not state.items[item].is_open_pull or state.app is None or self.work.scans:
             return False

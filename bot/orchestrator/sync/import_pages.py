@@ -38,7 +38,7 @@ from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
 BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
 PAUSE = MINUTE
-"""After a longer one, a list goes on one page earlier."""
+"""After a longer pause than this, a list resumes one page earlier."""
 
 Found = TypeVar("Found")
 Take = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
@@ -80,7 +80,7 @@ class Importer:
         await self._pages(ITEMS, listing.changed_since(closed, work.changed), self._items)
 
     async def resolve(self) -> None:
-        """Read relations and texts; then what other repositories had said about the items."""
+        """Read relations and texts, then the texts of other repositories that name the items."""
         work, lists = self.work, self.lists
         if ITEMS in lists.read:
             if lists.followed is None:
@@ -133,7 +133,7 @@ class Importer:
             self.lists.read.add(BODIES)
 
     def _other_lists(self) -> list[Job]:
-        """Those that can have entries. A scan writes no checks, so it needs no commits."""
+        """The jobs for the other lists that can be non-empty. A scan writes no checks, so it needs no commits."""
         work, entries = self.work, self.entries
         items = [one for one in work.state.items.values() if one.id.repo == work.repo]
         at, jobs = (work.access, work.home.snapshot.name), list[Job]()
@@ -189,7 +189,7 @@ class Importer:
         self.lists.unread.pop(what, None)
 
     def _read(self, what: str, outcome: Outcome) -> Sequence[Any]:
-        """One page. An entry that cannot be read is parked, unless nothing on the page is what GitHub describes."""
+        """Parse one page. An unreadable element is parked, unless the whole page is malformed."""
         read = _READERS.get(what, listing.read_items)
         try:
             return read(outcome)
@@ -205,7 +205,7 @@ class Importer:
             return found
 
     async def _follow(self) -> None:
-        """Read again what may name the items, and check earlier links."""
+        """Re-read the texts that may name the imported items, and check earlier links."""
         work, rights, borrowed = self.work, self.work.around.rights, set[RepoId]()
         try:
             for due in texts_to_reread.naming(
@@ -242,7 +242,7 @@ class Importer:
 
 
 def _page_before(query: Query) -> Query:
-    """Entries that were deleted have moved later ones to the page before. A cursor does not move."""
+    """The query of the previous page, to which deletions may have shifted elements. A cursor is unchanged."""
     return tuple(
         (name, str(max(1, int(value) - 1)) if name == "page" and value.isdecimal() else value)
         for name, value in query

@@ -31,7 +31,7 @@ from bot.vocabulary import (
 )
 
 IMPORTED = "import:"
-"""Begins the cause of each piece."""
+"""The prefix of the cause of each piece."""
 NOBODY = Actor(UserId(0), "")
 LARGE = 200_000
 """Characters of new texts after which a batch takes no more: a PBFT group refuses an entry with 4 MiB."""
@@ -44,7 +44,7 @@ class ImportPacing(Protocol):
     async def send(self, call: Call) -> Outcome: ...
 
     async def turn(self) -> None:
-        """Wait while much else is to be decided."""
+        """Wait while many other causes are undecided."""
 
     async def run_all(self, *jobs: Job) -> None:
         """Run ``jobs``, in their order or at the same time."""
@@ -53,12 +53,12 @@ class ImportPacing(Protocol):
         """Called before ``texts`` of ``home`` are read for links."""
 
     def believes(self, what: str) -> bool:
-        """Whether to go on without a list that GitHub does not show. Else it is asked again soon."""
+        """Whether to continue without a list that GitHub refuses. Otherwise it is retried soon."""
 
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """What the import found, with its new texts. ``name``: the end of its cause."""
+    """An inbound that the import found, with its new texts. ``name``: the suffix of its cause."""
 
     name: str
     inbound: Inbound
@@ -79,7 +79,7 @@ class Texts:
         return text.id
 
     def item(self, found: ItemRead) -> ItemSnapshot:
-        """``found``, which is at ``place``."""
+        """The snapshot of ``found``, which is at ``place``."""
         return ItemSnapshot(
             IssueId(self.place.repo, found.number),
             found.kind,
@@ -108,7 +108,7 @@ class Batch:
         return sum(len(one.content) for one in self.new) > LARGE
 
     def name(self) -> str:
-        """It differs from that of other parts."""
+        """A digest of the parts, which tells this batch from others."""
         said = (
             [(one.item.id, one.item.updated_at) for one in self.items],
             [(one.origin, one.at) for one in self.texts],
@@ -143,7 +143,7 @@ class Import:
 
     @property
     def access(self) -> InstallationId:
-        """A scan also asks about repositories that it does not import; its token is the same for all."""
+        """The installation for requests. A scan has one token, also for repositories that it does not import."""
         return self.home.installation or scan_installation(self.home.snapshot.owner)
 
     @property
@@ -167,7 +167,7 @@ class Import:
         return outcome
 
     async def say(self, *pieces: Piece) -> None:
-        """Return when all ``pieces`` are decided or parked. Those that the log has already are not added again."""
+        """Log ``pieces``, and wait until all are decided or parked. Idempotent."""
         context, causes = self.context, {self._cause(one.name): one for one in pieces}
         new = [
             context.own.encode(Received(one.inbound), cause, one.texts)
@@ -181,7 +181,7 @@ class Import:
         await self.way.turn()
 
     async def say_page(self, what: str, batch: Batch, sender: Actor = NOBODY) -> None:
-        """Say ``batch`` in one entry. If that is parked, say each part alone, so that only the wrong one is."""
+        """Log ``batch`` as one entry. If that is parked, log each part alone, so that only the bad one is."""
         batch = self._without_gone(batch)
         if not (batch.items or batch.texts or batch.relations or batch.step):
             return
@@ -193,7 +193,7 @@ class Import:
         await self._take_apart(self._cause(name))
 
     async def finish_parked(self) -> None:
-        """Do the same for the pages that were parked just before a restart."""
+        """Split up the pages that were parked just before a restart, as :meth:`say_page` does."""
         for cause in [one for one in self.context.inbounds if one.startswith(self._cause(""))]:
             await self._take_apart(cause)
 
@@ -213,7 +213,7 @@ class Import:
             await self.context.propose(Unparked(cause, ParkedChoice.DROP, "the import"), cause)
 
     def _without_gone(self, batch: Batch) -> Batch:
-        """What was deleted while ``batch`` was collected must not come back, nor its texts be stored."""
+        """``batch`` without the items that were deleted meanwhile: they and their texts must not come back."""
         state = self.state
 
         def stays(item: IssueId) -> bool:

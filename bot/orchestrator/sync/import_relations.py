@@ -24,7 +24,7 @@ from bot.state.views import ref_of
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 
 RELATIONS = 50
-"""So many share an entry."""
+"""The most relations that share an entry."""
 
 
 class Relations:
@@ -37,7 +37,7 @@ class Relations:
         self._attempted: tuple[object, set[tuple[IssueId, ...]]] = (None, set())
 
     async def compare(self, listed: Iterable[ItemRead], since: Instant) -> None:
-        """As :meth:`add`. An issue that changed ``since`` then may have exchanged one blocker for another."""
+        """Like :meth:`add`, but issues that changed ``since`` then are checked even if their counts match."""
         issues = [one for one in listed if one.kind is ItemKind.ISSUE]
         changed = {one.number for one in issues if one.updated_at >= since}
         await self.add([one.relatives for one in issues], changed)
@@ -121,9 +121,9 @@ class Relations:
             await self._flush()
 
     def _may_be_removed(self, link: Link, other: IssueId) -> bool:
-        """Whether the relation may have gone after GitHub listed it: a webhook said so, or it was ecos's own.
+        """Whether the relation may have been removed since GitHub listed it: by a webhook, or as ecos's own.
 
-        Removing its own leaves no record of the link. But ecos makes one only after it has read a text.
+        When ecos removes its own relation, no record of the link is left. But it makes one only after reading a text.
         """
         work, state = self.work, self.work.state
         read = work.changed is not None or any(
@@ -138,7 +138,7 @@ class Relations:
         await self.work.say_page("relations", found, GHOST)
 
     async def _check(self, link: Link, *, present: bool) -> None:
-        """Ask GitHub, and say that somebody made or removed the relation, unless ecos is at it or an end is gone."""
+        """Ask GitHub, and log that the relation was made or removed, unless ecos is writing it or an end is gone."""
         work, before = self.work, self._native(link)
         other = link.target if link.source.repo == work.repo else link.source
         at, source, target = (ref_of(work.state, end) for end in (other, link.source, link.target))

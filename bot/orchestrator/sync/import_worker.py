@@ -1,7 +1,7 @@
-"""When a repository is imported, and how fast: one at a time in each installation, with lower priority than webhooks.
+"""Schedules imports: one repository at a time in each installation, with lower priority than webhooks.
 
-The items of all repositories are listed before any text is read. It proposes the next entry when the last one is
-decided, so that somebody who writes to ecos waits for one page of each installation at most.
+The items of all repositories are listed before any text is read. The next entry is proposed when the last one is
+decided, so a person's command waits for at most one page of each installation.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -29,13 +29,13 @@ from bot.state.visibility import may_know
 from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 
 FEW = 8
-"""An import continues while at most so many other causes are undecided."""
+"""An import pauses while more than this many other causes are undecided."""
 RETRIES = 3
 NEVER = Instant(2**53)
 TIMEOUT = Duration(10_000)
-"""After so long, imports go on without a list: GitHub may not show all of a new repository at once."""
+"""After this time, imports continue without a refused list. GitHub may not show all of a new repository at once."""
 STALLED = Duration(60_000)
-"""After so long without progress nothing waits for the end of an import."""
+"""Once an import has made no progress for this long, nothing waits for its end."""
 
 
 class _Unwanted(Exception):
@@ -44,9 +44,9 @@ class _Unwanted(Exception):
 
 @dataclass(slots=True)
 class _Progress:
-    """What is remembered of an import between two tries.
+    """The progress of an import between two tries.
 
-    ``again``: when to try again, after it came to its end ``ends`` times without some lists.
+    ``ends``: how often it ended with some lists missing. ``again``: when to retry.
     """
 
     lists: Lists = field(default_factory=Lists)
@@ -56,7 +56,7 @@ class _Progress:
 
 
 class _Work:
-    """One import in progress. ``moved``: time of its last progress; ``calm`` is set when less else is to be decided."""
+    """One running import. ``moved``: the time of its last progress. ``calm`` is set when the load drops."""
 
     def __init__(
         self,
@@ -105,7 +105,7 @@ class _Work:
             await job()
 
     async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
-        """The survey has found all repositories that they may name."""
+        """Nothing to do: the survey has found all repositories that ``texts`` may name."""
 
     def believes(self, what: str) -> bool:
         return self._importing.refused(self.of.repo, what)
@@ -175,7 +175,7 @@ class ImportWorker:
         self._homes.remove(installation)
 
     def _next(self, installation: InstallationId) -> _Work | None:
-        """The next import: one whose items are not listed yet, unless it fails again and again."""
+        """The next import. Repositories whose items are not listed yet go first, unless they keep failing."""
         new = _Progress()
         todo = (
             (known.failures > RETRIES, ITEMS in known.lists.read, known.failures, repo, since)
@@ -204,7 +204,7 @@ class ImportWorker:
             self._wanted.set()
 
     def _name_missing(self) -> None:
-        """Name each list once for an account while GitHub does not show it for some of its repositories."""
+        """Report each list once per account while GitHub refuses it for some of the account's repositories."""
         imports = self.context.state.imports
         self._progress = {
             (repo, since): one
@@ -221,7 +221,7 @@ class ImportWorker:
         self._missing = {*unread}
 
     def refused(self, repo: RepoId, what: str) -> bool:
-        """GitHub does not show a list. Returns whether to go on without: if the account lacks it for some time."""
+        """Note that GitHub refused a list. Returns whether to go on without it, as after :data:`TIMEOUT`."""
         name, now = self._name(repo, what), self.context.now
         return name in self._missing or now >= self._refused.setdefault(name, now) + TIMEOUT
 
@@ -277,10 +277,9 @@ class ImportWorker:
         return len(self._undecided) <= FEW
 
     def busy(self, repo: RepoId) -> bool:
-        """Whether an import in progress may change what is shown in ``repo``, so that one update at its end is better.
+        """Whether a running import may change what ``repo`` shows, so that its refreshes should wait for the end.
 
-        An import of a repository that the readers of ``repo`` may not know changes nothing there, so nothing waits for
-        it once ``repo`` itself is imported.
+        Once ``repo`` itself is imported, it does not wait for imports of repositories that are hidden from its readers.
         """
         state = self.context.state
         known = state.repositories.get(repo)

@@ -1,6 +1,6 @@
-"""Finds webhooks that GitHub sent and that are not in the log, and logs them as missing. ``CatchUp`` then gets them.
+"""Finds webhooks that GitHub sent and that are not in the log, and logs them as missing. ``CatchUp`` fetches them.
 
-GitHub may list a delivery minutes after it sent it, so each look also covers the end of what was checked before.
+GitHub may list a delivery minutes after it sent it, so each check overlaps the previous one.
 """
 
 from collections.abc import Callable
@@ -73,7 +73,7 @@ class ReconcileWorker:
             await context.scheduler.sleep_until(due)
 
     def missed(self, cause: str, at: Instant) -> None:
-        """A delivery that GitHub sent ``at`` that time is logged as missing."""
+        """Called when a delivery that GitHub sent ``at`` that time is logged as missing."""
         self._catch_up.add(cause, at)
 
     async def _look(self) -> Comparison | None:

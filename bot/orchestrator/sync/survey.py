@@ -1,7 +1,7 @@
 """Lists the installations and their repositories on GitHub, and finds what the state does not know.
 
-GitHub pages its lists by position, so an entry that is added or removed meanwhile may shift another one past the border
-of a page. So GitHub is asked about each repository that is missing in a list before it counts as removed.
+GitHub pages its lists by position, so a concurrent change may shift an element across a page boundary. A repository
+that is missing from a list therefore counts as removed only after GitHub confirms that.
 """
 
 from collections.abc import Awaitable, Callable, Iterable
@@ -50,8 +50,8 @@ Send = Callable[[Call], Awaitable[Outcome]]
 async def survey(
     state: Callable[[], State], send: Send, *, complete: bool = False
 ) -> tuple[Found, ...]:
-    """List the ecosystem's installations and their repositories. Raises Outage when GitHub cannot answer now, and if
-    ``complete`` also when it does not show the repositories of one.
+    """List the ecosystem's installations and their repositories. Raises Outage when GitHub cannot answer now and, if
+    ``complete``, when it refuses an installation's list of repositories.
     """
     installations = await _pages(send, reader.installations_call(), reader.read_installations)
     listed: list[Found] = []
@@ -112,7 +112,7 @@ async def _gone(
     listed: dict[RepoId, RepositorySnapshot],
     state: State,
 ) -> tuple[RepoId, ...]:
-    """The repositories that are in no list, and of which GitHub says that ``installation`` has no access to them."""
+    """The unlisted repositories to which ``installation`` has no access, as GitHub confirms."""
     taken = {one.name.folded() for one in listed.values()}
     gone = []
     for repo, known in sorted(state.repositories.items()):
@@ -154,9 +154,9 @@ def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
 
 
 def after_scan(state: State) -> list[InstallationChanged]:
-    """Remove what a scan made up in place of installations, with the repositories that the App did not take over.
+    """Remove the made-up installations of a scan, with the repositories that the App did not take over.
 
-    Of those that a text only named, public ones stay, since the App can read them too.
+    Public repositories that were only mentioned stay, since the App can read them too.
     """
 
     def goes(known: Repository, installation: InstallationId) -> bool:

@@ -21,9 +21,9 @@ from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant
 
 SURVEY = "survey"
-"""Its name in the log and among the delays."""
+"""The survey's name in the log and among the delays."""
 REFUSALS = 5
-"""After so many in a row, ecos goes on without a list of repositories: GitHub may not show a new one at once."""
+"""After this many refusals in a row, ecos goes on without a list of repositories. A new one may be refused at first."""
 
 
 def is_undecided_survey(cause: str, state: State) -> bool:
@@ -40,7 +40,7 @@ class SurveyWorker:
         self._due = context.watch(lambda state: state.installations)
         context.watch(lambda state: state.left, self._due)
         self._left = context.state.left
-        """As at the start of the last survey."""
+        """``state.left`` at the start of the last survey."""
         self._wanted = True
         self._deciding = True
         self._checked: set[InstallationId] = set()
@@ -77,8 +77,8 @@ class SurveyWorker:
     def blocks(self, installation: InstallationId | None) -> bool:
         """Whether a cause of ``installation`` must wait. Requests a survey if that is needed.
 
-        What a survey found is decided before all else, since a name may belong to any installation. While GitHub does
-        not answer, causes of known installations do not wait.
+        The results of a survey are decided first, since a name may belong to any installation. While GitHub does not
+        answer, causes of known installations do not wait.
         """
         if self._deciding or installation in self._strangers:
             return True
@@ -110,7 +110,7 @@ class SurveyWorker:
             self._want()
 
     def refused(self, installation: InstallationId) -> None:
-        """GitHub gives no token for it: check whether it is suspended, unless that was just done."""
+        """Called when ``installation`` gets no token: check whether it is suspended, unless just checked."""
         just_now = self._context.now < self._looked_at + self._context.limits.longest_retry
         if not just_now and not self._context.state.suspended(installation):
             self._want()
@@ -120,7 +120,7 @@ class SurveyWorker:
         self._want()
 
     def lost(self) -> None:
-        """GitHub does not find a repository by its known name: look up its new one, unless that was just done."""
+        """Called when GitHub does not find a repository by its name: look up the new one, unless just done."""
         if self._context.now >= self._looked_at + self._context.limits.renamed:
             self._want()
 
@@ -154,7 +154,7 @@ class SurveyWorker:
         )
 
     async def _decided(self, found: tuple[Found, ...]) -> None:
-        """Have the changes decided, then let waiting causes continue, unless another survey was requested meanwhile."""
+        """Log the changes and wait for their decisions. Then release waiting causes, unless another survey is due."""
         context, self._deciding = self._context, True
         at = f"{SURVEY}:{context.term}:{context.now}"
         pieces = {f"{at}:{number}": one for number, one in enumerate(self._pieces(found))}

@@ -1,7 +1,7 @@
 """Requests a check of everything that ecos keeps up to date: after an upgrade, a change of the policy, and an adoption.
 
-Pure. Each piece is an inbound of its own. Its cause contains the entry that led to it, so it counts once however often
-it is proposed. It is proposed at the start of each term, since the last leader may have stopped too early.
+Pure. Each piece is an inbound whose cause names the entry that led to it, so proposing it is idempotent. It is proposed
+at the start of each term, since the last leader may have stopped too early.
 """
 
 from collections.abc import Iterator

@@ -46,7 +46,7 @@ def find_cause(subject: str, history: Reading) -> str | None:
 
 
 def touching(item: IssueId, history: Reading) -> Iterator[tuple[str, Received | None, Decided]]:
-    """The decisions with a fact or an action about ``item``, each with what was received."""
+    """The decisions with a fact or an action about ``item``, each with its cause and inbound."""
     for committed in history.read():
         if committed.entry.kind == _DECIDED:
             decided = codec.decode(committed.entry)

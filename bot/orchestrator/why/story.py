@@ -1,4 +1,4 @@
-"""What became of one cause, entry by entry."""
+"""Describes the history of one cause, entry by entry."""
 
 from collections.abc import Iterator, Mapping
 

@@ -1,4 +1,4 @@
-"""What waits, since when and why."""
+"""Describes pending work: its kind, its age, and why it waits."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -28,7 +28,7 @@ _NOUNS = {
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """``number`` of the same kind wait in one installation, the oldest ``since`` then."""
+    """``number`` pieces of work of one kind wait in one installation, the oldest ``since`` then."""
 
     what: WaitKind
     number: int
@@ -42,7 +42,7 @@ class Wait:
 
 
 def waits(state: State, history: Reading, told: Mapping[str, Any] | None) -> Iterator[Wait]:
-    """What waits. ``told``: by the running bot; ``None`` for an earlier time, of which it knows nothing."""
+    """The pending work. ``told``: the running bot's report; ``None`` for a state in the past."""
     for group in backlog(state, partial(recorded_at, history)):
         why = _why(group, state, history, told)
         yield Wait(group.what, len(group.works), group.since, why)
@@ -69,7 +69,7 @@ def _why(group: Backlog, state: State, history: Reading, told: Mapping[str, Any]
 
 
 def _failed(group: Backlog, state: State, history: Reading) -> str | None:
-    """Why the oldest action that was put off could not be done, from the log."""
+    """Why the oldest postponed action failed, from the log."""
     for action in map(ActionId, group.works):
         pending = state.outbox[action]
         if pending.postponed and pending.retry_at is not None:
