@@ -50,7 +50,7 @@ def _adopt(said: Adopt, speaker: Speaker, situation: Situation) -> Answer:
 
 
 def _stop(where: RepositorySnapshot | None, speaker: Speaker, state: State) -> Answer:
-    """Only the operator overrides the policy. Their stop always counts, so that ecos checks again what is left."""
+    """Only the operator overrides the policy. Their stop is always logged, so that ecos cleans up again."""
     meant = _meant(state, where)
     if speaker.repository is not None:
         meant = tuple(one for one in meant if _is_adopted(one, state))

@@ -48,7 +48,7 @@ async def delete_replies(task: Task) -> Result:
 
 
 def _is_edited(comment: SeenComment, wrote: str) -> bool:
-    """The receipts of a few notices have no digest."""
+    """Whether a person edited the reply. The receipts of a few notices have no digest; then GitHub's flag counts."""
     return digest(text_of(comment.body)) != wrote if wrote else comment.edited
 
 

@@ -17,16 +17,16 @@ from bot.work.plan import can_be_closed, progress
 from bot.work.status import Status, is_dropped
 
 GRACE = 3 * DAY
-"""Longer than a weekend."""
+"""A grace period that is longer than a weekend."""
 WEEK = 7 * DAY
 ECHO = HOUR
-"""An update so soon after a dependency ended is taken for ecos's own, such as the removal of its label."""
+"""An update this soon after a dependency ended is assumed to be ecos's own, such as removing its label."""
 STALE_DAYS = 14
 SCOPE_DAYS, SCOPE_ITEMS, SCOPE_SHARE = 28, 3, 0.2
 
 
 def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
-    """One signal for all of the items that wait for one another, as blockers or as parts."""
+    """One signal for each group of items that wait for one another, as blockers or as parts."""
     steps = cache(work.model.awaited)
     for group in components(filter(steps, items), steps, {}):
         if len(group) == 1 or not any(one in items for one in group):
@@ -54,7 +54,7 @@ def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
 
 
 def dropped(item: IssueId, work: OpenWork) -> Signal | None:
-    """Only at the item that states the dependency: its parts wait with it."""
+    """The signal for a dropped dependency. Only the item that states it gets one, not the parts that inherit it."""
     own = (one.item for one in work.model.blockers(item) if one.of == item)
     if not (gone := tuple(one for one in own if is_dropped(one, work.state))):
         return None

@@ -26,7 +26,7 @@ from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 MONDAY = 4 * DAY + 7 * HOUR
 """The first Monday of 1970, 07:00 UTC."""
 CATCHING_UP = HOUR // 6
-"""No digest is made so soon after a start: ecos first reads what it missed."""
+"""No digest is made for this long after a start: ecos first reads what it missed."""
 
 
 def next_digest(after: int) -> Instant:
@@ -55,7 +55,7 @@ def digested(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _lines(audience: Audience) -> tuple[Line, ...]:
-    """With only as much evidence as their sentences name."""
+    """The lines of the digest, with only as much evidence as their sentences name."""
     return tuple(
         Line(replace(one.signal, evidence=one.signal.evidence[: NAMED + 1]), one.more)
         for one in brief(signals(audience))

@@ -1,4 +1,4 @@
-"""What the awareness rules ask about open work, besides the model: times, chains and habits."""
+"""Queries about open work that the awareness rules need besides the model: times, chains and usual durations."""
 
 from collections import defaultdict
 from collections.abc import Iterable
@@ -32,7 +32,7 @@ class Neighbors:
 
 
 class OpenWork:
-    """``watched``: the repositories of which ecos hears, and in which people can work."""
+    """``watched``: the repositories that send webhooks to ecos, and in which people can work."""
 
     def __init__(self, audience: Audience) -> None:
         self.audience, self.state, self.model = audience, audience.state, audience.work
@@ -67,13 +67,13 @@ class OpenWork:
         return known
 
     def of_master(self, master: IssueId) -> set[IssueId]:
-        """Its work as the roll-up counts it, open or not."""
+        """The work of ``master`` as the roll-up counts it, open or not."""
         if master not in self._work:
             self._work[master] = progress(master, self.model).items
         return self._work[master]
 
     def awaited(self, item: IssueId) -> list[IssueId]:
-        """Its open blockers and parts, without master issues: each has signals of its own."""
+        """The open blockers and parts of ``item``, without master issues, which have signals of their own."""
         around = self.around(item)
         found = dict.fromkeys(filter(self.model.is_open, around.blockers + around.parts))
         return [one for one in found if one not in self.masters]
@@ -108,7 +108,7 @@ class OpenWork:
         return min(ways, default=(0, 0, item))
 
     def since(self, item: IssueId) -> Instant:
-        """Since when it has its state, or else its last update."""
+        """Since when ``item`` has its state, or else its last update."""
         return self.state.since.get(item) or self.state.items[item].updated_at
 
     def link(self, item: IssueId, awaited: IssueId) -> Link:
@@ -128,20 +128,20 @@ class OpenWork:
         return max(map(self.since, (item, *self.around(item).ended)))
 
     def moved(self, item: IssueId) -> Instant:
-        """The last update of it or of a part, or the last sign of life of who claimed it."""
+        """The last update of ``item`` or of a part, or the last sign of life of its holder."""
         around, claim = self.around(item), CLAIMS.of(self.state).get(item)
         parts = self.of_master(item) if item in self.masters else around.parts + around.closed_parts
         updated = max(moved_at(self.state.items[one], self.state) for one in (item, *parts))
         return max(updated, claim.seen) if claim else updated
 
     def has_worker(self, item: IssueId) -> bool:
-        """A pull request has its author."""
+        """Whether ``item`` is claimed or assigned. For a pull request, its author counts."""
         state = self.state
         is_pull = state.items[item].is_open_pull
         return is_pull or item in CLAIMS.of(state) or bool(marked(item, state).marks.assignees)
 
     def habit(self, item: IssueId) -> int | None:
-        """Within how many days its repository closes most items of its kind; ``None`` with too few of them."""
+        """The days within which the repository closes most items of this kind; ``None`` if there are too few."""
         if self._habits is None:
             took = defaultdict[tuple[RepoId, ItemKind], list[int]](list)
             since, start = self.state.since, self.now - HABIT_DAYS * DAY

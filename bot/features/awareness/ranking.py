@@ -13,15 +13,15 @@ from bot.vocabulary import Instant, IssueId, ItemState
 TEXTS = Texts(__file__)
 LINES, LINES_OF_A_RULE = 7, 3
 NAMED = 3
-"""Items of a list that a sentence names."""
+"""The most items of a list that a sentence names."""
 
 _RANK = {rule: rank for rank, rule in enumerate(Concern)}
 _IDLE = {Concern.CRITICAL_PATH, Concern.UNBLOCKED, Concern.UNOWNED, Concern.STALE}
-"""All of these say that an item does not advance, so it gets only the first."""
+"""These rules all say that an item makes no progress, so an item gets only the first that applies."""
 
 
 def signals(audience: Audience) -> list[Signal]:
-    """All that are not silenced, the most urgent first. It reads every item: call it off the event loop."""
+    """All signals that are not silenced, most urgent first. Reads every item: call it off the event loop."""
     work = OpenWork(audience)
     known = audience.state.items.values()
     items = {one.id for one in known if one.state is ItemState.OPEN and one.id.repo in work.seen}
@@ -33,7 +33,7 @@ def signals(audience: Audience) -> list[Signal]:
 
 
 def signals_of(master: IssueId, audience: Audience) -> list[Signal]:
-    """Those about ``master`` and its work."""
+    """The signals about ``master`` and its work."""
     if not audience.readable(master) or master not in audience.state.items:
         return []
     work = OpenWork(audience)
@@ -62,7 +62,7 @@ def _found(
 
 
 def _ranked(found: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
-    """Silenced signals are dropped last, so that the next rule does not say the same in their place."""
+    """Rank the signals. Silenced ones are dropped last, so that no other rule repeats them."""
     due = [one for one in found if one and one.since <= work.now and one.item.repo in work.watched]
     due.sort(key=lambda one: (_RANK[one.rule], -one.weight, -one.since, one.item, one.evidence))
     first: dict[tuple[IssueId, Concern | None], Signal] = {}
@@ -113,7 +113,7 @@ def brief(found: Sequence[Signal], since: Instant = Instant(0)) -> list[Line]:
 
 
 def critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ...]:
-    """The longest chain of open work that waits for one another, from what comes first; empty if nothing waits."""
+    """The longest dependency chain of open work, earliest item first; empty if nothing waits."""
     return OpenWork(audience).critical_path(master) if audience.readable(master) else ()
 
 
@@ -133,5 +133,5 @@ def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
 
 
 def silencing(signal: Signal, audience: Audience) -> str:
-    """The command that silences it for two weeks."""
+    """The command that silences ``signal`` for two weeks."""
     return f"/ecos silence {signal.rule} {audience.short(signal.item)} for 14d"

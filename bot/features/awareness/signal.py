@@ -70,4 +70,4 @@ class Quiet:
 
 
 QUIET = FeatureTable("quiet", IssueId, tuple[Quiet, ...], carried=unless_newer)
-"""The rules that are silenced at an item. Entries whose time is over stay."""
+"""The rules that are silenced at an item. Expired entries are not removed."""

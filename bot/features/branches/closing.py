@@ -42,13 +42,13 @@ from bot.work.status import for_readers, grounds, is_done, is_workable
 
 TEXTS = Texts(__file__)
 MOST = 50
-"""Issues that one description closes."""
+"""The most issues that one description closes."""
 
 
 @kind("closable-seen")
 @dataclass(frozen=True, slots=True)
 class ClosableSeen(Detail):
-    """The issues that the description closed at the merge, as far as whoever merged has triage rights there."""
+    """The issues that the description closed at the merge, in repositories where the merger has triage rights."""
 
     issues: tuple[IssueId, ...]
 
@@ -100,7 +100,7 @@ def _said(
 
 
 def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
-    """When the pull request reaches the default branch, or is named after that."""
+    """The pull requests named in ``done`` that are newly named or newly on the default branch, with their issues."""
     before, after = changes.before, changes.after
     links = {*table.changed(before.links, after.links)}
     for pull in {*changes.faces, *BRANCHES.changed(before, after)}:
@@ -117,14 +117,14 @@ def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
 
 
 def _by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
-    """Whether GitHub closes it too, and says so itself."""
+    """Whether GitHub closes ``issue`` too, and says so itself."""
     statement = state.statements.get(Origin(pull))
     evidence = statement.evidence if statement else ()
     return any(one.keyword and one.link.target == issue for one in evidence)
 
 
 def _is_unchanged(issue: IssueId, at: Instant, state: State) -> bool:
-    """Whether it is open, and nobody has reopened it since the merge."""
+    """Whether ``issue`` is open, and nobody has reopened it since the merge."""
     return is_workable(issue, state) and state.since.get(issue, 0) <= at
 
 

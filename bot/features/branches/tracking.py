@@ -26,7 +26,7 @@ from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState
 
 MOST_ASKED = 50
-"""Pull requests whose branches one decision asks for."""
+"""The most pull requests whose branches one decision fetches."""
 
 
 @kind("branches-seen")
@@ -71,7 +71,7 @@ def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branch
 
 
 def _merge(written: ItemWritten, state: State) -> Branches | None:
-    """The branches, if this is the news of a merge. Later events show where it was merged, not where it is by then."""
+    """The branches, if this webhook reports the merge. Later ones show the original base, not the change's place."""
     item, known = written.item, BRANCHES.of(state).get(written.item.id)
     if item.state is not ItemState.MERGED:
         return None
@@ -97,7 +97,7 @@ def carried_by(inbound: Inbound, state: State) -> list[IssueId]:
 
 
 def unknown(item: IssueId, audience: Audience) -> LookDue | None:
-    """What an open pull request closes depends on its base, which is unknown if no webhook or list has shown it."""
+    """A lookup for an open pull request that closes issues, if its base is still unknown."""
     state = audience.state
     lacks = state.items[item].is_open_pull and item not in BRANCHES.of(state)
     needed = lacks and item.repo not in state.imports and closed_by(item, state)

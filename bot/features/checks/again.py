@@ -1,7 +1,7 @@
-"""What follows from a decision on checks, and needs a decision of its own.
+"""Proposes the follow-up decisions of a decision on checks.
 
-A new or removed dependency changes the checks at its two ends. The others in the cycle show it too. And who asks for a
-check again expects that all is looked at again.
+A new or removed dependency changes the checks at its two ends, and those of the other members of a cycle. A re-run of a
+check reads all of its inputs again.
 """
 
 from collections.abc import Iterator
@@ -24,7 +24,7 @@ from bot.vocabulary import IssueId, ItemState, Relation, RepoId
 from bot.work.status import for_readers
 
 PREFIX = "check"
-"""Of the causes that begin here, which lead to no others."""
+"""The prefix of the causes that this worker proposes. They lead to no further ones."""
 
 
 class FurtherChecks(FeatureWorker):
@@ -39,7 +39,7 @@ class FurtherChecks(FeatureWorker):
             context.scheduler.start(context.propose(Received(inbound), cause))
 
     async def run(self) -> None:
-        """Nothing but decisions matters here."""
+        """Nothing to do: this worker only reacts to decisions."""
 
 
 def _further(decided: Decided, state: State) -> Iterator[Inbound]:
@@ -58,7 +58,7 @@ def _further(decided: Decided, state: State) -> Iterator[Inbound]:
 
 
 def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
-    """Its texts are read again, and GitHub is asked about all of which no webhook may tell."""
+    """For a re-run: read the texts of ``item`` again, and fetch the dependencies that may send no webhook."""
     yield from filter(None, (text_at(origin, state) for origin in texts_of(item, state)))
     needed = {one.item for one, _ in for_readers(state, item.repo).to_merge(item)}
     yield from (
@@ -69,7 +69,7 @@ def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
 
 
 def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
-    """An open pull request whose description states dependencies that an earlier version of ecos did not read."""
+    """Re-read an open pull request's description if an earlier version of ecos missed dependencies in it."""
     state, origin = audience.state, Origin(item)
     said = state.statements.get(origin)
     if not state.items[item].is_open_pull or item.repo in state.imports or (said and said.waits):
@@ -86,7 +86,7 @@ def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
 
 
 def _in_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
-    """The members of cycles that are shown at ``items`` and are gone, or are there and not shown."""
+    """The members of cycles that the checks of ``items`` show wrongly: gone but shown, or new and not shown."""
     there = {one: path for path in circles(items, partial(_steps, state)) for one in path}
     for item in items:
         own = state.own.get((item, CHECK))

@@ -23,7 +23,7 @@ from bot.vocabulary import IssueId, Relation, RepoId
 
 
 def on_commit(repo: RepoId, commit: str, state: State) -> list[IssueId]:
-    """The open pull requests of ``repo`` whose newest commit this is, or that a merge queue tries out as it."""
+    """The open pull requests of ``repo`` whose head is ``commit``, or that a merge queue tests as ``commit``."""
     heads = (item for item, head in state.heads.items() if head == commit)
     queued = (item for item, group in QUEUED.of(state).items() if group.commit == commit)
     return sorted({item for item in (*heads, *queued) if item.repo == repo})
@@ -45,8 +45,8 @@ def merging(item: IssueId, state: State) -> list[IssueId]:
 
 
 def beside(items: set[IssueId], state: State) -> set[IssueId]:
-    """The pull requests whose checks also tell of one of ``items``: they have the same newest commit, or are behind it
-    in a merge queue.
+    """The pull requests whose checks also cover one of ``items``: they have the same head commit, or are behind it in a
+    merge queue.
     """
     commits = {state.heads[item] for item in items if item in state.heads}
     same = {item for item, head in state.heads.items() if head in commits} if commits else set()
@@ -62,7 +62,7 @@ def closing(issue: IssueId, state: State) -> Iterator[IssueId]:
 
 
 def asked(inbound: Inbound, situation: Situation) -> Decision:
-    """What somebody asks for on GitHub, as facts."""
+    """Turn a request from GitHub into facts."""
     match inbound:
         case MergeGroupChanged(_, pull, commit, base, present):
             return Decision((QueueChanged(pull, commit, base, present),))

@@ -24,7 +24,7 @@ from bot.vocabulary import Instant, IssueId, ItemKind, Permission
 from bot.work.status import merge_grounds
 
 RIGHT = Permission.WRITE
-"""GitHub lets the same people merge."""
+"""The right to waive: the same that GitHub requires to merge."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""The event that GitHub shows another result for the check of a pull request, or shows it on another commit."""
+"""The event for a pull request's check that has a new result, or is on a new commit."""
 
 from collections.abc import Iterator
 

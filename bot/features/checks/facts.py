@@ -20,12 +20,12 @@ from bot.vocabulary import Index, Instant, IssueId, TextId
 CHECK = Aspect("dependencies-check")
 """The check on the newest commit of a pull request."""
 QUEUE_CHECK = Aspect("merge-queue-check")
-"""The check on the commit with which a merge queue tries it out."""
+"""The check on the commit with which a merge queue tests a pull request."""
 
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """A merge queue tries out a pull request as ``commit``, on top of ``base``."""
+    """A merge queue tests a pull request as ``commit``, on top of ``base``."""
 
     commit: str
     base: str
@@ -42,7 +42,7 @@ class CycleShown(Ended):
 @kind("result-shown")
 @dataclass(frozen=True, slots=True)
 class ResultShown(Ended):
-    """The result that a check shows. ``waits``: something is open, whatever the level makes of that."""
+    """The result that a check shows. ``waits``: a dependency is open, even if the level lets the check pass."""
 
     conclusion: Conclusion
     waits: bool
@@ -54,8 +54,8 @@ QUEUED = FeatureTable("queued", IssueId, Group)
 @kind("dependencies-waived")
 @dataclass(frozen=True, slots=True)
 class DependenciesWaived(Fact):
-    """``item`` may merge before ``targets``, all that its check shows now; what is added later counts. ``body``: its
-    description.
+    """``item`` may merge before ``targets``, the dependencies that its check shows now. Later ones are not waived.
+    ``body``: its description.
     """
 
     item: IssueId
@@ -84,7 +84,7 @@ class CheckWanted(Fact):
 @kind("queue-changed")
 @dataclass(frozen=True, slots=True)
 class QueueChanged(Fact):
-    """A merge queue tries out ``item`` as ``commit``, on top of ``base``; or does not any more (not ``present``)."""
+    """A merge queue tests ``item`` as ``commit``, on top of ``base``; or stopped doing so (not ``present``)."""
 
     item: IssueId
     commit: str

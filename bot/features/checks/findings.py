@@ -17,9 +17,9 @@ from bot.work.closing import Closer, closings
 
 @dataclass(frozen=True, slots=True)
 class Dependency:
-    """``said``: the words that state it, if any do. ``done``: nothing waits for it any more. ``since``: when it was
-    stated. ``closes``: the issue that waits for it, if that is not the pull request itself, which closes it.
-    ``either``: it is one of several, of which one is enough.
+    """``said``: the words that state the dependency, if any. ``done``: it is met. ``since``: when it was stated.
+    ``closes``: the issue from which the pull request inherits it by closing that issue. ``either``: it is one of
+    several alternatives.
     """
 
     item: IssueId
@@ -34,13 +34,13 @@ class Dependency:
 
 @dataclass(frozen=True, slots=True)
 class Findings:
-    """``open``, ``waived`` and ``done``: what ``item`` depends on. ``needed_by``: what depends on it.
+    """``open``, ``waived`` and ``done``: the dependencies of ``item``. ``needed_by``: its dependents.
 
-    ``unread``: the dependencies that its texts state and that lead to no link. ``misread``: those of them that count
-    as open. ``circle``: a path through it that ends where it begins.
+    ``unread``: the dependencies that its texts state and that lead to no link. ``misread``: those of them that count as
+    open. ``circle``: a cycle through ``item``.
 
-    The rest holds nothing up. ``guessed``: dependencies that words may mean. ``based_on``: the open pull requests from
-    its base branch. ``left_open``: the issues that it says it closes, and that its merge will not close.
+    The other fields never block. ``guessed``: dependencies that words may mean. ``based_on``: the open pull requests
+    from its base branch. ``left_open``: the issues that it says it closes, and that its merge will not close.
     ``closed``: those that ecos will close.
     """
 
@@ -60,18 +60,18 @@ class Findings:
 
     @property
     def free(self) -> bool:
-        """Whether it may merge."""
+        """Whether the pull request may merge."""
         return not self.open and not self.misread
 
     @property
     def excused(self) -> bool:
-        """Whether it would have to wait without the waiver."""
+        """Whether the pull request would have to wait without the waiver."""
         lines = not self.misread and any(not one.inverse for one in self.unread)
         return bool(self.waived) or lines
 
     @property
     def silent(self) -> bool:
-        """Whether there is nothing to tell."""
+        """Whether there is nothing to report."""
         notes = self.guessed or self.based_on or self.left_open
         return not (self.open or self.waived or self.done or self.unread or notes)
 
@@ -112,7 +112,7 @@ def needs(
 
 
 def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> Iterator[Dependency]:
-    """What the issues that it closes wait for, then what it waits for itself, so that the latter counts."""
+    """The dependencies of the issues that ``item`` closes, then its own, which override them."""
     state = audience.state
     for one, closes in audience.work.to_merge(item):
         record = state.links[one.link]
@@ -141,7 +141,7 @@ def _cycle(item: IssueId, left: list[Dependency], audience: Audience) -> Path | 
 
 
 def _excuses(waiver: Waiver | None, one: Unresolved, state: State) -> bool:
-    """A waiver covers the texts as they were."""
+    """Whether ``waiver`` covers an unresolved dependency: only if its text has not changed since."""
     if waiver is None:
         return False
     if one.origin.comment:
@@ -150,7 +150,7 @@ def _excuses(waiver: Waiver | None, one: Unresolved, state: State) -> bool:
 
 
 def _guessed(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
-    """The guesses that it depends on something open: its author's, and those of people with rights."""
+    """The guessed open dependencies of ``item``, from texts by its author or by people with triage rights."""
     state = audience.state
     known = state.items.get(item)
     for link, proof in guesses(audience.shown(item, confirmed=False), state).items():

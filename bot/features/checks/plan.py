@@ -101,7 +101,7 @@ def _step(step: Step, audience: Audience, *, free: bool = False) -> str:
 
 
 def _commit(item: IssueId, audience: Audience) -> str:
-    """The newest one. Of an imported pull request it is known once its check was written."""
+    """The head commit. For an imported pull request it is known once its check was written."""
     own = audience.state.own.get((item, CHECK))
     kept = own.details.get(CheckKept) if own else None
     return audience.state.heads.get(item, kept.commit if kept else "")[:SHORT]
@@ -113,7 +113,7 @@ def _path(path: Path, audience: Audience) -> Markdown:
 
 
 def _half(path: Path, audience: Audience) -> Markdown:
-    """What is left of a cycle, in the order in which it can merge: each needs the one behind it on the path."""
+    """The open rest of a partly merged cycle, in merge order: each item needs the next one on the path."""
     left = [one for one in reversed(path) if audience.open(one)]
     names = Markdown(", ").join(map(audience.name, left[:NAMES]))
     return TEXTS[audience.language].plan_half(

@@ -16,14 +16,14 @@ from bot.work.graph import reached
 from bot.work.status import Work
 
 CYCLES = 10
-"""Cycles that are looked for, at most: each takes a search, and the next ones show once these are gone."""
+"""The most cycles that are reported. Each takes a search; further ones show once these are gone."""
 
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """An open item and what it waits for. ``unread``: how many dependencies in its description name nothing.
+    """An open item and its dependencies. ``unread``: how many dependencies in its description name nothing.
 
-    ``first``: what must be done before it is: all that a pull request waits for; the pull requests that close an issue.
+    ``first``: its prerequisites: all that a pull request waits for, or the pull requests that close an issue.
     """
 
     item: IssueId
@@ -34,9 +34,9 @@ class Step:
 
 @dataclass(frozen=True, slots=True)
 class MergeOrder:
-    """``free``: the pull requests that can merge, one after the other. ``stopped``: the others, with what stops them.
+    """``free``: the pull requests that can merge, in order. ``stopped``: the others, with what stops them.
 
-    ``circles``: those among the stopped. ``halves``: cycles of which a part is merged.
+    ``circles``: the cycles among the stopped. ``halves``: cycles that are partly merged.
     """
 
     free: tuple[Step, ...]
@@ -46,9 +46,9 @@ class MergeOrder:
 
 
 def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
-    """Of a pull request: those that it depends on, and that depend on it. Of an issue: those that work on it.
+    """The order for a pull request's dependencies and dependents, or for the pull requests that work on an issue.
 
-    What these depend on is always included.
+    Their own dependencies are always included.
     """
     work = audience.work
     onward = _later if is_pull(item, audience) else _below
@@ -75,7 +75,7 @@ def is_pull(item: IssueId, audience: Audience) -> bool:
 
 
 def _below(item: IssueId, work: Work) -> Iterator[IssueId]:
-    """Its work, the pull requests that its entries cite, and those that close it."""
+    """The work of ``item``, the pull requests that its entries cite, and those that close it."""
     yield from (*work.work_of(item), *work.near(item).closed_by)
     cited = (one for entry in work.entries(item) for one in entry.cites)
     known = (work.state.items.get(one) for one in cited if one in work.near(item).named)
@@ -114,7 +114,7 @@ def _step(item: IssueId, audience: Audience) -> Step:
 
 
 def _done(steps: dict[IssueId, Step], audience: Audience) -> Iterator[IssueId]:
-    """What can be done, in this order: first what waits for nothing."""
+    """The items that can be finished, in topological order."""
     sorter = TopologicalSorter({one: step.first for one, step in steps.items()})
     with suppress(CycleError):  # it sorts what is in no cycle all the same
         sorter.prepare()
@@ -127,14 +127,14 @@ def _done(steps: dict[IssueId, Step], audience: Audience) -> Iterator[IssueId]:
 
 
 def _only_behind(step: Step, audience: Audience) -> bool:
-    """Whether nothing but other open pull requests stops it."""
+    """Whether only other open pull requests stop ``step``."""
     return not step.unread and all(
         wait.state is ItemState.OPEN and is_pull(wait.item, audience) for wait in step.waits
     )
 
 
 def _halves(pulls: Iterable[IssueId], audience: Audience) -> Iterator[Path]:
-    """The cycles that are merged in part, each from a merged one on."""
+    """The partly merged cycles, each starting at a merged item."""
     onward = audience.onward(Relation.DEPENDS_ON)
     both = {ItemState.OPEN, ItemState.MERGED}
     paths = circles(pulls, lambda one: (to for to in onward(one) if audience.state_of(to) in both))

@@ -37,7 +37,7 @@ Row = TypeVar("Row")
 def report(
     found: Sequence[Findings], commit: str, level: CheckLevel, audience: Audience
 ) -> CheckRun:
-    """One check for all pull requests that merge with ``commit``: it passes if each of them may."""
+    """One check for all pull requests that merge with ``commit``: it passes if each of them may merge."""
     say = TEXTS[audience.language]
     parts = [_about(one, audience) for one in found]
     if len(found) > 1:
@@ -62,7 +62,7 @@ def report(
 
 
 def _note(found: Sequence[Findings], level: CheckLevel, say: Macros) -> Iterator[str]:
-    """What the level means, where something is open."""
+    """A note that explains the level, if a dependency is open."""
     if not all(one.free for one in found):
         yield f"<sub>{say.level_note(level=level.value)}</sub>"
 
@@ -76,7 +76,7 @@ def _conclusion(free: bool, level: CheckLevel) -> Conclusion:
 
 
 def _title(found: Sequence[Findings], audience: Audience) -> str:
-    """GitHub shows it as plain text, beside the name of the check."""
+    """The title of the check. GitHub shows it as plain text, beside the name."""
     say = TEXTS[audience.language]
     open_ = [one.item for each in found for one in each.open]
     if open_:
@@ -240,7 +240,7 @@ def _reason(note: Unresolved, audience: Audience) -> str:
 
 
 def _annotation(note: Unresolved, audience: Audience) -> Annotation:
-    """GitHub shows it as plain text."""
+    """The annotation for ``note``. GitHub shows it as plain text."""
     title = TEXTS[audience.language].unread_title(line=note.line)
     return Annotation(DESCRIPTION, note.line, str(title), _reason(note, audience).replace("`", '"'))
 

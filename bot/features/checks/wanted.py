@@ -1,4 +1,4 @@
-"""Which pull requests should have a check, what it should say, and when to look at that again."""
+"""Which pull requests should have a check, what it should say, and when to refresh it."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -47,12 +47,12 @@ LOOK_AGAIN = Duration(5_000)
 
 
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
-    """``task`` with the check as it should be; without one if there is nothing to tell."""
+    """``task`` with the wanted check; without one if there is nothing to report."""
     return replace(task, plan=wanted(action, audience))
 
 
 def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
-    """The check; ``None`` if none is needed. A required one must be there even if it has nothing to tell."""
+    """The check; ``None`` if none is needed. A required check must exist even with nothing to report."""
     state, item = audience.state, action.item
     known = state.items.get(item)
     if known is None or not known.is_open_pull or not adoption.adopted(item.repo, state):
@@ -190,7 +190,7 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
 
 
 def _says(state: State, origin: Origin) -> object:
-    """What a check shows of a text besides its links, if anything."""
+    """The parts of a text that a check shows besides its links, if any."""
     said = state.statements.get(origin)
     notes = [one for one in said.evidence if one.guess or one.keyword is not None] if said else []
     return (said.text, said.provenance, notes) if said and (said.waits or notes) else None
@@ -202,7 +202,7 @@ def _sharing(item: IssueId, before: State) -> Iterator[IssueId]:
 
 
 def shown(action: Refresh, audience: Audience) -> str:
-    """The check for people."""
+    """The check as text, for a preview."""
     run = wanted(action, audience)
     return f"({run.conclusion.value}: {run.title})\n{run.summary}" if run else "(no check)"
 

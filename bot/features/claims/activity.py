@@ -38,7 +38,7 @@ from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, IssueRef, ItemKind, ItemState, Relation
 
 LINKED = 50
-"""So many of the issues that a pull request names are looked at."""
+"""The most issues named by one pull request that are considered."""
 
 
 @kind("marks-seen")
@@ -77,7 +77,7 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
 
 
 def _looked_up(situation: Situation) -> Iterator[Fact]:
-    """An issue that is only known from asking GitHub must not count as done if it was dropped."""
+    """Record "not planned" for a fetched issue, so that a dropped one does not count as done."""
     for seen in situation.observed.items:
         if seen.item is not None and situation.known.items.get(seen.item.id) == seen.item:
             known = marked(seen.item.id, situation.known)
@@ -87,7 +87,7 @@ def _looked_up(situation: Situation) -> Iterator[Fact]:
 
 
 def _given_up(written: CommentWritten, state: State) -> Iterator[Fact]:
-    """If a comment's webhook is the first to show an issue as closed, that must not count as done for a moment."""
+    """If a comment's webhook is the first to show an issue as dropped, record that, so it never counts as done."""
     item, known = written.item.id, marked(written.item.id, state)
     closed = state_of(state, item) is ItemState.CLOSED and written.item.updated_at >= known.at
     if written.not_planned and closed and not known.marks.not_planned:
@@ -116,7 +116,7 @@ def _alive(items: list[IssueId], by: Actor, state: State) -> Iterator[Fact]:
 
 
 def _addressed(items: list[IssueId], written: CommentWritten, state: State) -> Iterator[Fact]:
-    """An agent also hears from the person that it acts for."""
+    """Facts for a comment that the holder should see. For an agent, that includes those of the person it acts for."""
     by, origin = written.source.sender, Origin(written.item.id, written.comment.id)
     for item in items:
         claim = CLAIMS.of(state).get(item)

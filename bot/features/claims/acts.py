@@ -38,9 +38,9 @@ from bot.work.status import Reason as WorkReason
 from bot.work.status import Status, Why, Work, is_workable
 
 FOR_AGENTS, FOR_PEOPLE, LONGEST = HOUR, Duration(7 * DAY), Duration(30 * DAY)
-"""How long a holder may be silent: unless it asks for another time, and at most."""
+"""How long a claim lasts without a sign of life: the two defaults, and the maximum."""
 MOST_NOTES = 200
-"""Of one issue."""
+"""The most notes of one issue."""
 
 
 def called(inbound: Inbound, situation: Situation) -> Decision:
@@ -70,7 +70,7 @@ def act(
 
 
 def forbidden(call: WorkCalled, work: Work) -> WorkRefused | None:
-    """What the status of the item forbids, as the caller sees it. A person may claim what is not ready."""
+    """The refusal if the item's status, as the caller sees it, forbids the call. People may claim unready items."""
     item, claim = call.item, CLAIMS.of(work.state).get(call.item)
     if call.verb is Verb.DONE:
         closes = claim is not None and claim.pull is None and call.pull is None
@@ -82,7 +82,7 @@ def forbidden(call: WorkCalled, work: Work) -> WorkRefused | None:
 
 
 def hindrances(item: IssueId, work: Work) -> list[WorkReason]:
-    """Why ``item`` is not ready, besides that somebody has it."""
+    """The reasons why ``item`` is not ready, other than being taken."""
     return [
         one
         for one in work.standing(item).reasons
@@ -136,7 +136,7 @@ def _facts(
 
 
 def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
-    """Its own claim refuses an agent, too: another process may have the same name."""
+    """Why a claim is refused. Even an agent's own claim refuses it: another process may have the same name."""
     if not is_workable(call.item, state):
         return Reason.NO_WORK
     if not person and call.item in masters(state):

@@ -1,4 +1,4 @@
-"""The events about claims. What the holder did not do itself is in its inbox."""
+"""The events about claims. Those that the holder did not cause also go to its inbox."""
 
 from collections.abc import Iterator
 

@@ -1,4 +1,4 @@
-"""What becomes of a claim without an act of its holder: it goes into review, ends with its pull request, or expires."""
+"""Automatic changes of a claim: it goes into review, ends with its pull request, or expires."""
 
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
 from bot.features.claims.inbounds import ClaimDue
@@ -31,9 +31,9 @@ from bot.vocabulary import DAY, Duration, Instant, IssueId
 from bot.work.status import is_workable
 
 GRACE = Duration(5 * 60_000)
-"""For so long after a start no claim expires: its holder could not reach ecos before."""
+"""No claim expires for this long after a start, since its holder could not reach ecos before."""
 PAUSE = Duration(1_000)
-"""Between two looks at all claims."""
+"""The interval between two checks of all claims."""
 
 
 def checked(inbound: Inbound, situation: Situation) -> Decision:
@@ -49,7 +49,7 @@ def checked(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
-    """What the thread tells a person, who has no inbox. A warning that comes too late is left out."""
+    """The comment for a person, who has no inbox. A warning that comes too late is left out."""
     if claim.holder.agent:
         return None
     match change:
@@ -86,7 +86,7 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
 
 
 def _after_review(item: IssueId, holder: Holder, pull: IssueId, state: State) -> tuple[Fact, ...]:
-    """The holder goes on if the pull request was somebody else's, or says no more that it closes ``item``."""
+    """The claim continues if the pull request was somebody else's, or no longer closes ``item``."""
     closed = state.items.get(pull) if pull in closers(item, state) else None
     if closed is not None and _may_be(holder, closed.author):
         return (ClaimEnded(item, End.UNMERGED),)
@@ -94,7 +94,7 @@ def _after_review(item: IssueId, holder: Holder, pull: IssueId, state: State) ->
 
 
 def _may_be(holder: Holder, author: Actor) -> bool:
-    """An agent may push as a bot, or under an account that ecos does not know."""
+    """Whether ``author`` may be the holder. An agent may push as a bot, or under an unknown account."""
     return (
         not holder.login or holder.has_account(author.login) or (author.bot and bool(holder.agent))
     )
@@ -117,7 +117,7 @@ def _next_time(claim: Claim) -> Instant | None:
 
 
 class ClaimWatcher(FeatureWorker):
-    """Looks at the state, not at single webhooks, so that it finds each change whatever caused it."""
+    """Watches the state, not single webhooks, so that it finds each change whatever caused it."""
 
     @property
     def busy(self) -> bool:
@@ -137,7 +137,7 @@ class ClaimWatcher(FeatureWorker):
             await scheduler.sleep_until(Instant(looked + PAUSE))
 
     def _due(self) -> list[ClaimDue]:
-        """Without those that wait for their decision already."""
+        """The claims that need a decision and do not wait for one already."""
         context, now = self._context, self._context.now
         waiting = {one.item for one in context.inbounds.values() if isinstance(one, ClaimDue)}
         items = sorted(one for one in CLAIMS.of(context.state) if one not in waiting)

@@ -43,7 +43,7 @@ class End(StrEnum):
     ASSIGNED = "assigned"
     """Somebody was assigned on GitHub."""
     REMOVED = "removed"
-    """By somebody else, or with its agent."""
+    """Released by somebody else, or its agent was removed."""
 
 
 @kind("item-claimed")
@@ -79,7 +79,7 @@ class ClaimEnded(Fact):
 @kind("lapses-cleared")
 @dataclass(frozen=True, slots=True)
 class LapsesCleared(Fact):
-    """A person has looked at ``item``, so earlier claims that expired count no more."""
+    """A person has looked at ``item``, so its count of expired claims is reset."""
 
     item: IssueId
 
@@ -95,7 +95,7 @@ class NoteAdded(Fact):
 @kind("notes-copied")
 @dataclass(frozen=True, slots=True)
 class NotesCopied(Fact):
-    """``item`` was transferred, which erases the texts at its old place. ``texts``: each note's, with its copy."""
+    """``item`` was transferred, which erases the texts at its old place. ``texts``: each note's text and its copy."""
 
     item: IssueId
     texts: tuple[tuple[TextId, TextId], ...]

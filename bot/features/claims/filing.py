@@ -1,4 +1,4 @@
-"""Opens an issue that an agent discovered, once. It is in the repository where it was found, for the same readers.
+"""Opens an issue that an agent discovered, exactly once, in the same repository and so for the same readers.
 
 https://docs.github.com/rest/issues/issues#create-an-issue
 """
@@ -52,7 +52,7 @@ class IssueDiscovered(Fact):
 @kind("file-issue")
 @dataclass(frozen=True, slots=True)
 class FileIssue(Action):
-    """``item``: where it was found."""
+    """``item``: the issue during whose work it was discovered."""
 
     item: IssueId
     by: Holder
@@ -81,7 +81,7 @@ def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> 
 
 
 def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
-    """What ecos writes states no links, so this one is declared."""
+    """Declare the link to the new issue, since texts by ecos state no links."""
     action, filed = pending.action, done.details.get(IssueFiled)
     if isinstance(action, FileIssue) and filed is not None and action.item in branch.items:
         link = Link(IssueId(action.item.repo, filed.number), Relation.RELATES, action.item)
@@ -114,7 +114,7 @@ async def _file(task: Task) -> Result:
 
 
 async def _close_twins(task: Task) -> Settlement:
-    """An App cannot delete issues."""
+    """Close the duplicates of a filed issue. An App cannot delete issues."""
     found = await _find(task)
     if not isinstance(found, Success):
         return failure(task, found)

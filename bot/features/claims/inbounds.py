@@ -1,4 +1,4 @@
-"""What enters the log besides webhooks: calls of agents, their registration, and that a claim needs a look."""
+"""The inbounds besides webhooks: calls of agents, their registration, and timers of claims."""
 
 from enum import StrEnum
 
@@ -40,7 +40,7 @@ class WorkCalled(FeatureInbound):
 @kind("claim-refused")
 @dataclass(frozen=True, slots=True)
 class ClaimRefused(FeatureInbound):
-    """``by`` asked for ``item`` while another had it. It changes nothing, and is in the log to be counted."""
+    """``by`` asked for ``item`` while somebody else had it. It is logged only for statistics."""
 
     item: IssueId
     by: Holder

@@ -36,7 +36,7 @@ class WorkRefused(Message):
     taken: Taken | None = None
 
     def lost_by(self, worker: str) -> bool:
-        """Whether ``worker``, who hears this, asked for what somebody else has."""
+        """Whether ``worker`` was refused because somebody else has the item."""
         holder = self.taken.by if self.taken else ""
         return self.reason is Reason.TAKEN and holder not in ("", worker)
 
@@ -53,7 +53,7 @@ class ReadyShown(Message):
 
     @property
     def question(self) -> str:
-        """The same whoever asks."""
+        """The key does not depend on who asks."""
         plan = f"{self.plan.repo}/{self.plan.number}" if self.plan else ""
         return f"ready {plan}+{','.join(sorted(self.labels))}-{','.join(sorted(self.without))}"
 
@@ -87,7 +87,7 @@ class ClaimLost(Message):
 @kind("consent-noted")
 @dataclass(frozen=True, slots=True)
 class ConsentNoted(Message):
-    """``name`` is empty if no such agent asks for the speaker's rights."""
+    """``name`` is empty if no agent of that name asks for the speaker's rights."""
 
     name: str = ""
     given: bool = False

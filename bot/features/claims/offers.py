@@ -46,7 +46,7 @@ class Round:
 
 OFFERS = FeatureTable("offers", IssueId, Offer)
 ROUNDS = FeatureTable("offer-rounds", IssueId, Round, whole=True)
-"""By the issue whose work was assigned, or :data:`ALL_WORK`."""
+"""The rounds, by the issue whose work was assigned, or by :data:`ALL_WORK`."""
 
 
 class OfferEnd(StrEnum):
@@ -84,7 +84,7 @@ class ProfileSet(Fact):
 @kind("staffing-changed")
 @dataclass(frozen=True, slots=True)
 class StaffingChanged(FeatureInbound):
-    """All have the same ``item``, which keeps them in order."""
+    """All of these inbounds have the same ``item``, which keeps them in order."""
 
     offers: tuple[OfferSet, ...] = ()
     rounds: tuple[RoundSet, ...] = ()

@@ -30,7 +30,7 @@ ROWS = 10
 
 
 def why(one: Ranked, name: Name, language: Language = Language.ENGLISH) -> Markdown:
-    """What its rank comes from."""
+    """The reasons for an item's rank."""
     return TEXTS[language].why(
         frees=one.frees,
         more=one.frees >= COUNTED,

@@ -1,4 +1,4 @@
-"""Shows claims on GitHub: a label for an agent's, an assignment for a person's. And closes what is done.
+"""Shows claims on GitHub, an agent's as a label and a person's as an assignment, and closes finished issues.
 
 https://docs.github.com/rest/issues/assignees
 """
@@ -84,7 +84,7 @@ def _label(task: Task, action: Refresh, audience: Audience) -> Task:
 
 
 def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
-    """Who finished an issue stays assigned, as is usual on GitHub."""
+    """``task`` with the wanted assignment. Whoever finished an issue stays assigned, as is usual on GitHub."""
     state, item = audience.state, action.item
     claim = CLAIMS.of(state).get(item)
     held = claim is not None and not claim.holder.agent and claim.holder.login == action.login
@@ -105,7 +105,7 @@ def _closing(task: Task, action: Close, audience: Audience) -> Task:
 
 
 def _after_webhooks(action: Close, context: Context) -> Instant:
-    """A pull request that was opened just before `done` must not find its issue closed."""
+    """Delay the closing, so that the webhook of a pull request opened just before `done` arrives first."""
     return Instant(
         0 if is_ahead(action.at, context.now) else action.at + context.limits.roll_up_gap
     )

@@ -42,12 +42,12 @@ CHECK = Aspect("configuration-check")
 NAME = "ecos / configuration"
 TEXTS = Texts(__file__)
 _NOT_SHOWN = (403, 404, 410, 451)
-"""There is no such file, or ecos may not read it, which ``ecos doctor`` says."""
+"""The file does not exist, or ecos may not read it; ``ecos doctor`` reports the latter."""
 
 
 @dataclass(frozen=True, slots=True)
 class ToRead:
-    """The newest commit, and for each file that may be there the short names that come first."""
+    """The head commit, and for each possible file the aliases that take precedence over its own."""
 
     commit: str
     language: Language
@@ -56,9 +56,9 @@ class ToRead:
 
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
-    """Every pull request with a new commit, or for which somebody asks for the checks again.
+    """Refresh each pull request with a new commit, or whose checks somebody re-runs.
 
-    Those that an import finds wait for their next commit: an account may have thousands.
+    Imported pull requests wait for their next commit: an account may have thousands.
     """
     heads, known = changes.after.heads, changes.before.heads
     items = {

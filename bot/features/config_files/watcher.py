@@ -1,4 +1,4 @@
-"""Reads the files when ecos begins to lead, when one may have changed, and regularly. What is new enters the log."""
+"""Reads the files at the start of a term, when one may have changed, and regularly. Changes enter the log."""
 
 from collections.abc import Iterable, Iterator
 
@@ -19,7 +19,7 @@ from bot.record.policy import OWNERS_HOME, ConfigFile, FileKind, FilePlace
 from bot.vocabulary import DAY, HOUR, InstallationId, Instant, RepoName
 
 KEY = "configuration files"
-"""Their name in the log and among the delays."""
+"""This worker's name in the log and among the delays."""
 Found = tuple[FilePlace, ConfigFile | None]
 
 
@@ -33,8 +33,8 @@ class _Home:
 
 class FileWatcher(FeatureWorker):
     """``_looks``: where each file was read in this term, and when to read it again. ``_failed``: when reading it last
-    failed; such files are tried last, so that one holds up no others. ``_refused``: those that GitHub does not show to
-    ecos, which lacks the permission.
+    failed; such files are tried last, so that they delay no others. ``_refused``: the files that ecos lacks the
+    permission to read.
     """
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
@@ -78,7 +78,7 @@ class FileWatcher(FeatureWorker):
         self._due.set()
 
     async def _read_all(self) -> tuple[list[Found], Outage | None]:
-        """The files that changed, of all that are due; with the outage that ended the reading, if one did."""
+        """Read the due files. Returns those that changed, and the outage that ended the reading, if any."""
         found: list[Found] = []
         for place, home in sorted(self._places(), key=lambda due: self._failed.get(due[0], 0)):
             known = self._context.state.files.get(place)
@@ -129,7 +129,7 @@ class FileWatcher(FeatureWorker):
 
 
 def _entries(found: Iterable[Found]) -> Iterator[tuple[Found, ...]]:
-    """``found`` in as few entries as possible: each leads to a check of all that ecos keeps on GitHub."""
+    """Pack ``found`` into as few entries as possible: each triggers a sweep of all that ecos keeps on GitHub."""
     some: list[Found] = []
     size = 0
     for one in found:

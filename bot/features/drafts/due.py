@@ -37,7 +37,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
 
 def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
-    """Close the proposal of a draft that has ended. Delete it if it may show an erased note or its news waits again."""
+    """Close the proposal of an ended draft. Delete it if it may show an erased note, or will be proposed anew."""
     after = changes.after
     for name in sorted(OPEN.changed(before.known, after)):
         ended = None if name in OPEN.of(after) else OPEN.of(before.known).get(name)
@@ -84,7 +84,7 @@ def _telling_too_much(purpose: Purpose, state: State) -> Iterator[IssueId]:
 
 
 def _written(purpose: Purpose, state: State, item: IssueId) -> object:
-    """What is to be written in the section of ``item``, without who keeps it up to date, which is not shown."""
+    """The content of the section of ``item``, for comparison. Who keeps it up to date is not shown, so is left out."""
     section = SECTIONS[purpose].of(state).get(item)
     return section and (section.body, section.by_hand)
 
@@ -95,7 +95,7 @@ def _body(state: State, item: IssueId) -> TextId | None:
 
 
 def _sections(purpose: Purpose, changed: Changes) -> list[IssueId]:
-    """The issues whose section may name something that may not be named there any more, or may be named again."""
+    """The issues whose section may name something that became hidden there, or visible again."""
     state = changed.after
     named = {item: {item.repo, *one.names} for item, one in SECTIONS[purpose].of(state).items()}
     for (item, aspect), own in state.own.items():

@@ -29,7 +29,7 @@ class Cited:
 
 @dataclass(frozen=True, slots=True)
 class Quoted:
-    """A session as a draft read it: how many ``erasures``, and the ``texts`` of the logged notes that it shows."""
+    """A session as a draft read it: the number of ``erasures``, and the ``texts`` of the logged notes shown."""
 
     session: SessionId
     closed: bool
@@ -38,7 +38,7 @@ class Quoted:
 
 
 class Status(StrEnum):
-    """Of a master issue. ``DONE``: it is open, and all of its work is done."""
+    """The status of a master issue. ``DONE``: it is open, and all of its work is done."""
 
     OPEN = "open"
     BLOCKED = "blocked"
@@ -58,7 +58,7 @@ class Mark:
 @kind("masters-noted")
 @dataclass(frozen=True, slots=True)
 class MastersNoted(Fact):
-    """``marks`` are no news for ``item`` any more: from now on, or once ``draft`` is settled."""
+    """``marks`` count as seen by ``item``: from now on, or once ``draft`` is settled."""
 
     item: IssueId
     marks: tuple[Mark, ...]
@@ -170,7 +170,7 @@ class AutoUpdateStopped(Fact):
 @kind("section-declined")
 @dataclass(frozen=True, slots=True)
 class SectionDeclined(Fact):
-    """A person took back the section of ``item``: it is removed, and not updated any more."""
+    """A person undid the section of ``item``: it is removed, and not updated any more."""
 
     item: IssueId
     provenance: Provenance
@@ -178,7 +178,7 @@ class SectionDeclined(Fact):
 
 
 SectionFact = AutoUpdateStopped | SectionDeclined
-"""What concerns no draft, but the section of an item."""
+"""The facts about an item's section, not about a draft."""
 DraftFact = (
     DraftAsked | CrewAnswered | NotesQuoted | Drafted | DraftApproved | DraftEnded | SectionFact
 )

@@ -173,7 +173,7 @@ def _end(branch: State, fact: DraftEnded, index: Index, now: Instant) -> None:
 
 
 def _handle(branch: State, draft: Draft, index: Index, *, again: bool = False) -> None:
-    """The news and closed sessions of ``draft`` wait no longer, or wait ``again``. Deleted sessions are forgotten."""
+    """Mark the news and closed sessions of ``draft`` as handled, or as waiting ``again``. Forget deleted sessions."""
     if draft.news and not again:
         _see(branch, draft.item, draft.news, index)
     mine = {*draft.sessions, *(one.session for one in draft.quotes if one.closed)}

@@ -1,4 +1,4 @@
-"""The feature's own inbounds: a crew's steps and its report, a reaction, and that a time has come."""
+"""The feature's own inbounds: a crew's steps and its report, reactions, and timers."""
 
 from bot.features.drafts.facts import Cited, Mark, Quoted
 from bot.frozen import dataclass
@@ -14,8 +14,8 @@ BRIEF = "brief"
 @kind("crew-stepped")
 @dataclass(frozen=True, slots=True)
 class CrewStepped(CrewInbound):
-    """An agent answered: ``step`` is its name, ``answer`` its words. The first step is the brief itself, and ``stands``
-    contains the items that it is made from, with their state then. ``spent`` replaces what was ``booked`` for it.
+    """An agent answered: ``step`` is its name, ``answer`` its words. The first step is the brief itself; ``stands`` has
+    the items in it, with their stamps. ``spent`` replaces what was ``booked`` for the step.
     """
 
     draft: DraftId
@@ -72,7 +72,7 @@ class SectionDue(FeatureInbound):
 @kind("draft-judged")
 @dataclass(frozen=True, slots=True)
 class DraftJudged(FeatureInbound):
-    """Somebody gave the proposal a thumb, ``at`` GitHub's time. Found by polling: reactions send no webhook."""
+    """Somebody gave the proposal 👍 or 👎, ``at`` GitHub's time. Found by polling: reactions send no webhook."""
 
     draft: DraftId
     item: IssueId
@@ -117,7 +117,7 @@ class DraftOutdated(FeatureInbound):
 @kind("masters-seen")
 @dataclass(frozen=True, slots=True)
 class MastersSeen(FeatureInbound):
-    """What changed at the master issues linked to ``item``. ``news``: it needs a draft; ``draft``: it has one."""
+    """Changes at the master issues linked to ``item``. ``news``: they need a draft; ``draft``: their draft."""
 
     item: IssueId
     marks: tuple[Mark, ...]

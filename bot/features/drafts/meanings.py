@@ -1,6 +1,6 @@
-"""What the commands about drafts do: who may ask, what is open, what is out of date. Pure.
+"""The handlers of the commands about drafts: who may ask, what is open, what is out of date. Pure.
 
-A draft belongs to its text and to the items that it cites: when these change, it cannot be approved any more.
+A draft depends on its text and on the items that it cites: when these change, it cannot be approved any more.
 """
 
 from collections.abc import Iterator
@@ -163,7 +163,7 @@ def verdict(
 
 
 def unshown(name: DraftId, at: Instant, situation: Situation) -> MistakeNoted | None:
-    """Why an approval ``at`` a time is not valid for the draft: it counts for what the proposal showed then.
+    """Why an approval ``at`` a time is invalid, if it is: it applies only to what the proposal showed then.
 
     GitHub's times are whole seconds, so within one second the order is unknown.
     """

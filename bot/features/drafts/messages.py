@@ -55,7 +55,7 @@ class DraftSettled(Message):
 
     @property
     def failed(self) -> bool:  # type: ignore[override]
-        """The approval was refused."""
+        """Whether the approval was refused."""
         return self.ending is Ending.STALE
 
 

@@ -103,8 +103,8 @@ def listing(command: Drafts, here: IssueId | None, state: State) -> Iterator[str
 
 
 def meant_by(name: DraftId | None, here: IssueId | None, state: State) -> list[DraftId]:
-    """The drafts that ``name`` may mean, or without it the newest of each issue. In a thread only its own: they are
-    approved there.
+    """The drafts that ``name`` may mean; without it, the newest of each issue. In a thread, only the thread's own
+    drafts count, since they are approved there.
     """
     waiting = [*open_at(here, state)] if here else [*OPEN.of(state)]
     named = [one for one in waiting if name in (None, one)]
@@ -178,7 +178,7 @@ def _approved(asked: Asked) -> dict[DraftId, None]:
 async def _proposal(
     asking: Asking, name: DraftId, state: State, own: InstallationId | None
 ) -> ProposalSeen:
-    """What the proposal of a draft shows. One that is still to be written can only be approved later."""
+    """What the proposal of a draft shows. A proposal that is not posted yet can only be approved later."""
     draft = OPEN.of(state).get(name)
     if draft is None or draft.body is None:
         return ProposalSeen(name)
@@ -243,7 +243,7 @@ async def _shown(
 
 
 def _is_coming(name: DraftId, state: State) -> bool:
-    """Whether its proposal is in the outbox: it will be written, or was written without a receipt yet."""
+    """Whether the draft's proposal is in the outbox: not yet written, or written without a receipt."""
     owed = (one.action for one in state.outbox.values())
     return any(DraftProposed(name) in one.messages for one in owed if isinstance(one, Reply))
 

@@ -20,7 +20,7 @@ from bot.vocabulary import DraftId, IssueId, IssueRef
 
 _OPENING = f"<!-- ecos:section {DRAFT} "
 _SILENT = "<!-- -->"
-"""Written by ecos: it keeps GitHub from turning a number into a link."""
+"""The empty comment with which ecos keeps GitHub from turning a number into a link."""
 _UNSEEN = re.compile(r"<!|(?<!\\)(?:\\\\)*<\?")
 """The start of a comment, a declaration or an instruction in HTML. GitHub shows none of them."""
 _DEFINITION = re.compile(
@@ -56,7 +56,7 @@ def is_past(written: CommentSnapshot, words: str, shown: Shown | None) -> bool:
 
 
 def flaw_of(words: str) -> MistakeKind | None:
-    """Why a person's ``words`` cannot be a draft: who approves it must see everything that will be in the issue."""
+    """Why a person's ``words`` cannot be a draft: the approver must see everything that will be in the issue."""
     return MistakeKind.DRAFT_HIDES if _hides(words) else misfit(words)
 
 
@@ -76,7 +76,7 @@ def _joins(words: str, at: int) -> bool:
 
 
 def misfit(words: str, people: str = "", section: str = DRAFT) -> MistakeKind | None:
-    """Why ``words`` do not fit into a body with the text ``people``; without that, into any."""
+    """Why ``words`` do not fit into a body with the text ``people``, by default an empty one."""
     try:
         placed(people, section, words)
     except TooLong:

@@ -11,13 +11,13 @@ from bot.vocabulary import CommentId, DraftId, IssueId, TextId
 
 
 def waits(name: SessionId, session: Session, state: State) -> bool:
-    """Whether its findings are still to be proposed."""
+    """Whether the findings of ``session`` are still to be proposed."""
     handled = HANDLED.of(state).get(session.item) or Handled()
     return session.closed is not None and name not in handled.sessions
 
 
 def waiting_at(item: IssueId, state: State) -> tuple[SessionId, ...]:
-    """The newest first."""
+    """The sessions of ``item`` whose findings are still to be proposed, newest first."""
     return tuple(name for name, one in sessions_at(item, state) if waits(name, one, state))
 
 

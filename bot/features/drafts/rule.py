@@ -1,4 +1,4 @@
-"""Decides what happens to drafts: on crews' answers, reactions, edits, and when a time has come."""
+"""Decides what happens to drafts: on crews' answers, reactions, edits, and timers."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -111,7 +111,7 @@ def _left(item: IssueId, situation: Situation) -> Iterator[Fact]:
 
 
 def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> Decision:
-    """An update ends without a word, unless a person wrote in it. ``due.withdrawn`` deletes its proposal."""
+    """An update ends silently, unless a person edited it. ``due.withdrawn`` deletes its proposal."""
     name, item = outdated.draft, outdated.item
     ended = Decision((DraftEnded(name, Ending.STALE),))
     if known.is_update and known.engine is not Engine.PERSON:
@@ -210,7 +210,7 @@ def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decis
 
 
 def _judged(judged: DraftJudged, situation: Situation) -> Decision:
-    """A thumb counts like a command."""
+    """A 👍 or 👎 counts like a command."""
     right = situation.right(judged.by.id, judged.item.repo)
     if judged.by.bot or not right.covers(meanings.JUDGING):
         return NOTHING

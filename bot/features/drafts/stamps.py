@@ -34,12 +34,12 @@ def work_of(target: IssueId, state: State) -> tuple[IssueId, ...]:
 
 
 def rests_on(target: IssueId, state: State) -> tuple[IssueId, ...]:
-    """Everything that a draft about ``target`` would depend on now, limited to the work that fits into a brief."""
+    """The items that a draft about ``target`` would depend on now, limited to the work that fits into a brief."""
     return (target, *work_of(target, state)[:WORK_LIMIT])
 
 
 def stands(target: IssueId, state: State) -> tuple[Cited, ...]:
-    """The same items with their stamps."""
+    """The items of :func:`rests_on` with their stamps."""
     return stamped(rests_on(target, state), target, state)
 
 
@@ -48,7 +48,7 @@ def stamped(items: Iterable[IssueId], target: IssueId, state: State) -> tuple[Ci
 
 
 def stamp(item: IssueId, target: IssueId, state: State) -> str:
-    """A digest of what matters of ``item``: its state, title and links; if it is ``target`` itself, its text."""
+    """A digest of the state, title and links of ``item``; for ``target`` itself, of its text."""
     known = state.items.get(item)
     if known is None or not may_know(state, item.repo, target.repo):
         return ""
@@ -70,7 +70,7 @@ def cites_changed(draft: Draft, known: State) -> bool:
 
 
 def others_changed(draft: Draft, known: State) -> bool:
-    """Like ``cites_changed``, without the draft's own issue: ``statements.py`` compares that."""
+    """Like ``cites_changed``, without the draft's own issue: :func:`misquotes` checks that."""
     others = (one for one in draft.cites if one.item != draft.item)
     return any(stamp(one.item, draft.item, known) != one.stamp for one in others)
 
@@ -92,7 +92,7 @@ def texts_to_compare(draft: Draft, state: State) -> tuple[TextId | None, ...]:
 
 
 def misquotes(draft: Draft, state: State, words: Callable[[TextId], str | None]) -> bool:
-    """Whether a quoted statement was changed, ticked or removed. If that is unknown, it was."""
+    """Whether a quoted statement was changed, ticked or removed. True if that is unknown."""
     if not (texts := texts_to_compare(draft, state)):
         return False
     brief, shown, description = (words(one) if one else None for one in texts)

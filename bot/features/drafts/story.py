@@ -39,7 +39,7 @@ _KINDS = frozenset((codec.kind_of(Decided), codec.kind_of(Done)))
 
 @dataclass(frozen=True, slots=True)
 class Moment:
-    """``what`` was found about ``draft`` in ``cause``, or done for it; without a draft it concerns only the section."""
+    """A fact or receipt (``what``) about ``draft`` in ``cause``. Without a draft it concerns only the section."""
 
     entry: Entry
     cause: str
@@ -49,7 +49,7 @@ class Moment:
 
 
 def life_of_draft(draft: DraftId, history: Reading) -> tuple[Moment, ...]:
-    """In the order of the log, with the request for the draft that replaced it; empty for an unknown name."""
+    """The events of ``draft`` in log order, with the request for its replacement; empty for an unknown name."""
     return tuple(one for one in _moments(history) if one.draft == draft or _follows(one, draft))
 
 

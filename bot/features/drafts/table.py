@@ -16,13 +16,13 @@ from bot.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, 
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """What ``by`` asked for, and its progress. ``auto``, ``anew`` and ``unasked`` as in ``DraftAsked``.
+    """A draft that ``by`` asked for, and its progress. ``auto``, ``anew`` and ``unasked`` as in ``DraftAsked``.
 
-    ``steps``: the brief, then the agents' answers, oldest first. ``stands``: the items in the brief, with their state
-    then; ``cites``: those of them that ``body`` depends on. ``comment``: where it is proposed, since ``shown_at``; a
-    person edited it there at ``edited_at``, GitHub's time. ``fault``: why no crew wrote it. ``comment`` implies
-    ``body``. ``quotes`` and ``extends`` as in ``NotesRead``. ``sessions``: those that waited for it.
-    ``news``: the changes of linked master issues that it reports. ``proposed``: the entry that first gave it a body.
+    ``steps``: the brief, then the agents' answers, oldest first. ``stands``: the items in the brief, with their stamps;
+    ``cites``: those of them that ``body`` depends on. ``comment``: the proposal, posted at ``shown_at``; a person
+    edited it at ``edited_at``, GitHub's time. ``fault``: why no crew wrote it. ``comment`` implies ``body``. ``quotes``
+    and ``extends`` as in ``NotesRead``. ``sessions``: the sessions that waited for it. ``news``: the changes of linked
+    master issues that it reports. ``proposed``: the entry that first gave it a body.
     """
 
     item: IssueId
@@ -119,7 +119,7 @@ def seen_at(item: IssueId, state: State) -> tuple[Mark, ...]:
 
 
 def open_at(item: IssueId, state: State, purpose: Purpose | None = None) -> Iterator[DraftId]:
-    """The open drafts of ``item``, in the order they were asked for; without a ``purpose``, of all."""
+    """The open drafts of ``item``, oldest first, for one ``purpose`` or for all."""
     mine = [
         (draft.at, name)
         for name, draft in OPEN.of(state).items()

@@ -91,7 +91,7 @@ def _drafts(said: DraftsShown, audience: Audience) -> str:
 
 
 def _address(draft: Draft, audience: Audience) -> Markdown:
-    """Of its proposal, for the terminal."""
+    """The URL of the draft's proposal, for the terminal."""
     if draft.comment is None or audience.where is not None:
         return Markdown("")
     repo = audience.state.repositories[draft.item.repo].snapshot.name

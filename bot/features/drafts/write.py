@@ -58,7 +58,7 @@ def _stands(done: Done) -> bool | None:
 
 
 def _rested(action: Refresh, context: Context) -> Instant:
-    """Each write sends the whole body. So wait while an earlier write of another section may still take effect."""
+    """Wait while an earlier write of another section may still take effect, since each sends the whole body."""
     others = [Refresh(action.item, one) for one in ASPECTS.values() if one != action.aspect]
     ends = (
         one.last_attempt + 2 * context.limits.timeouts.quiet
@@ -89,4 +89,4 @@ _WRITE = WriteKind(
     shown=lambda action, audience: section_text(action, audience) or "(no section)",
 )
 WRITES = tuple(replace(_WRITE, aspect=aspect) for aspect in ASPECTS.values())
-"""They have one target, so the sections of an issue are written one after the other."""
+"""All rows have the same target, so the sections of an issue are written one after the other."""

@@ -1,4 +1,4 @@
-"""Which replies are outdated. The receipt of the newer reply says so, so that none is folded before that is there."""
+"""Finds outdated replies. It uses the newer reply's receipt, so that none is folded before its successor exists."""
 
 from bot.features.folding.write import Minimize
 from bot.frozen import dataclass
@@ -25,7 +25,7 @@ MOST = 20
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """A reply that does nothing but answer questions, with those that no newer reply answers."""
+    """A reply that only answers questions. ``questions``: those that no newer reply answers."""
 
     comment: CommentId
     questions: tuple[str, ...]
@@ -33,7 +33,7 @@ class Answered:
 
 ANSWERED = FeatureTable("answered", IssueId, tuple[Answered, ...])
 OUTDATED = FeatureTable("outdated-replies", CommentId, IssueId, item=lambda _, item: item)
-"""The replies that are outdated, until it is decided to fold them."""
+"""The outdated replies, until the decision to fold them."""
 
 
 @kind("reply-outdated")
@@ -71,7 +71,7 @@ def _replied(branch: State, pending: Pending, done: Done, index: Index, now: Ins
 
 
 class OutdatedWatcher(FeatureWorker):
-    """Each reply has one cause, so it counts once however many leaders propose it."""
+    """Each reply has one cause, so proposing it is idempotent across leaders."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)

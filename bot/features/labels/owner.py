@@ -27,7 +27,7 @@ class LabelTakenOver(Fact):
 
 
 def taken_over(inbound: Inbound, situation: Situation) -> Decision:
-    """A late webhook about a label from before ecos added its own changes nothing."""
+    """A late webhook about a label that was added before ecos added its own changes nothing."""
     if not isinstance(inbound, ItemWritten) or inbound.label is None:
         return NOTHING
     item = inbound.item

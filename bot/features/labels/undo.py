@@ -1,4 +1,4 @@
-"""How people take back the label: ecos removes it, until another text or a command states that the item waits."""
+"""Undoes the label: ecos removes it until another text or a command states that the item waits."""
 
 from collections.abc import Iterator
 
@@ -26,7 +26,7 @@ TEXTS = Texts(__file__)
 @kind("label-declined")
 @dataclass(frozen=True, slots=True)
 class LabelDeclined(Fact):
-    """A person took back the label of ``item``: what it waits for now does not lead to a label any more."""
+    """A person undid the label of ``item``: its current dependencies no longer lead to a label."""
 
     item: IssueId
     provenance: Provenance

@@ -39,20 +39,20 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
 
 
 def shown(action: Refresh, audience: Audience) -> str:
-    """The same for people."""
+    """The wanted label as text, for a preview."""
     label = label_of(audience.state, action.item.repo)
     shown = label is not None and _labelled(action.item, audience)
     return f"(label {label} {'on' if shown else 'off'})" if label else "(no label)"
 
 
 def _labelled(item: IssueId, audience: Audience) -> bool:
-    """Whether something blocks ``item``, beyond what did when a person took back the label."""
+    """Whether ``item`` has a blocker, other than those for which a person undid the label."""
     blockers, links = audience.work.blockers(item), audience.state.links
     return any(links[one.link].labelled for one in blockers)
 
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
-    """A label that a person set is never outdated."""
+    """A sweep if the label of ``item`` is out of date. A label that a person set never is."""
     state, label = audience.state, label_of(audience.state, item.repo)
     if label is None or not adoption.adopted(item.repo, state):
         return None
@@ -62,7 +62,7 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
 
 
 def _written(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
-    """A label that ecos removed must not count as a person's hold until the webhook about that comes."""
+    """Drop a label that ecos removed from the marks now, or it would count as a hold until its webhook arrives."""
     action = pending.action
     if action == Refresh(action.item, BLOCKED_LABEL) and stands(done) is False:
         known, gone = (
@@ -107,13 +107,13 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
 
 def _is_linked(item: IssueId, state: State) -> bool:
-    """Any link that its readers see may pass a blocker on to it."""
+    """Whether ``item`` has a link that its readers see. Any such link may pass on a blocker."""
     others = (other_end(link, item) for link in state.links_at(item))
     return any(may_know(state, one.repo, item.repo) for one in others)
 
 
 def _dependants(changed: Changes) -> Iterator[IssueId]:
-    """The items that wait, or waited, for what changed. A new link affects only the item that waits by it."""
+    """The items that wait, or waited, for what changed. A new link affects only its waiting end."""
     for link in table.changed(changed.before.links, changed.after.links):
         records = (state.links.get(link) for state in (changed.before, changed.after))
         was, now = (record is not None and record.labelled for record in records)

@@ -16,7 +16,7 @@ from bot.vocabulary import IssueId, ItemState
 
 
 class NamedEarly(FeatureWorker):
-    """Each statement has its missing items, so a new term finds what the last one left."""
+    """The state lists the missing items of each statement, so a new term continues the last one's work."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)

@@ -46,7 +46,7 @@ def _link(command: said.Link, speaker: Speaker, situation: Situation) -> Answer:
 
 
 def _awaited(command: said.Link) -> tuple[Mention, ...]:
-    """An item outside the ecosystem can only be linked as this."""
+    """The dependency that ``command`` adds. An item outside the ecosystem can only be linked as a dependency."""
     waits = command.relation is Relation.DEPENDS_ON and not command.inverse
     return (command.target,) if waits else ()
 

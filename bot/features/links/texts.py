@@ -14,7 +14,7 @@ from bot.text.templates import Markdown, Texts
 TEXTS = Texts(__file__)
 
 CIRCLE = 12
-"""At most so many items of a cycle are named."""
+"""The most items of a cycle that are named."""
 
 
 @kind("link-confirmed")

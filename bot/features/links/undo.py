@@ -1,4 +1,4 @@
-"""How people take back a link that they stated in a thread, and what to write to link again after ``/ecos unlink``."""
+"""Undoes a link that was stated in a thread, and shows how to link again after ``/ecos unlink``."""
 
 from collections.abc import Iterator
 

@@ -23,10 +23,10 @@ PREFIX = "look"
 
 
 class Watcher(FeatureWorker):
-    """It also looks at the start of a term, since ecos may have been away."""
+    """It also polls at the start of a term, since ecos may have been down."""
 
     def decided(self, decided: Decided) -> None:
-        """A side branch may have been merged before the news of a merge into it came."""
+        """Check at once: a side branch may have been merged before the webhook of a merge into it arrived."""
         context = self._context
         for fact in decided.facts if not decided.cause.startswith(f"{PREFIX}:") else ():
             if type(fact) is BranchesObserved and is_on_side_branch(fact.item, context.state):

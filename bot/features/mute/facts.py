@@ -10,7 +10,7 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, Instant, IssueId
 
 MUTED = FeatureTable("muted", IssueId, Instant)
-"""Until when ecos writes nothing in a thread. Entries whose time is over stay."""
+"""Until when ecos writes nothing in a thread. Expired entries are not removed."""
 
 
 @kind("thread-muted")

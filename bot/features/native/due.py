@@ -63,7 +63,7 @@ def _due(inbound: Inbound, told: Readers) -> Iterator[Link]:
 
 
 def _placed(inbound: Inbound, told: Readers) -> Iterator[Link]:
-    """The links that GitHub had no place for, where one became free: as many as there are places."""
+    """The links that waited for a slot on GitHub where one became free: one link for each free slot."""
     match inbound:
         case RelationChanged(link=link, present=False):
             gone: tuple[Link, ...] = (link,)
@@ -83,7 +83,7 @@ def _placed(inbound: Inbound, told: Readers) -> Iterator[Link]:
 
 
 def _met(before: State, after: State) -> set[Link]:
-    """The links of items that became known or unknown, since only known items are known as pull requests."""
+    """The links of items that became known or unknown: only then does ecos learn which are pull requests."""
     kinds = (
         item
         for item in table.changed(before.items, after.items)
@@ -106,7 +106,7 @@ def _turned(before: State, after: State) -> list[ItemSnapshot]:
 
 
 def _stirred(turned: Iterable[ItemSnapshot], after: State) -> set[Link]:
-    """The links of these items that GitHub refused to show, and of reopened ones those that were left out."""
+    """The links of ``turned`` items that GitHub refused, and for reopened items those that were left out."""
     return {
         link
         for item in turned
@@ -117,7 +117,7 @@ def _stirred(turned: Iterable[ItemSnapshot], after: State) -> set[Link]:
 
 
 def _passed_over(item: IssueId, before: State, after: State) -> Iterator[Link]:
-    """The links of ``item`` that did not get a place that became free while both ends were closed."""
+    """The links of ``item`` that missed a free slot because both ends were closed."""
     waiting = (
         link
         for link in after.links_of.get(item, ())
@@ -131,8 +131,8 @@ def _passed_over(item: IssueId, before: State, after: State) -> Iterator[Link]:
 
 
 def _lets(inbound: Inbound, moved: bool) -> bool:
-    """Whether something that failed before may succeed now. A new relation does not allow another one, nor does an edit
-    of a repository's description.
+    """Whether a failed mirror may succeed after ``inbound``. Adding a relation never makes another possible, nor does
+    an edit of a repository's description.
     """
     match inbound:
         case RelationChanged(present=present):
@@ -146,7 +146,7 @@ def _lets(inbound: Inbound, moved: bool) -> bool:
 
 
 def _let_in(link: Link, inbound: Inbound, told: Readers) -> bool:
-    """Whether this is so for ``link``. What is hidden from the readers of one of its ends must not affect it."""
+    """Whether :func:`_lets` applies to ``link``. A change hidden from the readers of either end must not affect it."""
     match inbound:
         case RelationChanged(link=gone):
             return all(told.know(ends(gone), end) for end in ends(link))

@@ -38,7 +38,7 @@ class NativeRemoved(Fact):
 @kind("mirror-declined")
 @dataclass(frozen=True, slots=True)
 class MirrorDeclined(Fact):
-    """A person took back the relation that ecos made on GitHub for ``link``. The link stays."""
+    """A person undid the relation that ecos made on GitHub for ``link``. The link stays."""
 
     link: Link
     provenance: Provenance

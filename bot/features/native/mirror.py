@@ -1,8 +1,7 @@
 """Makes or removes GitHub's own relation for a link. Relations that somebody else made are left alone.
 
-GitHub keeps a set, so a repeated write changes nothing. After a write of unknown outcome, which may have added or
-removed the relation, GitHub is believed only once the write would be visible. An older GitHub Enterprise Server answers
-404: then only the mirror is given up.
+GitHub keeps a set, so writes are idempotent. After a write of unknown outcome, a read is trusted only once the write
+would be visible. An older GitHub Enterprise Server answers 404: then only the mirror is given up.
 """
 
 from bot.features.native import dependency, sub_issue
@@ -58,7 +57,7 @@ async def _look(task: Task) -> Seen | Denied | Later:
 
 
 def _lagging(task: Task, seen: Seen) -> Postponed | None:
-    """A list that says that nothing is to do may not show the previous action yet: read it again later."""
+    """A list that suggests there is nothing to do may be stale and lack the previous action: read it again later."""
     if not seen.listed or seen.stands is not task.present or task.tries.uncertain:
         return None
     believed = Instant((task.tries.since or seen.at) + task.timeouts.settle)

@@ -19,8 +19,8 @@ from bot.vocabulary import Instant
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """``taken``: the issue has another parent, so this relation cannot be added; ``full``: one has too many of them;
-    ``listed``: ``stands`` comes from a list, and lists may be out of date.
+    """``taken``: the issue has another parent, so this relation cannot be added. ``full``: an end has too many
+    relations. ``listed``: ``stands`` comes from a list, which may be stale.
     """
 
     stands: bool
@@ -34,7 +34,7 @@ class Seen:
 
 @dataclass(frozen=True, slots=True)
 class Issue:
-    """Its database id, and its relations as GitHub counts them; 0 where an older GitHub does not say."""
+    """An issue's database id, and GitHub's counts of its relations; 0 where an older GitHub has none."""
 
     id: int
     sub_issues: int

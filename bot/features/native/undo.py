@@ -1,4 +1,4 @@
-"""How people take back a relation that ecos made on GitHub. Its link stays."""
+"""Undoes a relation that ecos made on GitHub. Its link stays."""
 
 from collections.abc import Iterator
 

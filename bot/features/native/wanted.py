@@ -28,7 +28,7 @@ _SETTLED = {MirrorEnd.MADE, MirrorEnd.THEIRS}
 
 def due(link: Link, state: State) -> bool:
     """Whether something must be done about ``link`` on GitHub. A link that could not be mirrored stays due, unless it
-    waits for a place.
+    waits for a free slot.
     """
     record = state.links.get(link)
     if record is None or record.native.by is not None or _homes(link, state) is None:
@@ -134,9 +134,9 @@ def nothing_to_do(task: Task, state: State) -> Performed | None:
 
 
 def _is_full(link: Link, state: State) -> bool:
-    """Whether GitHub has no place for ``link``: ecos counts as many relations as allowed, or GitHub said so before.
+    """Whether GitHub has no free slot for ``link``: by ecos's count, or because GitHub said so before.
 
-    For dependencies only the count decides, since GitHub may have said it of another issue.
+    For dependencies only the count decides, since GitHub's answer may have been about the other end.
     """
     if any(places.free(link, end, state) == 0 for end in places.limited(link)):
         return True
@@ -165,8 +165,8 @@ def _said(link: Link, state: State) -> object:
 
 
 def _beside(link: Link, state: State) -> object:
-    """GitHub's relations of this kind at both ends, existing or removed: it allows one parent, 8 levels and no cycles.
-    Those with the same target are none of these.
+    """GitHub's other relations of this kind at both ends, existing or removed. They matter since it allows one parent,
+    8 levels and no cycles. Relations with the same target do not.
     """
     if _homes(link, state) is None:
         return None
@@ -185,13 +185,13 @@ def _beside(link: Link, state: State) -> object:
 
 
 def _steps(link: Link, state: State) -> Onward:
-    """The steps from item to item, only through those that may be seen."""
+    """The links of this relation as a step function, through visible items only."""
     steps, seen = onward(state, link.relation), _seen(link, state)
     return lambda item: filter(seen, steps(item))
 
 
 def _seen(link: Link, state: State) -> Callable[[IssueId], bool]:
-    """Says which items the readers of both ends may know: hidden ones must not affect the result."""
+    """A test for whether the readers of both ends may know an item: hidden ones must not affect the result."""
     wheres = [state.repositories[end.repo].snapshot for end in (link.source, link.target)]
 
     def seen(item: IssueId) -> bool:

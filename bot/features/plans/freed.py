@@ -1,6 +1,6 @@
-"""One comment when nothing blocks an issue or pull request any more, where ``notify_when_free`` is on.
+"""Posts one comment when an issue or pull request is unblocked, where ``notify_when_free`` is on.
 
-The log notes which items wait. So only those get a comment that waited while it was on, whichever replica leads.
+The log records which items wait. So, whichever replica leads, only items that waited while it was on get a comment.
 """
 
 from bot.frozen import dataclass
@@ -31,7 +31,7 @@ WAITING = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=un
 @kind("wait-seen")
 @dataclass(frozen=True, slots=True)
 class WaitSeen(FeatureInbound):
-    """``item`` now ``waits`` for others than before. ``free``: it is open, and people are to hear that."""
+    """The blockers of ``item`` changed to ``waits``. ``free``: it is open and unblocked, so people are notified."""
 
     item: IssueId
     waits: tuple[IssueId, ...]
@@ -64,7 +64,7 @@ def due(item: IssueId, audience: Audience) -> WaitSeen | None:
 
 
 def _awaited(item: IssueId, work: Work) -> tuple[IssueId, ...]:
-    """A pull request waits as long as its check does."""
+    """The items that ``item`` waits for. A pull request waits as long as its check does."""
     is_pull = work.state.items[item].is_open_pull
     needed = (one for one, _ in work.to_merge(item)) if is_pull else work.blockers(item)
     return tuple(sorted({one.item for one in needed if work.holds_up(item, one)}))
@@ -90,7 +90,7 @@ def _fold(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
 
 
 def _told(said: FreedNotice, audience: Audience) -> str:
-    """It mentions the assignees, else the author, so that GitHub notifies them."""
+    """The notice. It mentions the assignees, else the author, so that GitHub notifies them."""
     known = audience.state.items.get(said.item)
     author = () if known is None or known.author.bot else (known.author.login,)
     logins = marked(said.item, audience.state).marks.assignees or author

@@ -126,7 +126,7 @@ async def _write(task: Task, kept: SeenComment | None, twins_removed: int) -> Re
 
 
 async def _pinned(task: Task, done: Result, found: Found) -> Result:
-    """``done`` with its pin. If that must wait, the next try finds the comment again before it writes anything."""
+    """Pin the comment and add that to ``done``. If pinning must wait, the retry finds the comment before it writes."""
     if not isinstance(done, Performed) or done.comment is None:
         return done
     pinning = await pin(task, done.comment, found)

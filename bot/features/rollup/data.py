@@ -61,7 +61,7 @@ class RollupData:
 
     @property
     def indirect(self) -> bool:
-        """Whether more is listed than is left of the total: blockers, or the work of inner plans."""
+        """Whether the lists show more than the plan's own open pieces: blockers, or the work of inner plans."""
         return len(self.open) > sum(bool(one.items) for one in self.progress.ended(None))
 
     def counts(self) -> dict[str, int]:
@@ -78,7 +78,7 @@ class RollupData:
         }
 
     def task_words(self, audience: Audience) -> tuple[list[str], list[str]]:
-        """Of the entries that stand for no item: the ticked ones, and the others."""
+        """The words of the entries that stand for no item: the ticked ones, and the others."""
         tasks = self.progress.tasks
         pairs = [*zip(tasks, audience.tasks(self.item, tasks), strict=True)]
         ticked = [words for one, words in pairs if one.ticked]
@@ -115,7 +115,7 @@ def picture(item: IssueId, audience: Audience) -> RollupData:
 
 
 def _ended(found: Progress, end: Status, audience: Audience) -> Pieces:
-    """Of a piece that is done, only the items that are."""
+    """The pieces that ended as ``end``, each with only its items that have this status."""
     pieces = (
         tuple(item for item in one.items if audience.work.status(item) is end)
         for one in found.ended(end)

@@ -64,7 +64,7 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
 
 
 def _taken(changed: Changes) -> Iterator[IssueId]:
-    """The issues that somebody else has than before, or at another stage."""
+    """The issues whose holder or stage changed."""
     before, after = changed.before, changed.after
     items = {one for pull in changed.faces for one in closed_by(pull, after)}
     for table in HOLDING:
@@ -73,7 +73,7 @@ def _taken(changed: Changes) -> Iterator[IssueId]:
 
 
 def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]:
-    """The master issues that show a pull request or a default branch whose failing workflows are others than before."""
+    """The master issues that show a pull request or a default branch whose failing workflows changed."""
     for item in RUNS.changed(changed.before, changed.after):
         if failing(changed.before, item) == failing(changed.after, item):
             continue
@@ -93,7 +93,7 @@ def _body(item: IssueId, state: State) -> TextId | None:
 
 
 def _proposals(changed: Changes) -> set[IssueId]:
-    """The place of the proposal. Any change may affect its text, and one of an installation its place."""
+    """The proposal's item before and after. Any change may affect its text; an installation's may move it."""
     places = {adoption.proposal(changed.after), adoption.proposal(changed.before)}
     return {
         place

@@ -34,9 +34,9 @@ def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
 
 
 def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
-    """A piece that all readers of the plan see counts under its repository, which may be hidden later.
+    """The counts by repository. A piece that all readers see counts under its own, which may be hidden later.
 
-    Under each one that is hidden now: what seeing it adds.
+    A repository that is hidden now gets the difference that seeing it makes.
     """
     state, found = work.state, progress(plan, work)
     known = {one.repo for one in work.consulted} & {*state.repositories}

@@ -34,22 +34,22 @@ TITLE, SHORT_TITLE = 80, 50
 WORKFLOW = 30
 """Code points of a workflow's name, at most."""
 BLOCKERS = 3
-"""Blockers that are named for one item."""
+"""The most blockers that are named for one item."""
 MENTIONS = 10
-"""Unconfirmed mentions that are listed."""
+"""The most unconfirmed mentions that are listed."""
 DRAWN = 16
 """Nodes of the graph, at most, so that it is no higher than a screen or two."""
 IN_CYCLE = 6
-"""Items of a cycle that are named."""
+"""The most items of a cycle that are named."""
 BAR = 12
 
 
 def roll_up(
     item: IssueId, audience: Audience, changed: Instant | None = None, proposal: str | None = None
 ) -> str | None:
-    """The text at ``item``, which says that it ``changed`` then, or now; ``None`` if there is nothing to show.
+    """The roll-up of ``item``, dated ``changed`` or now; ``None`` if there is nothing to show.
 
-    ``proposal`` takes the place of its last line.
+    ``proposal`` replaces its last line.
     """
     shown = picture(item, audience)
     if shown.empty:

@@ -73,7 +73,7 @@ async def pin(task: Task, comment: CommentId, seen: Found) -> Pinning | Later:
 
 
 def _went(plan: Pin, task: Task, comment: CommentId) -> bool:
-    """Whether a pinned comment was replaced by ``comment``, which must be pinned instead."""
+    """Whether ``comment`` replaced a pinned comment, and so must be pinned."""
     return plan.known is PinEnd.PINNED and comment != task.comment
 
 

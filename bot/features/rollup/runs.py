@@ -1,6 +1,6 @@
 """The newest runs of GitHub Actions workflows: on the default branch, and on the newest commit of each pull request.
 
-Runs may arrive in any order, so those that passed are kept, too: an older one that failed does not count then.
+Runs may arrive in any order, so passed runs are kept too: they override an older failed run that arrives later.
 """
 
 from collections.abc import Iterator
@@ -21,15 +21,15 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
 
 UNUSED = Duration(35 * DAY)
-"""A workflow that did not run on the default branch for so long, while others did, was deleted or disabled."""
+"""A workflow that has not run on the default branch for this long, while others have, counts as removed."""
 EARLY = 50
-"""Runs on commits of no known pull request that are kept in each repository."""
+"""The most runs on commits of no known pull request that are kept per repository."""
 
 RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
 """Pull request → the newest run of each workflow on its newest commit, sorted.
 
-A repository has the number 0, which no item has. There are the newest runs on its default branch, and the last ones on
-other commits: the webhook about the pull request may come later.
+The number 0, which no item has, stands for the repository. It holds the newest runs on the default branch, and recent
+ones on other commits, since the webhook about their pull request may come later.
 """
 
 
@@ -131,7 +131,7 @@ def _places(ran: WorkflowRan, state: State) -> list[IssueId]:
 
 
 def _line(run: RunSnapshot) -> tuple[int, bool, str]:
-    """What the newest run counts for. On one commit a workflow may run for the push and for the pull request."""
+    """The key under which only the newest run counts. One commit may have runs for the push and the pull request."""
     return run.workflow, run.of_pull, "" if run.on_default else run.commit
 
 

@@ -28,12 +28,12 @@ from bot.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind
 NAMED = 10
 """Roll-ups that are named in the proposal; the others are counted."""
 LOOK_AGAIN = Duration(2_000)
-"""How often the proposal looks whether the import has ended."""
+"""How often the proposal checks whether the import has ended."""
 STALLED = Duration(2 * HOUR)
-"""The proposal waits so long for the next page of an import. GitHub's rate limit may stop one for an hour."""
+"""The proposal's timeout for the next page of an import. GitHub's rate limit may stop an import for an hour."""
 
 Render = Callable[[Instant | None], str | None]
-"""Returns the text, which says that it changed at the given time, or now."""
+"""Renders the text, dated with the given time or now."""
 
 
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
@@ -72,9 +72,9 @@ def rested(action: Refresh, context: Context) -> Instant:
 
 
 def _awaits_import(item: IssueId, context: Context) -> bool:
-    """Whether the proposal would show a part of what is there: GitHub mails its first text, and no later one.
+    """Whether the proposal must wait for an import: GitHub emails only its first text, which should be complete.
 
-    An import that GitHub does not let end, or that makes no progress for long, holds nothing back.
+    It does not wait for an import that GitHub keeps refusing, or that has stalled.
     """
     state, now = context.state, context.now
     if not state.imports or item != adoption.proposal(state):
@@ -111,7 +111,7 @@ def _renderer(item: IssueId, audience: Audience) -> Render | None:
 
 
 def _as_before(item: IssueId, state: State, render: Render) -> str | None:
-    """The text of the last write, with its date, if all else is the same."""
+    """The text of the last write, with its old date, if nothing else has changed."""
     own = state.own.get((item, ROLL_UP))
     text = render(own.at) if own is not None else None
     return text if own is not None and text is not None and digest(text) == own.text else None

@@ -1,4 +1,4 @@
-"""What follows from a call on a session. Pure; the same for comments, agents and the terminal, who check the rights."""
+"""The facts that follow from a call on a session. Pure; callers (comments, agents, terminal) check the rights."""
 
 from bot.features.sessions.facts import (
     SessionClosed,

@@ -1,4 +1,4 @@
-"""What time does to a session: its end is announced, it closes, and it is deleted."""
+"""The expiry of sessions: a session's end is announced, it closes, and it is deleted."""
 
 from bot.features.sessions.facts import SessionClosed, SessionDeleted, SessionWarned
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
@@ -17,7 +17,7 @@ from bot.state.model import State
 from bot.vocabulary import Duration, Instant, TextId
 
 PAUSE = Duration(60_000)
-"""Between two looks at all sessions."""
+"""The interval between two checks of all sessions."""
 
 
 def aged(inbound: Inbound, situation: Situation) -> Decision:
@@ -42,7 +42,7 @@ def _next_time(session: Session) -> Instant:
 
 
 def _own_texts(session: Session, state: State, now: Instant) -> tuple[TextId, ...]:
-    """Those of its notes that no unexpired copy has. A note in a comment starts behind its command; that text stays."""
+    """The texts of notes that no unexpired copy shares. Comments, where a note follows its command, are left out."""
     kept = (one for _, one in sessions_at(session.item, state) if not one.is_expired(now))
     shared = {note.words.text for one in kept for note in one.logged}
     return tuple(sorted({one.words.text for one in session.logged if not one.words.start} - shared))
@@ -73,7 +73,7 @@ class AgeWatcher(FeatureWorker):
         await context.propose(Received(SessionDue(session.item, name)), cause)
 
     def _is_awaited(self, name: SessionId) -> bool:
-        """Whether a decision on its age, or on a copy of it, is still to come."""
+        """Whether a decision on the session's age, or on a copy of it, is pending."""
         return any(
             (isinstance(one, SessionDue) and one.session == name)
             or (isinstance(one, SessionCalled) and one.source and one.source.session == name)

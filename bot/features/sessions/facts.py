@@ -29,7 +29,7 @@ class SessionOpened(Fact):
 @kind("session-joined")
 @dataclass(frozen=True, slots=True)
 class SessionJoined(Fact):
-    """``by`` takes part, and has ``editors`` besides those that it had."""
+    """``by`` joins the session. ``editors`` are added to its Yjs client ids."""
 
     item: IssueId
     session: SessionId
@@ -65,7 +65,7 @@ class SessionWarned(Fact):
 @kind("session-closed")
 @dataclass(frozen=True, slots=True)
 class SessionClosed(Fact):
-    """``by`` absent: because of its age."""
+    """``by`` is ``None`` if the session expired."""
 
     item: IssueId
     session: SessionId

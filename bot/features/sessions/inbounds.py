@@ -1,4 +1,4 @@
-"""What enters the log besides comments: calls of agents and of the terminal, and that a session is old."""
+"""The inbounds besides comments: calls of agents and of the terminal, and timers of sessions."""
 
 from enum import StrEnum
 
@@ -45,7 +45,7 @@ class SessionCalled(FeatureInbound):
 @kind("session-due")
 @dataclass(frozen=True, slots=True)
 class SessionDue(FeatureInbound):
-    """It is time to announce its end, to close it, or to delete it."""
+    """It is time to announce the session's end, to close it, or to delete it."""
 
     item: IssueId
     session: SessionId

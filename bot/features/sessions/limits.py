@@ -15,7 +15,7 @@ def ends_soon(session: Session, now: Instant) -> bool:
 
 
 def nearly_full(session: Session, filled: float = 0.0) -> dict[str, int]:
-    """The used percent of each limit to warn of. ``filled``: as in ``Contents``."""
+    """The limits to warn of, each with the percentage used. ``filled``: as in ``Contents``."""
     if session.closed is not None:
         return {}
     shares = {

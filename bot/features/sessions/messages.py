@@ -64,7 +64,7 @@ class SessionEnding(Message):
 @kind("session-shown")
 @dataclass(frozen=True, slots=True)
 class SessionShown(Message):
-    """``until``: as it was then."""
+    """``until``: show the session as it was at that time."""
 
     item: IssueId
     session: SessionId

@@ -43,7 +43,7 @@ def _refused(said: SessionRefused, audience: Audience) -> str:
 
 
 def _option(item: IssueId, audience: Audience) -> str:
-    """With it, a command works in any thread."""
+    """The option that makes a command work in any thread."""
     return f"--issue {audience.short(item)}"
 
 

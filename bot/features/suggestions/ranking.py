@@ -1,4 +1,4 @@
-"""Which items look related, and how often that is right on the links that people made.
+"""Finds items that look related, and measures the precision of that on links that people made.
 
 The search is passed in. Results hold no words, so they may be kept while texts are erased.
 """
@@ -19,13 +19,13 @@ from bot.vocabulary import HOUR, Instant, IssueId
 
 PRECISION = 0.9
 FEWEST = 50
-"""Answers for hidden links, below which there is no record."""
+"""The minimum number of answers for held-out links that gives a record."""
 CASES = 600
-"""Links that are hidden, at most."""
+"""The most links that are held out."""
 ASKED = 300
-"""Open items that suggestions are looked for."""
+"""The most open items for which suggestions are searched."""
 VERDICT_DAYS = 90
-"""Older verdicts leave the record. Otherwise suggestions that rejections hid could never return."""
+"""Older verdicts leave the record. Otherwise suggestions that were hidden after rejections could never return."""
 WORDS = 60
 CHARACTERS = 4_000
 _Z = 1.96
@@ -52,7 +52,7 @@ class Verdict:
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """``score``: by how much ``other`` beats the next match. So many copies of one template score nothing."""
+    """``score``: the margin of ``other`` over the next match, so copies of one template score nothing."""
 
     item: ItemSnapshot
     other: ItemSnapshot
@@ -78,7 +78,7 @@ class Trial:
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """Hidden links and verdicts together. The figures are absent with too few answers."""
+    """Held-out links and verdicts together. The figures are ``None`` with too few answers."""
 
     accepted: int
     rejected: int
@@ -91,7 +91,7 @@ class Record:
 
 
 def words_of(item: ItemSnapshot, audience: Audience) -> list[str]:
-    """Its first distinct words. Lines with a reference are left out: they often quote the other item's title."""
+    """The item's first distinct words. Lines with a reference are left out: they often quote another title."""
     title = (audience.words(item.title) or "").lower().split()
     body = without_sections(audience.words(item.body) if item.body else None)
     parts = (*title, *body[:CHARACTERS].lower().splitlines())
@@ -118,7 +118,7 @@ def lower_bound(right: int, count: int) -> float:
 def try_out(
     audience: Audience, items: Sequence[IssueId], search: Search, judged: Collection[Pair]
 ) -> Trial:
-    """Ask for hidden links, then for new ones. ``items``: all that ``search`` knows, newest first."""
+    """Test on held-out links, then search for new ones. ``items``: all that ``search`` knows, newest first."""
     state = audience.state
 
     def best(item: IssueId, hidden: IssueId | None = None) -> Match | None:
@@ -179,7 +179,7 @@ def still_open(match: Match, audience: Audience) -> bool:
 
 
 def neighbours(state: State, item: IssueId) -> set[IssueId]:
-    """Includes mentions that nobody confirmed, or that somebody overruled."""
+    """The items linked to ``item``, including mentions that nobody confirmed or that somebody overruled."""
     return {other_end(link, item) for link in state.links_of.get(item, ())}
 
 
@@ -203,7 +203,7 @@ def _shuffled(case: tuple[IssueId, IssueId]) -> bytes:
 
 
 def _threshold(answers: Iterable[tuple[float, bool]]) -> float | None:
-    """The score from which on the answers have the best lower bound."""
+    """The score threshold that gives the answers the best lower bound."""
     bounds, hits = [], list[bool]()
     for score, equal in groupby(sorted(answers, reverse=True), key=lambda one: one[0]):
         hits += (right for _, right in equal)

@@ -86,7 +86,7 @@ def _undo(command: Undo, speaker: Speaker, situation: Situation) -> Answer:
 
 
 def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Reversal]:
-    """What ecos did at ``item``, as far as it may be named there, newest first."""
+    """Ecos's acts at ``item``, as far as they may be named there, newest first."""
     rows: tuple[Reversal, ...] = with_features((), "reversals")
     known, where = situation.known, speaker.repository
     found = {
@@ -101,13 +101,13 @@ def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Re
 
 
 def _causes(recent: list[Act], rows: dict[Act, Reversal], state: State) -> list[Act]:
-    """Without what an adoption led to: that is taken back with it."""
+    """``recent`` without the acts that an adoption led to: they are undone with it."""
     began = max((act.at for act in recent if rows[act].enables), default=-1)
     return [act for act in recent if act.link is None or state.links[act.link].since > began]
 
 
 def _last(acts: list[Act], what: str | None, other: IssueId | None) -> Act | None:
-    """The newest of ``acts`` that is meant. Unless one kind is named, a link goes with all that it led to."""
+    """The newest matching act. Unless a kind is named, a link is undone together with all that it led to."""
     for act in acts:
         ends = (act.link.source, act.link.target) if act.link else ()
         if what in (None, act.what) and (other is None or other in ends):

@@ -1,4 +1,4 @@
-"""Folds the log, and says after each entry whose status changed. It looks only at what the entry wrote."""
+"""Folds the log, and reports after each entry which statuses changed. It checks only what the entry wrote."""
 
 from collections.abc import Iterator
 from typing import Any, Self

@@ -14,9 +14,9 @@ from bot.work.graph import reached
 from bot.work.status import for_readers
 
 AIM = 0.8
-"""The share of time on unblocked work should be higher."""
+"""The target share of time on unblocked work."""
 ENOUGH = HOUR
-"""Less work gets no verdict on the aim."""
+"""The minimum working time for comparing with the target."""
 
 Measured = Mapping[str, Sequence[int]]
 Values = dict[str, float | None]
@@ -34,7 +34,7 @@ class Figure:
 def _count(
     name: str, definition: str, among: str | None = None, how: Callable[[Sequence[int]], int] = sum
 ) -> Figure:
-    """It has no value if there was nothing to count it ``among``."""
+    """A count. It has no value if the count ``among`` is zero too."""
 
     def value(found: Measured) -> int | None:
         return how(found[name]) if among is None or found[among] or found[name] else None
@@ -116,7 +116,7 @@ def figures_named(words: str) -> list[Figure]:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """``members``: those who held an issue of each team. ``worked``: in all, whichever figures were chosen."""
+    """``members``: the workers who held an issue of each team. ``worked``: the total time, whatever the figures."""
 
     workers: dict[str, Values]
     teams: dict[IssueId, Values]

@@ -32,7 +32,7 @@ Sample = tuple[str, str, int]
 
 
 class Samples:
-    """``found`` has only what happened ``since`` a time; the state is built from all ``entries``."""
+    """``found`` has only the samples ``since`` a time; the state is built from all ``entries``."""
 
     def __init__(self, entries: Iterable[Committed], since: Instant = Instant(0)) -> None:
         self.found = defaultdict[IssueId, list[Sample]](list)

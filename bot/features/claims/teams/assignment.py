@@ -23,7 +23,7 @@ class Problem:
         self.fits = fits(self.workers, self.tasks)
 
     def greedy(self) -> Assignment:
-        """Rank by rank, the pairs that fit best come first. A tie keeps an offer, or leaves room for later ones."""
+        """Rank by rank, the best fits come first. A tie keeps an offer, or leaves capacity for later tasks."""
         turns, offers = defaultdict(list), {}
         for t, task in enumerate(self.tasks):
             for w, (worker, fit) in enumerate(zip(self.workers, self.fits[t], strict=True)):

@@ -37,7 +37,7 @@ def has_access(worker: Worker, task: Task) -> bool:
 
 
 def levels(worker: Worker) -> dict[str, int]:
-    """The skills that it has, from 1 to :data:`FULL`."""
+    """The worker's skills, with levels from 1 to :data:`FULL`."""
     return {skill: max(1, round(FULL * level)) for skill, level in worker.skills.items() if level}
 
 

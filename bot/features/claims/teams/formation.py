@@ -15,7 +15,7 @@ from bot.features.claims.teams.score import Group, Scorer
 
 ROUNDS = 60
 WORK = 5_000_000
-"""The most rounds and operations for making the bound on fit tighter."""
+"""The most rounds and operations for tightening the bound on fit."""
 
 
 def ceilings(scorer: Scorer, near: int) -> dict[int, tuple[int, float]]:
@@ -37,7 +37,7 @@ def _largest_sums(values: Iterable[int]) -> list[int]:
 
 
 def _fit(scorer: Scorer, near: int) -> list[int]:
-    """By size. Any thresholds give a bound (Lagrangian relaxation); subgradient steps look for good ones."""
+    """Upper bounds on fit by size. Any thresholds give one (Lagrangian relaxation); subgradient steps tune them."""
     rows = [one.best for one in scorer.alone]
     tops = [max(kind) for kind in zip(*rows, strict=True)]
     bounds = [sum(tops)] * (len(rows) + 1)
@@ -56,7 +56,7 @@ def _fit(scorer: Scorer, near: int) -> list[int]:
 
 SEARCH = 5_000_000
 PROOF = 8_000_000
-"""Operations for the local search, and for trying all teams."""
+"""The budgets of operations for the local search and for the exhaustive search."""
 ALWAYS_EXACT = 12
 STARTS = 8
 HEAVIEST = 1000
@@ -69,7 +69,7 @@ def form_team(
     wanted: Wanted,
     proof: int | None = None,
 ) -> Team:
-    """``proof``: the operations for trying all teams, to measure the heuristic. Raises UserMistake."""
+    """``proof``: the budget of the exhaustive search, to measure the heuristic. Raises UserMistake."""
     weights = wanted.weights
     if not all(0 <= weight <= HEAVIEST for weight in astuple(weights)):
         raise UserMistake(f"give weights from 0 to {HEAVIEST}")
@@ -122,7 +122,7 @@ class _Search:
         return best, {size: bound for size, bound in left.items() if promises(size)}
 
     def _order(self, covered: int, score: float, size: int) -> tuple[float, ...]:
-        """The lowest is the best."""
+        """The sort key of a team; the lowest is the best."""
         return -covered, size if self._smallest else 0, -score, size
 
     def _key(self, group: Group) -> tuple[tuple[float, ...], tuple[int, ...]]:

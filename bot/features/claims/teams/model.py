@@ -40,7 +40,7 @@ Distances = Mapping[tuple[str, str], int]
 
 @dataclass(frozen=True, slots=True)
 class Weights:
-    """``size``: what each member takes off the score."""
+    """``size``: the penalty for each member."""
 
     diversity: float = 0.8
     communication: float = 0.2

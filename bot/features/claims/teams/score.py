@@ -33,7 +33,7 @@ class Group:
 
 
 class Scorer:
-    """Tasks that all candidates fit alike are one kind. ``work`` counts operations, in place of a clock."""
+    """Tasks that all candidates fit alike form one kind. ``work`` counts operations, in place of a clock."""
 
     def __init__(
         self, workers: Sequence[Worker], tasks: Sequence[Task], steps: Distances, weights: Weights

@@ -1,7 +1,7 @@
 """A script for the crews' interpreter: answers each line of JSON with an optimal assignment.
 
-It imports neither CrewAI nor ecos, and gets only numbers. It ends with its input, or when it was idle for as many
-seconds as its argument says.
+It imports neither CrewAI nor ecos, and gets only numbers. It exits at the end of its input, or after the idle timeout
+in its argument, in seconds.
 """
 
 import json

@@ -62,7 +62,7 @@ def _cited(title: str, authors: tuple[str, ...], year: int | None) -> str:
 
 
 def _code(words: str, limit: int) -> str:
-    """Markers of sections are HTML comments, so none may begin here."""
+    """``words`` as code. The starts of HTML comments are broken up, since they could forge a section marker."""
     return quoted(words.replace("<!", "< !").replace("<?", "< ?"), limit)
 
 

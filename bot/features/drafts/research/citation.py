@@ -77,7 +77,7 @@ def _marked(line: str) -> tuple[str, tuple[str, ...]] | None:
 
 
 def _unmarked(line: str) -> tuple[str, tuple[str, ...]]:
-    """Capitalised titles look like names, so the reading with the longer title is taken."""
+    """Split a citation without markup. Capitalised titles look like names, so the longer title wins."""
     if found := _INITIALS_THEN_TITLE.match(line) or _COMMAS.match(line):
         return _title(found["rest"]), _families(found[1])
     readings: list[tuple[str, tuple[str, ...]]] = [("", ())]
@@ -91,7 +91,7 @@ def _unmarked(line: str) -> tuple[str, tuple[str, ...]]:
 
 
 def _trailing(names: str) -> tuple[str, ...]:
-    """After a title, the last of a plain list may be a journal, and capitals are a conference."""
+    """The authors after a title. The last of a plain list may be a journal, and capitals are a conference."""
     if not re.search(" (?:and|et|&) ", names):
         names = names.rpartition(",")[0] or names
     names = ",".join(one for one in names.split(",") if not _VENUE.search(one))

@@ -35,7 +35,7 @@ _FACE = re.compile(r"</?(?:i|b|u|em|strong|sub|sup|scp|tt|mml:\w+)\b[^<>]*>")
 
 
 def fetch(query: Query, settings: ResearchSettings) -> tuple[Paper, ...]:
-    """Raises Away."""
+    """Raises ServiceUnavailable."""
     try:
         return tuple((_arxiv if query.service is Service.ARXIV else _crossref)(query, settings))
     except Exception as error:  # noqa: BLE001 the clients raise errors of many types for odd answers
@@ -51,7 +51,7 @@ def fetch(query: Query, settings: ResearchSettings) -> tuple[Paper, ...]:
 
 
 def _response(error: BaseException | None) -> Any:
-    """The answer behind an error: habanero's own errors have no headers."""
+    """The HTTP response behind an error: habanero's own errors have no headers."""
     while error is not None and getattr(error, "response", None) is None:
         error = error.__context__
     return getattr(error, "response", None)
@@ -65,7 +65,7 @@ def _seconds(retry_after: str) -> float:
 
 
 class _Session(requests.Session):
-    """The client's own has no timeout, and takes an error feed, half a feed or a web page for an empty result."""
+    """The client's own session has no timeout, and takes an error, a cut feed or a web page for an empty result."""
 
     timeout: float
 

@@ -1,4 +1,4 @@
-"""Decides which paper a reference means, and what differs. A search returns something for any words."""
+"""Decides which paper a reference means, and what differs. A search alone does not tell: it always has results."""
 
 import re
 from collections.abc import Iterable
@@ -9,7 +9,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.runtime.library import Paper, keywords, words
 
 WITH_AUTHOR, ALONE = 0.55, 0.8
-"""The share of their words that two titles need in common: with an author in common, and without."""
+"""The share of words that two titles need in common: if they share an author, and if not."""
 
 
 class Verdict(StrEnum):
@@ -30,7 +30,7 @@ class Checked:
 
 
 def compared(reference: Reference, paper: Paper) -> Checked:
-    """What either side leaves out does not differ."""
+    """Compare a reference with a paper. A field that either lacks does not count as different."""
     wrong = {
         "title": reference.title and paper.title and not is_title(reference.title, paper),
         "year": reference.year and paper.years and reference.year not in paper.years,
@@ -48,12 +48,12 @@ def nearest(reference: Reference, papers: Iterable[Paper]) -> Checked:
 
 
 def is_title(title: str, paper: Paper) -> bool:
-    """With or without its subtitle."""
+    """Whether ``title`` is the paper's, with or without its subtitle."""
     return spelling(title) in (spelling(paper.title), spelling(_main(paper)))
 
 
 def spelling(title: str) -> str:
-    """The same with any case, accents, hyphens and first article, in British and American spelling."""
+    """Normalize a title: case, accents, hyphens, a leading article, and British or American spelling."""
     text = re.sub("^(?:the|an?) ", "", " ".join(words(title.replace("&", " and "))))
     return text.replace(" ", "").replace("z", "s").replace("our", "or").replace("ll", "l")
 

@@ -55,7 +55,7 @@ class Reference:
 
 
 def references(text: str) -> list[Reference]:
-    """In their order, each once."""
+    """The distinct references in ``text``, in order."""
     found = (one for entry, listed in _placed(text) for one in _read(entry.strip(), listed=listed))
     return [*dict.fromkeys(found)]
 
@@ -108,14 +108,14 @@ def _entries(text: str) -> Iterator[str]:
 
 
 def _may_be_heading(entry: str) -> bool:
-    """Below a citation, dashes are meant as a rule."""
+    """Whether dashes below ``entry`` make it a heading. Below a citation, they are a horizontal rule."""
     return bool(entry) and not (
         entry[0] == "#" or _BULLET.match(entry) or _read(entry, listed=True)
     )
 
 
 def _ids(entry: str) -> list[str]:
-    """Publishers append a view to the DOI in an address. At doi.org, all of it is the DOI."""
+    """The ids in ``entry``. A publisher's URL may append a view to the DOI; at doi.org, the whole path is the DOI."""
     entry = _ADDRESS.sub(
         lambda url: url[0] if "doi.org/" in url[0] else _VIEW.sub("", url[0]), entry
     )

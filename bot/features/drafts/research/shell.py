@@ -14,7 +14,7 @@ CACHED, DAY = 500, 86_400
 """How many answers are kept, and for how many seconds."""
 TRIES = 3
 TIMEOUT = 30
-"""Seconds of Retry-After that a query waits. A service that asks for more is away until then."""
+"""The longest Retry-After that a query waits for, in seconds. With more, the service is unavailable until then."""
 
 
 class Services:
@@ -30,7 +30,7 @@ class Services:
         self._next = dict.fromkeys(Service, 0.0)
 
     async def ask(self, query: Query) -> tuple[Paper, ...]:
-        """Raises Away. Failures are not cached."""
+        """Raises ServiceUnavailable. Failures are not cached."""
         async with self._turns[query.service]:
             now = self._now()
             self._cache = {key: kept for key, kept in self._cache.items() if kept[0] > now}
@@ -57,7 +57,7 @@ class Services:
         raise ServiceUnavailable(why)
 
     async def _fetched(self, query: Query) -> tuple[Paper, ...]:
-        """In a daemon thread: one of a pool would delay the end of the process."""
+        """Fetch in a daemon thread: a pool's thread would delay the exit of the process."""
         answer: Future[tuple[Paper, ...]] = Future()
         answer.set_running_or_notify_cancel()
 

@@ -34,7 +34,7 @@ class Survey:
         self.away: dict[Service, str] = {}
 
     async def check(self, reference: Reference) -> Checked:
-        """A search says "not found" or "differs" only if both services answered: either may have the very paper."""
+        """A search yields "not found" or "differs" only if both services answered: either may have the paper."""
         unchecked = Checked(reference, Verdict.NOT_CHECKED)
         if reference.id:
             service = Service.CROSSREF if DOI.fullmatch(reference.id) else Service.ARXIV
@@ -56,7 +56,7 @@ class Survey:
         return best
 
     async def suggest(self, domain: str, cited: Sequence[Checked]) -> list[Paper]:
-        """The newest among the most relevant papers. The newest of all would be others each day."""
+        """The newest among the most relevant papers. The newest of all would change each day."""
         known = [one.paper or one.reference for one in cited]
         ids, titles = {one.id for one in known}, {spelling(one.title) for one in known}
         unsure = [one.reference.title for one in cited[:REFERENCE_LIMIT] if not one.paper]

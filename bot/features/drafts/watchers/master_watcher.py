@@ -1,6 +1,6 @@
-"""Watches linked master issues, and reports when one differs from what the readers of another were last offered.
+"""Watches linked master issues, and reports when one has changed since the last update that was proposed.
 
-It compares at fixed times of the clock. So a busy log costs one comparison for each, and the time of a proposal reveals
+It compares at fixed clock times. So a busy log costs one comparison per interval, and the time of a proposal reveals
 nothing about hidden items. Both sides of the comparison are in the state, so the next leader finds the same.
 """
 
@@ -24,9 +24,9 @@ from bot.state.feature_tables.silence import silent_until
 from bot.vocabulary import FOREVER, Duration, Index, Instant, IssueId
 
 LINKS = Duration(1_000)
-"""How often, at most, the links between master issues are checked."""
+"""The minimum interval between two checks of the links between master issues."""
 LONGEST_BURST = 10
-"""Comparisons after which news is reported, even if more keeps coming."""
+"""News is reported after this many comparisons, even if more keeps coming."""
 
 Report = MastersSeen | DraftOutdated
 
@@ -77,7 +77,7 @@ class MasterWatcher(FeatureWorker):
         return Instant((self._context.now // step + 1) * step)
 
     async def _report(self) -> None:
-        """News waits until two comparisons agree, so that a burst leads to one proposal."""
+        """Report news once two comparisons agree, so that a burst leads to one proposal."""
         self._compared = self._context.state.versions
         held, self._held = self._held, {}
         for item in self._items():
@@ -135,7 +135,7 @@ class MasterWatcher(FeatureWorker):
 
 
 def _is_outdated(draft: Draft, now: tuple[Mark, ...], readers: Audience) -> bool:
-    """Whether it cannot be approved. An update also ends if its issue is closed, or linked items have more news."""
+    """Whether ``draft`` cannot be approved. An update also ends if its issue is closed, or there is more news."""
     item, state = draft.item, readers.state
     if PURPOSES[draft.purpose].is_stale(draft, state) or misquotes(draft, state, readers.words):
         return True

@@ -22,12 +22,12 @@ from bot.state.pending import is_ahead
 from bot.vocabulary import HOUR, DraftId, Duration, Instant
 
 AGEING = 8
-"""The pause between two checks of a proposal is its age divided by this, within limits."""
+"""The polling interval of a proposal is its age divided by this, within limits."""
 RAREST = HOUR
 
 
 class ProposalWatcher(FeatureWorker):
-    """``_looks``: the proposals that are watched, each by its own coroutine, which its signal wakes."""
+    """``_looks``: the watched proposals, each with the signal that wakes its coroutine."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
@@ -65,7 +65,7 @@ class ProposalWatcher(FeatureWorker):
         del self._looks[name]
 
     async def _look(self, name: DraftId, first: Call) -> None:
-        """Report the thumbs that were given since the draft was edited."""
+        """Report the 👍 and 👎 reactions that were given since the draft was edited."""
         call: Call | None = first
         while call is not None:
             outcome = await self._context.send(call)
@@ -100,7 +100,7 @@ class ProposalWatcher(FeatureWorker):
         return draft.at if is_ahead(draft.shown_at, self._context.now) else draft.shown_at
 
     async def _say(self, cause: str, inbound: DraftJudged | DraftLapsed) -> None:
-        """Propose it once a term. If an earlier term did, the log recognizes the cause."""
+        """Propose ``inbound`` once per term. The log drops a duplicate of an earlier term by its cause."""
         if cause not in self._said:
             self._said.add(cause)
             await self._context.propose(Received(inbound), cause)

@@ -15,7 +15,7 @@ from bot.state.keys import item_key
 from bot.vocabulary import FOREVER, Instant
 
 Due = dict[str, DraftOutdated | FindingsDue]
-"""By cause."""
+"""The due inbounds, by cause."""
 
 
 class SessionWatcher(FeatureWorker):

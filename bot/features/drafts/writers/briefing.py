@@ -20,7 +20,7 @@ from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
 from bot.work.status import Why, ending
 
 THEORY_LIMIT = FACT_LIMIT // 2
-"""Facts of the plan, so that there is room for work."""
+"""The most facts of the plan, so that the brief has space left for the work."""
 
 _KINDS = {
     EntryKind.HEADING: Theory.HEADING,

@@ -59,7 +59,7 @@ class CostBooked(Fact):
 
 
 def book(inbound: Inbound, situation: Situation) -> Decision:
-    """It counts for the day even if the draft has ended meanwhile."""
+    """Book the cost. It counts for the day even if the draft has ended meanwhile."""
     if not isinstance(inbound, CrewBooked):
         return NOTHING
     return Decision((CostBooked(inbound.draft, inbound.spent, inbound.booked),))
@@ -97,7 +97,7 @@ class DraftRunner(DraftWriter):
         self._booked: dict[DraftId, tuple[int, Spent]] = {}
 
     def _writes(self, purpose: Purpose) -> bool:
-        """All that need a crew, since they share the day's budget."""
+        """This writer takes all purposes that need a crew, since they share the day's budget."""
         return purpose is self.purpose or purpose in REPORTS
 
     async def _write(self, name: DraftId) -> None:
@@ -147,7 +147,7 @@ class DraftRunner(DraftWriter):
         )
 
     async def _take_news(self, name: DraftId, item: IssueId) -> None:
-        """Updates that a person asked for take the news that waits, so that it is not proposed a second time."""
+        """An update that a person asked for includes the waiting news, so that it is not proposed a second time."""
         context, cause = self._context, f"crew:{name}:news"
         now = masters.marks(item, self._audience(item))
         _, news = masters.differences(seen_at(item, context.state), now)
@@ -206,7 +206,7 @@ class DraftRunner(DraftWriter):
         return finished
 
     def _renew(self, name: DraftId) -> Spent | None:
-        """For a new run of the job. What the one before had booked stays spent."""
+        """Reserve a budget for a new run of the job. The bookings of the previous run stay spent."""
         draft = self._open(name)
         self._reserved.pop(name, None)
         self._booked.pop(name, None)
@@ -215,7 +215,7 @@ class DraftRunner(DraftWriter):
         return self._reserved.get(name)
 
     def _rebook(self, name: DraftId, spent: Spent) -> Spent:
-        """Note a new booking, and return the one that it replaces. One of an earlier day stays in that day."""
+        """Note a new booking, and return the one that it replaces. A booking of an earlier day is not replaced."""
         today = self._context.now // DAY
         day, before = self._booked.get(name, (today, Spent()))
         self._booked[name] = today, spent

@@ -24,12 +24,12 @@ from bot.vocabulary import DraftId, Instant, TextId
 
 
 KINDS = (NoteKind.DECISION, NoteKind.FINDING)
-"""In the order in which they get room."""
+"""The kinds of notes, by priority if not all fit."""
 PART_LIMIT, LIMIT = 10_000, 24_000
-"""Code points of one session's notes, and of a section beyond which notes are only counted."""
+"""Limits in code points: for one session's notes, and for the section. Further notes are only counted."""
 
 _COMMIT = re.compile(r"\b[0-9a-f]{7,40}\b", re.IGNORECASE)
-"""GitHub makes a link of it, except in code."""
+"""A commit hash, which GitHub turns into a link except in code."""
 
 
 def part_in(section: str, session: SessionId) -> re.Match[str] | None:
@@ -120,7 +120,7 @@ class FindingsWriter(DraftWriter):
         return NotesRead(name, item, body.id, tuple(quotes), extends, unheard), (body,)
 
     def _sessions(self, draft: Draft, earlier: str) -> list[tuple[SessionId, Session]]:
-        """Those that waited, oldest first. A person also gets the issue's current one, and all that have no part."""
+        """The waiting sessions, oldest first. On request, also the current one and all that have no part yet."""
         every = sessions_at(draft.item, self._context.state)
         wanted = set(draft.sessions)
         if not draft.unasked:

@@ -19,8 +19,8 @@ from bot.work.status import Why, ending, is_done
 class Progress:
     """``done`` and ``total`` as in the roll-up. ``finished``: the newest first, without unmerged pull requests.
 
-    ``dropped``: closed as not planned, so not ``finished``. ``ended``: both, and its dependencies that ended so.
-    ``left``: open work. ``tasks``: unticked entries of checklists that stand for no item.
+    ``dropped``: closed as not planned. ``ended``: finished and dropped work, and dependencies that ended. ``left``:
+    open work. ``tasks``: unticked entries of checklists that stand for no item.
     """
 
     status: Status
@@ -56,7 +56,7 @@ def progress(item: IssueId, audience: Audience) -> Progress:
 
 
 def linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:
-    """Each with one of its links; one from ``item`` is preferred."""
+    """The master issues linked to ``item``, each with one of its links; a link from ``item`` is preferred."""
     masters = repo_settings.masters(audience.state)
     links = sorted(audience.shown(item), key=lambda link: link.source == item)
     found = {other_end(link, item): link for link in links}
@@ -81,7 +81,7 @@ def importing(audience: Audience) -> bool:
 
 
 def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:
-    """None where no updates are proposed, so that changes of that time are no news later.
+    """The master issues to watch for ``item``. None while updates are off, so that those changes are no news later.
 
     During an import, only those with news that was already waiting.
     """
@@ -104,7 +104,7 @@ def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:
 def differences(
     before: Iterable[Mark], now: Iterable[Mark]
 ) -> tuple[tuple[Mark, ...], tuple[Mark, ...]]:
-    """The marks of master issues that only one side has, and the news: what changed at the others."""
+    """The marks of master issues that only one side has, and the news: the changed marks of the other master issues."""
     old, new = ({(one.master, one.item): one.status for one in side} for side in (before, now))
     both = {master for master, item in old.keys() & new.keys() if master == item}
     changed = [

@@ -24,7 +24,7 @@ from bot.work.status import Why, ending
 FEW = 5
 """Rows of a short list; more are counted."""
 SHORT = 40
-"""Code points of an entry of the plan that the section has quoted before."""
+"""Code points to which an entry of the plan is shortened when it is quoted again."""
 LIMIT = 16_000
 """Code points of a section, so that several fit into one issue."""
 
@@ -46,7 +46,7 @@ class Report:
         raise NotImplementedError
 
     def _lines(self) -> Iterator[str]:
-        """The title comes first. None if there is nothing to propose."""
+        """The lines of the report, title first; none if there is nothing to propose."""
         raise NotImplementedError
 
     def text(self, brief: Brief, pairs: Sequence[Pair], engine: Engine, now: Instant) -> str | None:
@@ -120,7 +120,7 @@ class Report:
         return f"- {self._say.work_for(name=name, entry=entry, how=how, blockers=blockers)}"
 
     def _entry(self, words: str) -> Markdown:
-        """In full the first time; then its first words, unless another entry begins with them."""
+        """Quote an entry: in full the first time, then by its first words, unless another entry begins with them."""
         start = "".join(wrap(words, SHORT)[:1])
         known = [one for one in self._entries if one.startswith(start)] == [words]
         self._entries.add(words)
@@ -131,9 +131,9 @@ class Report:
 
 
 class Updates(Report):
-    """The linked master issues that this one speaks of or links to, with the statements beside the state now.
+    """The linked master issues that this one mentions or links to, with its statements beside their current state.
 
-    Only those that changed, and their work that did. If none did and somebody asked, all of them.
+    It shows only the master issues and work that changed; all of them if none did and somebody asked.
     """
 
     def __init__(self, draft: Draft, audience: Audience) -> None:
@@ -150,7 +150,7 @@ class Updates(Report):
         yield from sorted(work, key=lambda one: one not in self._news)
 
     def _work_of(self, master: IssueId) -> list[IssueId]:
-        """Its work that is closed or open again, unless that has a part of its own."""
+        """The work of ``master`` that was closed or reopened, except items with their own part in the report."""
         found = self._progress[master]
         again = dict.fromkeys(one for one in (*found.left, *found.blockers) if one in self._news)
         work = dict.fromkeys((*again, *found.ended))
@@ -209,7 +209,7 @@ class Updates(Report):
 
 
 class Summary(Report):
-    """Where the issue stands, on one screen."""
+    """The status of the issue, on one screen."""
 
     def __init__(self, draft: Draft, audience: Audience) -> None:
         super().__init__(draft, audience)

@@ -25,7 +25,7 @@ ORDER = (
 )
 """What needs a person's attention comes first."""
 LIMIT = 30_000
-"""Code points of all sentences, so that people's text has room beside them in the 65,536 that GitHub allows."""
+"""The most code points of all sentences, which leaves space for people's text within GitHub's 65,536."""
 NAMES_LIMIT = 10
 """Items of work in one state that a sentence names; more are counted."""
 
@@ -37,7 +37,7 @@ _NAME = re.compile(
 _NOTHING = "“…”"
 """Stands for words that contain nothing to quote, only addresses or invisible characters."""
 _CUT = "\0"
-"""Replaces a name until the words around it are repaired."""
+"""A placeholder for a removed name, until the words around it are repaired."""
 _MENDS = (
     (re.compile(rf"\s*[(\[][\s,;&+/{_CUT}]*{_CUT}[\s,;&+/]*[)\]]"), ""),
     (re.compile(rf"{_CUT}(?:[\s,;&+/]+{_CUT})+"), _CUT),

@@ -1,4 +1,4 @@
-"""Which part of a client's update is accepted: what is new, is its own, and follows what this replica has. Pure.
+"""Decides which part of a client's update is accepted: its own new edits whose predecessors are here. Pure.
 
 A client that connects also sends what it got from others. That part is left to gossip, since it could be forged.
 """
@@ -23,9 +23,9 @@ _KEY = re.compile(r"[\w.:-]{1,64}", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class Checked:
-    """``early``: a part follows edits that this replica lacks, so the client has to send it again.
+    """``early``: a part depends on edits that this replica lacks, so the client has to send it again.
 
-    ``foreign``: the other clients of which it has something new. ``deletes_notes``: that was left out.
+    ``foreign``: the other clients whose new edits the update has. ``deletes_notes``: it tried to; that was left out.
     """
 
     accepted: Update
@@ -78,7 +78,7 @@ def _check_note(one: Insertion, name: str, now: Instant) -> None:
 
 
 def _check_cuts(update: Update, document: Document) -> None:
-    """Yjs and pycrdt get different texts from an edit between the two UTF-16 units of a character."""
+    """Refuse an edit that splits a surrogate pair: Yjs and pycrdt would get different texts."""
     cuts = {(client, edge) for client, *edges in update.deletions for edge in edges}
     cuts.update(one.right for one in update.insertions if one.right)
     cuts.update((one.left[0], one.left[1] + 1) for one in update.insertions if one.left)
@@ -88,7 +88,7 @@ def _check_cuts(update: Update, document: Document) -> None:
 
 
 def _in_order(own: Sequence[Insertion], clocks: defaultdict[int, int]) -> Iterator[Insertion]:
-    """Each one after all that it needs, as far as that is possible. It advances ``clocks``."""
+    """The insertions in dependency order, as far as that is possible. Advances ``clocks``."""
     queues: defaultdict[int, deque[Insertion]] = defaultdict(deque)
     for one in own:
         queues[one.client].append(one)

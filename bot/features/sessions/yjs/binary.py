@@ -45,7 +45,7 @@ class Reader:
             raise Malformed from None
 
     def scalar(self) -> str | float | None:
-        """``None`` for what is no string and no number; it is not read to its end."""
+        """A string or number; ``None`` for any other value, which is not read to its end."""
         tag = self.byte()
         if tag == INTEGER:
             first = self.byte()
@@ -63,7 +63,7 @@ class Reader:
 
 
 def pack(*values: int | str | bytes) -> bytes:
-    """Strings and bytes come after their length."""
+    """Encode ``values``. Strings and bytes are prefixed with their length."""
     out = bytearray()
     for value in values:
         data = value.encode() if isinstance(value, str) else value

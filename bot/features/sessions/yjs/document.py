@@ -17,15 +17,15 @@ from bot.state.feature_tables.sessions import Logged
 from bot.vocabulary import TextId
 
 RESERVED = range(2**32, 2**33)
-"""Client ids under which replicas write. Yjs draws its own below them; pycrdt draws one of them once in two million."""
+"""Client ids under which replicas write. Yjs picks lower ones; pycrdt picks one of these once in two million."""
 LOG = RESERVED[0]
 """The client of the notes from the log. Each replica adds them by itself, with the same clocks."""
 
 
 class Document:
-    """``clocks``: how much of each client is merged. ``keyed``: the ids that are no part of the pad.
+    """``clocks``: how much of each client is merged. ``keyed``: the ids that are not part of the pad.
 
-    ``notes`` and ``written`` include the updates that wait for earlier ones. ``merged`` gets each update in its turn.
+    ``notes`` and ``written`` include updates that wait for earlier ones. ``merged`` is called with each merged update.
     """
 
     def __init__(self, merged: Callable[[bytes], None] = lambda _: None) -> None:
@@ -93,7 +93,7 @@ class Document:
             self.add(encode(Update((Insertion(LOG, clock, 1, note, key),))))
 
     def erasures(self, notes: Collection[Note], *, pad: bool) -> tuple[Erasure, ...]:
-        """What erases ``notes``, except those from the log, and with ``pad`` all that was ever in the pad."""
+        """The erasures for ``notes``, except logged ones, and with ``pad`` for all that was ever in the pad."""
         ids = (one for note in notes for one in self.notes.get(note, ()) if one[0] != LOG)
         of_notes = Ranges((client, clock, clock + 1) for client, clock in ids)
         of_pad = (one for one in self.written if pad and self.keyed.outside([one]))
@@ -107,7 +107,7 @@ class Document:
         return next((one for one in unknown if one not in own), None)
 
     def _merge(self, update: Update, data: bytes) -> None:
-        """A copy of an insertion that came without its content deletes the copy that has it."""
+        """If an insertion arrives without its content, the copy that has the content is deleted."""
         gone = [(one.client, one.clock, one.end) for one in update.insertions if not one.content]
         deletions = Ranges((*update.deletions, *gone))
         known = ((one, self.clocks.get(one.client, 0)) for one in update.insertions)

@@ -53,7 +53,7 @@ class Documents:
                 room.document.add(unpacked(one).update)
 
     async def room(self, name: SessionId) -> Room:
-        """Loaded, and as of the log. Raises UserMistake if the session is gone."""
+        """The session's room, loaded and up to date with the log. Raises UserMistake if the session is gone."""
         while True:
             await self.follow()
             if name not in self._wanted:

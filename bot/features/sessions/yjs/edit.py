@@ -57,7 +57,7 @@ def _parts(one: Insertion) -> Iterator[Insertion]:
 
 
 class Eraser:
-    """Takes words out of edits. Their ids stay, so that edits which were made meanwhile, or offline, still merge."""
+    """Removes the content from edits. Their ids stay, so that concurrent or offline edits still merge."""
 
     def __init__(self, erasures: Sequence[Erasure]) -> None:
         self._any = bool(erasures)

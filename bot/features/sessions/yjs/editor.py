@@ -32,15 +32,15 @@ from bot.system.clock import wall_clock
 CURSOR_SIZE = 4_000
 """Characters of a client's awareness state."""
 BEAT = 5.0
-"""Seconds between two signs of life; y-websocket gives up after 30. Rights are checked with each message."""
+"""Seconds between two heartbeats; y-websocket gives up after 30. Rights are checked with each message."""
 AGAIN = 0.1
-"""Seconds between two looks whether edits that came early can be taken now."""
+"""Seconds between two checks whether early edits can be accepted now."""
 LARGE = 50_000
-"""Bytes from which an update is checked in a thread. A replica takes one of these at a time."""
+"""Updates of this many bytes or more are checked in a thread, one at a time per replica."""
 
 
 class Rights(Protocol):
-    """Of one agent in one session."""
+    """The rights of one agent in one session."""
 
     @property
     def name(self) -> str: ...
@@ -53,7 +53,7 @@ class Rights(Protocol):
 
 
 class Editor:
-    """``_unknown``: client ids that it used and nobody has. ``_early``: the document when edits last came early."""
+    """``_unknown``: unregistered client ids that it used. ``_early``: the document when edits last came early."""
 
     def __init__(self, sessions: Sessions, name: SessionId, room: Room, rights: Rights) -> None:
         self._sessions = sessions
@@ -72,7 +72,7 @@ class Editor:
     async def run(
         self, receive: Callable[[], Awaitable[bytes]], send: Callable[[bytes], Awaitable[None]]
     ) -> None:
-        """Ends with UserMistake if the client should stay away, with Outage if it should connect again."""
+        """Raises UserMistake if the client should not reconnect, and Outage if it should."""
         self._room.editors[self._send] = self._rights.name
         self._sessions.announce()
         self._ask()
@@ -115,7 +115,7 @@ class Editor:
             await asyncio.sleep(0)
 
     async def _take(self, data: bytes, *, fresh: bool, large: bool) -> None:
-        """``fresh``: the client says that it made this update, rather than that it has it."""
+        """Accept an update. ``fresh``: the client sent it as its own new edit, not as part of a sync."""
         update = await asyncio.to_thread(decode, data) if large else decode(data)
         session, barred = await self._admit({one.client for one in update.insertions})
         name = self._rights.name
@@ -145,7 +145,7 @@ class Editor:
             self._unsettled.set()
 
     async def _show(self, cursors: Collection[Cursor]) -> None:
-        """Clients repeat the states of others; those are dropped."""
+        """Publish the client's own cursors. Clients also repeat those of others, which are dropped."""
         session, barred = await self._admit([one[0] for one in cursors])
         if barred:
             return
@@ -172,7 +172,7 @@ class Editor:
         return await self._rights.check()
 
     async def _settle(self) -> None:
-        """Asks again for what was left out, once it can be taken. Until then it stays with the client."""
+        """Ask the client again for the edits that were left out, once they can be accepted."""
         while await self._unsettled.wait():
             if unknown := set(self._unknown):
                 with suppress(Outage):  # no majority
@@ -226,7 +226,7 @@ class Editor:
 
 
 def notice(words: str) -> bytes:
-    """The protocol's only message with words. y-websocket prints them as a warning."""
+    """The protocol's only message with free text. y-websocket prints it as a warning."""
     return pack(AUTH, 0, words)
 
 

@@ -11,9 +11,9 @@ from bot.features.sessions.yjs.document import Document
 SYNC, AWARENESS, AUTH, QUERY = range(4)
 STEP_1, STEP_2, UPDATE = range(3)
 CURSOR_LASTS = 30.0
-"""Seconds, as in Yjs. Clients repeat their state more often."""
+"""Seconds until a cursor expires, as in Yjs. Clients repeat their state more often."""
 TURN = 8_000
-"""Bytes of updates after which other coroutines get their turn."""
+"""Bytes of updates after which to yield to other coroutines."""
 
 Cursor = tuple[int, int, str]
 """The awareness of one client: its id, a counter, and JSON, which is ``null`` when it has left."""
@@ -32,7 +32,7 @@ class Room:
         self._cursors: dict[int, tuple[float, Cursor]] = {}
 
     def add_soon(self, updates: Iterable[bytes]) -> None:
-        """Gossip may bring megabytes at once."""
+        """Merge ``updates`` in the background, since gossip may bring megabytes at once."""
         if not self.backlog:
             asyncio.get_running_loop().call_soon(self._add_some)
         self.backlog += updates

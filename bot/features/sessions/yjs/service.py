@@ -31,7 +31,7 @@ PRESENT = 300.0
 MOST_PRESENT = 2_000
 """Participants that one replica reports as present, so that the list fits into a gossip message."""
 FRESH = 1_000
-"""Milliseconds within which a replica was heard, if it answered the last exchange."""
+"""A replica that was heard within this many milliseconds counts as having answered the last exchange."""
 
 
 class Sessions:
@@ -80,7 +80,7 @@ class Sessions:
             await self._changed.wait(seen, 5.0)
 
     async def contents(self, name: SessionId, until: Instant | None = None) -> Contents:
-        """With what the other replicas have, if they answer at once. ``until``: as it was then."""
+        """The contents, with other replicas' edits if they answer at once. ``until``: as of that time."""
         session = SESSIONS.of(self._state()).get(name)
         if session is None:
             return Contents()
@@ -104,7 +104,7 @@ class Sessions:
         return Contents(tuple(notes), document.pad, self.filled(name), unheard)
 
     async def notes(self, name: SessionId) -> Collection[Note]:
-        """Those of this replica, in any order."""
+        """The notes that this replica has, in any order."""
         await self.documents.follow()
         if name in self.documents.lengths():
             return (await self.documents.room(name)).document.notes
@@ -148,12 +148,12 @@ class Sessions:
         return note
 
     def write(self, name: SessionId, by: str, update: Update) -> None:
-        """``update`` has to be checked. Raises UserMistake if the session is full."""
+        """``update`` must already be checked. Raises UserMistake if the session is full."""
         self._require_room(name, edits := _edits(self.now(), by, update))
         self._add(name, edits)
 
     async def write_large(self, name: SessionId, by: str, update: Update) -> None:
-        """As ``write``, but other coroutines get their turn meanwhile. Hold ``large``."""
+        """Like ``write``, but yields to other coroutines. The caller must hold the lock ``large``."""
         self._require_room(name, edits := await asyncio.to_thread(_edits, self.now(), by, update))
         for one in edits:
             if name in self.documents.lengths():

@@ -10,9 +10,9 @@ from bot.errors import Outage
 from bot.messaging.database import Database
 
 OVERHEAD = 100
-"""Bytes that each edit counts besides its own."""
+"""Bytes that each edit counts towards the size limit, besides its length."""
 PAGE = 200
-"""Edits after which other coroutines get their turn."""
+"""Edits after which to yield to other coroutines."""
 _SCHEMA = """
 PRAGMA secure_delete = ON;
 CREATE TABLE IF NOT EXISTS sessions (id TEXT PRIMARY KEY, opened INTEGER NOT NULL, erasures INTEGER NOT NULL);
@@ -70,7 +70,7 @@ class Store:
         return [edit for (edit,) in rows]
 
     async def pages(self, session: str) -> AsyncIterator[tuple[str, int, list[bytes]]]:
-        """Origin, start and edits; at least all that are there now."""
+        """Pages of (origin, start, edits). They include at least all edits that exist now."""
         for origin, length in sorted(self.lengths[session].items()):
             start = 0
             while start < length and (edits := self.read(session, origin, start, 64 * 1024)):
@@ -98,7 +98,7 @@ class Store:
         self._unwiped = True
 
     def wipe(self) -> None:
-        """Take deleted words out of the write-ahead log. While a backup reads, that is left to the next call."""
+        """Truncate the write-ahead log to remove deleted words. While a backup reads, that is left to the next call."""
         if self._unwiped:
             self._unwiped = bool(self._db.run("PRAGMA wal_checkpoint(TRUNCATE)")[0][0])
 

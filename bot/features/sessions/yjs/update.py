@@ -15,7 +15,7 @@ from bot.vocabulary import Instant
 
 NOTES, PAD = "notes", "pad"
 MOST_PARTS = 200_000
-"""Insertions and deletions of one update."""
+"""The most insertions and deletions in one update."""
 SHAPE = "a session has the Y.Map `notes` and the Y.Text `pad`, without formats or nested types"
 NOTE_SHAPE = f"a note is {{by, kind, text, at: Date.now()}}; kind is one of {', '.join(NoteKind)}"
 UNCHANGED = "a note cannot be changed or deleted: add one with a new key, or erase it with ecos"
@@ -25,7 +25,7 @@ _LEFT, _RIGHT, _KEYED = 128, 64, 32
 Id = tuple[int, int]
 """A client, and one value of its clock. The clock counts the notes and the UTF-16 units that the client inserted."""
 Range = tuple[int, int, int]
-"""A client, and its clocks from one to before another."""
+"""A client, and a half-open range of its clock."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,7 @@ class Insertion:
 
     @property
     def needs(self) -> list[Id]:
-        """What a document must have before it."""
+        """The ids that a document must have before this insertion."""
         before = (self.client, self.clock - 1) if self.clock else None
         return [one for one in (before, self.left, self.right) if one]
 
@@ -60,7 +60,7 @@ class Insertion:
         return [(self.client, self.clock + at + nth) for nth, at in enumerate(wide, 1)]
 
     def part(self, start: int, end: int) -> "Insertion":
-        """Between these clocks. Half a surrogate pair becomes U+FFFD, as in Yjs."""
+        """The part in this clock range. Half a surrogate pair becomes U+FFFD, as in Yjs."""
         if (start, end) == (self.clock, self.end):
             return self
         content = self.content

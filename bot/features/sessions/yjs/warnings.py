@@ -1,4 +1,4 @@
-"""What is said to agents and editors before a session reaches a limit."""
+"""The warnings for agents and editors before a session reaches a limit."""
 
 from collections.abc import Iterator
 
