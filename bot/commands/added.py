@@ -8,7 +8,7 @@ from bot.text.address import visible
 
 
 def added(placed: tuple[Placed, ...], source: str, before: str) -> tuple[Placed, ...]:
-    """Those of ``placed``, found in ``source``, with a line that is not in ``before``.
+    """The commands in ``placed`` that have a line in ``source`` which is not in ``before``.
 
     Lines are compared as written, wherever they are: removing a code fence adds no command.
     """
@@ -21,5 +21,5 @@ def added(placed: tuple[Placed, ...], source: str, before: str) -> tuple[Placed,
 
 
 def _plain(line: str) -> str:
-    """``line`` without what nobody sees: hidden characters, blanks around words."""
+    """``line`` without hidden characters, case and extra blanks."""
     return " ".join(visible(line).casefold().split())

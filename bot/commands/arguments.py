@@ -58,13 +58,13 @@ KEYWORDS = {
 _REPEATED = (Slot.LABEL, Slot.WITHOUT_LABEL)
 
 RELATION_WORDS = 5
-"""Words of a relation, at most: ``is based on top of``."""
+"""The most words of a relation: ``is based on top of``."""
 NAME_WORDS = 3
-"""Words of a command's name, at most: ``assign to me``."""
+"""The most words of a command's name: ``assign to me``."""
 _COPULA = re.compile(r"^(?:is|est) ")
 
 _NEAR = 40
-"""Code points of a word for which a similar one is searched, at most."""
+"""The longest word, in code points, for which a similar one is suggested."""
 _DURATION = re.compile(
     r"(?P<count>[1-9][0-9]{0,2}) ?(?:(?P<hours>h|hours?|heures?)|(?P<days>d|days?|j|jours?)|(?:w|weeks?|semaines?))",
     re.ASCII | re.IGNORECASE,
@@ -115,7 +115,7 @@ def likeness(word: str, known: Iterable[str]) -> str | None:
 
 
 def name_at(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] | None:
-    """The command that ``words`` begin with, and in how many of them."""
+    """The command that ``words`` begin with, and the number of words in its name."""
     for count in range(min(NAME_WORDS, len(words)), 0, -1):
         said = " ".join(word.text for word in words[:count])
         if said.isascii() and said.lower() in names:
@@ -124,7 +124,7 @@ def name_at(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] 
 
 
 def relation_at(words: Sequence[Word], grammar: Grammar) -> tuple[RelationWord, int] | None:
-    """The relation that ``words`` begin with, and in how many of them."""
+    """The relation that ``words`` begin with, and the number of words in its name."""
     for count in range(min(RELATION_WORDS, len(words)), 0, -1):
         said = folded(" ".join(word.text for word in words[:count]).rstrip(":"))
         for key in (said, _COPULA.sub("", said)):

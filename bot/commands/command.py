@@ -1,4 +1,4 @@
-"""The commands, as values; equal if they say the same, wherever they are written."""
+"""The commands, as values. Their position in a text does not affect equality."""
 
 import dataclasses
 from collections.abc import Iterator
@@ -54,7 +54,7 @@ class Doctor(Command):
 
 @dataclass(frozen=True, slots=True)
 class Mistake:
-    """Something written to the bot that is no command. ``source[start:end]`` are the words that are wrong."""
+    """A line to the bot that is not a valid command. ``source[start:end]`` are the words that are wrong."""
 
     kind: MistakeKind
     start: int

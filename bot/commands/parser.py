@@ -23,9 +23,9 @@ from bot.text.markdown.reader import read
 from bot.text.relations import Grammar, folded
 
 COMMAND_LIMIT = 10
-"""Commands and mistakes of one text, at most; one more mistake represents the rest."""
+"""The most commands and mistakes of one text; one more mistake stands for the rest."""
 ROW_LIMIT = 1_000
-"""Code points of a command line."""
+"""The longest command line, in code points."""
 
 _ROW = re.compile(r"(?<![^\r\n])(?! {4}| {0,3}\t)[^\r\n]+")
 """A line that is not code by its indentation."""
@@ -35,7 +35,7 @@ _ORDERS = {
     *("integrate", "resolve", "resolved", "unblock", "use", "clot", "cloture", "coordonne"),
     *("corrige", "debloque", "duplique", "ferme", "implemente", "integre"),
 }
-"""Words of relations that do not begin a command: ``/ecos close #3`` asks for something else than a link."""
+"""Relation words that do not begin a command: ``/ecos close #3`` does not ask for a link."""
 
 
 @dataclass(frozen=True, slots=True)

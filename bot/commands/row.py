@@ -49,7 +49,7 @@ class CommandSpec(Generic[Said]):
     value: type[Said]
     group: Group
     permission: Permission
-    """What the writer needs in the repository of the comment."""
+    """The right that the writer needs in the repository of the comment."""
     acting: bool
     """True if it changes something; false if it only answers."""
     build: Callable[[Arguments], Said]
@@ -57,7 +57,7 @@ class CommandSpec(Generic[Said]):
     usage: str
     examples: tuple[str, ...]
     words: Callable[[Said], Words] = lambda _: ()
-    """What is written after its name: parsing it returns the command."""
+    """Returns the words after the command's name; parsing them returns the command."""
     slots: tuple[Slot, ...] = ()
     needs: tuple[Slot, ...] = ()
     """The slots that must be filled."""
@@ -67,7 +67,7 @@ class CommandSpec(Generic[Said]):
     read: Callable[[Filling], Said] | None = None
     """Parses a command that has options of its own, in place of ``build``. It may end in free text."""
     only_asks: Callable[[Said], bool] = lambda _: False
-    """Which forms of an acting command only answer. They need read rights."""
+    """Whether this form of an acting command only answers. Such forms need only read rights."""
     common: bool = False
     """Whether ``/ecos help`` shows it unfolded."""
     aliases: tuple[str, ...] = ()
@@ -91,7 +91,7 @@ class CommandSpec(Generic[Said]):
         return self._text(f"help_{self.name}", language)
 
     def more(self, language: Language = Language.ENGLISH) -> Markdown:
-        """What needs more than ``permission``, and how much; mostly empty."""
+        """The text on which arguments need more than ``permission``; usually empty."""
         return self._text(f"more_{self.name}", language) if self.has_more else Markdown()
 
     def _text(self, name: str, language: Language) -> Markdown:

@@ -25,7 +25,7 @@ class LedgerLost(Misconfigured):
 
 
 def notice_of(ledger: Path) -> Path:
-    """Says what happened to the ledger. While it exists, ecos does not start."""
+    """The file that says what happened to the ledger. While it exists, ecos does not start."""
     return ledger.with_name(f"{ledger.name}.lost")
 
 
@@ -41,7 +41,7 @@ def refuse_lost(ledger: Path) -> None:
 
 
 class FileGuard:
-    """Make it right after the ledger was opened. ``head``: what the ledger has committed. Any thread may check."""
+    """Create it right after opening the ledger. ``head``: what the ledger has committed. Any thread may check."""
 
     def __init__(self, path: Path, vfs: str | None, head: Callable[[], Head]) -> None:
         self._path, self._vfs, self._head = path, vfs, head
@@ -67,7 +67,7 @@ class FileGuard:
 
     @contextmanager
     def checkpointing(self) -> Iterator[None]:
-        """Only checkpoints write to the file itself. Raises LedgerLost."""
+        """Wraps a checkpoint, the only thing that writes to the file itself. Raises LedgerLost."""
         self.check()
         self._written = None
         try:
@@ -76,7 +76,7 @@ class FileGuard:
             self._written = _version(_stat(self._file))
 
     def rescue(self, db: apsw.Connection) -> None:
-        """Keep what ``db`` has committed, if its files have lost their names. Call it before ``db`` is closed."""
+        """Save a copy of what ``db`` has committed, if its files were unlinked. Call it before ``db`` is closed."""
         if not self._moved and _identity(_stat(self._wal)) == self._identities[1]:
             return
         copy = rescue_of(self._path)

@@ -39,7 +39,7 @@ def erases_nothing(_: Entry) -> tuple[TextId, ...]:
 class Slot:
     """An entry that may not be committed yet. ``stamped_at`` is the leader's clock; commit sets ``recorded_at``.
 
-    ``mark``: what the agreement needs to know about the entry after a restart; it is opaque here.
+    ``mark``: what the consensus engine needs to know about the entry after a restart; it is opaque here.
     """
 
     index: Index

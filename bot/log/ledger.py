@@ -198,7 +198,7 @@ class Ledger(LedgerReader):
             tables.erase(self._db, erased)
 
     def _settle(self, slots: Sequence[Slot]) -> tuple[tables.Settled, list[TextId]]:
-        """What committing ``slots`` makes of them, and the texts that they erase. Writes nothing."""
+        """The committed entries for ``slots``, and the texts that they erase. Writes nothing."""
         if not slots:
             return [], []
         try:

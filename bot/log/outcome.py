@@ -40,4 +40,4 @@ class OutcomeUnknown(Outage):
 
 
 class Disputed(Outage):
-    """More replicas refused the proposals than may lie. What they were based on is out of date, or false."""
+    """More replicas refused the proposals than can be faulty. What they were based on is out of date, or false."""

@@ -18,7 +18,7 @@ TERM_STARTED = "term-started"
 MEMBERSHIP_CHANGED = "membership-changed"
 """Kind of the protocol entry that changes the members of the group; its payload describes the change as text."""
 PROTOCOL_KINDS = frozenset({TERM_STARTED, MEMBERSHIP_CHANGED})
-"""Written by the agreement itself; they cannot be proposed."""
+"""Written by the consensus engine itself; they cannot be proposed."""
 
 
 class Role(StrEnum):
@@ -29,7 +29,7 @@ class Role(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Fence:
-    """Proof of a claim: ``replica`` led ``term``. A later claim invalidates it."""
+    """A fencing token: ``replica`` led ``term``. A later term invalidates it."""
 
     term: Term
     replica: ReplicaId

@@ -136,7 +136,7 @@ class LedgerReader:
         return row[0].decode("utf-8", "surrogatepass") if row else None
 
     def texts(self, ids: Iterable[TextId]) -> dict[TextId, str]:
-        """Reads one row for all: beside a busy thread, each row would wait for the interpreter's lock."""
+        """Fetches all in one row: beside a busy thread, each row would wait for the GIL."""
         ((found,),) = self._all(_TEXTS, (json.dumps([*ids]),))
         return {
             name: bytes.fromhex(content).decode("utf-8", "surrogatepass")
@@ -211,8 +211,8 @@ class LedgerReader:
     def copy_to(self, path: Path) -> None:
         """Write the ledger as it is now into ``path``, a new or empty file. Others may write the ledger meanwhile.
 
-        Unlike a copy of the files, it has no erased texts in unused pages, and needs no write-ahead log beside it.
-        It belongs to no group: a member that went on from it would have forgotten its votes. Raises apsw.Error.
+        Unlike a copy of the files, it has no erased texts in unused pages, and needs no write-ahead log beside it. It
+        belongs to no group: a member that started from it would have forgotten its votes. Raises apsw.Error.
         """
         with self._reading:
             self._reader.execute("VACUUM INTO ?", (str(path),))

@@ -26,7 +26,7 @@ _FULL = 2
 _STATEMENTS = 320
 """Prepared statements that are kept: the writer has one for each number of rows."""
 _READER_PAGES = 32
-"""SQLite drops a reader's cache after each write, and a long read through a large one is slower."""
+"""The size of a reader's cache. SQLite drops it after each write, and a large one slows down long reads."""
 _BESIDE = ("-wal", "-shm", "-journal")
 """Suffixes of the files that SQLite keeps beside a database."""
 _NAME = "name the bot's folder in ECOS_DATA_DIR"

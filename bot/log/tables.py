@@ -74,7 +74,7 @@ _DELETE_RECORD = "DELETE FROM records WHERE kind = ? AND number = ?"
 
 
 def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[Slot, ...]:
-    """With their texts. Ends after the slot with which they have a megabyte."""
+    """The slots with their texts, up to the one that brings their size to a megabyte."""
     slots: dict[Index, Slot] = {}
     size = 0
     with db, closing(db.execute(_SLOTS, (after, limit))) as rows:
@@ -130,7 +130,7 @@ def store_records(db: apsw.Connection, records: Sequence[Row]) -> None:
 
 
 def erase(db: apsw.Connection, texts: Sequence[TextId]) -> None:
-    """``secure_delete`` wipes them."""
+    """Delete ``texts``; ``secure_delete`` overwrites them."""
     _run(db, _ERASE, [(text,) for text in texts])
 
 

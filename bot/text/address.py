@@ -1,6 +1,6 @@
 """Whether a line addresses the bot: ``/ecos …`` or ``@slug …``, even with hidden characters in it.
 
-``commands`` runs such lines, and ``links`` takes no claim from them. What a command means is not known here.
+``commands`` runs such lines, and ``links`` ignores them. What a command means is not known here.
 """
 
 import re

@@ -11,7 +11,7 @@ _HIDDEN = re.compile(
 _RUNS = re.compile(r"`+")
 _SPECIAL = re.compile(r"([\\`*_{}\[\]()<>#+\-!|~@&])")
 _LINKED = re.compile(r"(\\@|\\#|\bGH\\-|:(?=//)|\bwww(?=\.))", re.IGNORECASE)
-"""Where GitHub would make a link or a mention even of escaped words, since it searches the text that it shows."""
+"""Where GitHub would make a link or a mention even of escaped words, since it searches the rendered text."""
 
 
 def quoted(words: str, limit: int = QUOTE_LIMIT) -> str:

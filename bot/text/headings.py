@@ -1,4 +1,4 @@
-"""What a heading, or a line that introduces a list, says of that list. English and French."""
+"""Classifies a list by its heading, or by the line that introduces it. English and French."""
 
 import re
 from enum import Enum
@@ -17,7 +17,7 @@ class Topic(Enum):
     BLOCKERS = "blockers"
     """What the issue waits for. A master issue that ticks them off tracks them as its work."""
     STUCK = "stuck"
-    """Only "Blocked": work beside "In progress", and else what the issue waits for."""
+    """Exactly "Blocked": work if it is a column beside "In progress", else what the issue waits for."""
     EXCLUDED = "excluded"
     """Such as "Depends on" or "Related": no work, even with boxes."""
     REMARKS = "remarks"
@@ -81,7 +81,7 @@ _COLUMN = re.compile(
 
 
 def topic_of(words: str) -> Topic:
-    """Only the words before a colon or dash count if they say something: "Phase 2: links" is a phase."""
+    """The topic of a heading. The words before a colon or dash go first: "Phase 2: links" is a phase."""
     first = re.split(r"[:(—–]| - ", words[:LONGEST], maxsplit=1)[0]
     for said in (folded(one).replace("'", "") for one in (first, words[:LONGEST])):
         for topic, pattern in _TOPICS:

@@ -29,18 +29,17 @@ from bot.text.sentences.wrapped import unwrapped
 from bot.vocabulary import Relation
 
 EVIDENCE_LIMIT = 120
-"""Code points of the words that prove a claim, at most."""
+"""The most code points of the words that prove a statement."""
 
 
 @dataclass(frozen=True, slots=True)
 class LinkStatement:
-    """``source[start:end]`` are the words that state it: label and item if they are near, else the item alone.
+    """A stated link. ``source[start:end]`` are its words: label and item if they are near, else the item alone.
 
-    ``keyword``: GitHub's closing keyword is right before the item, which counts in a pull request's description
-    whatever the sentence says; before a short name only if the sentence states it.
-    ``listed``: another item is between it and its keyword, so it is not closed there.
-    ``guess``: what the words may mean, if they only relate. ``either``: dependencies with the same number are
-    alternatives, as in ``#3 or #4``; 0 for all others.
+    ``keyword``: GitHub's closing keyword is right before the item. In a pull request's description that counts whatever
+    the sentence says; before a short name, only if the sentence states it. ``listed``: another item is between it and
+    its keyword, so it is not closed there. ``guess``: what a plain mention may mean. ``either``: dependencies with the
+    same number are alternatives, as in ``#3 or #4``; 0 for all others.
     """
 
     relation: Relation
@@ -71,7 +70,7 @@ class LinkStatement:
 
 @dataclass(frozen=True, slots=True)
 class Unread:
-    """``source[start:end]`` is stated as something that the text's item depends on, and is no mention.
+    """A stated dependency ``source[start:end]`` that is not a mention of an item.
 
     ``shaped``: it looks like a reference; else it is the value of a label. ``meant``: the reference that it may mean.
     ``inverse``: it waits for the text's item instead, as in ``Blocks: gaer#1``. Then it is always shaped.
@@ -93,7 +92,7 @@ class Statements:
 def find_links(
     source: str | Document, grammar: Grammar, outline: Outline | None = None
 ) -> tuple[LinkStatement, ...]:
-    """Only the claims of :func:`read_links`."""
+    """Only the statements of :func:`read_links`."""
     return read_links(read(source) if isinstance(source, str) else source, grammar, outline).claims
 
 
@@ -104,11 +103,11 @@ def read_links(
     *,
     description: bool = False,
 ) -> Statements:
-    """The claims of a text in order, one for each relation to each target, and the dependencies that name no item.
+    """The statements of a text in order, one for each relation to each target, and the dependencies that name no item.
 
     A plain mention of an item is left out if the same text has a guess about it, and a guess if it has a statement.
-    Lines that address the bot claim nothing. The caller must check whether a target is the item itself.
-    ``outline``: of a text that may be a plan. ``description``: it is no comment, so its author's notes count.
+    Lines that address the bot state nothing. The caller must check whether a target is the item itself. ``outline``: of
+    a text that may be a plan. ``description``: the text is not a comment, so its author's notes count.
     """
     source = document.source
     found = [*_read(document.lines, source, grammar), *_in_tasklists(source, grammar)]
@@ -120,7 +119,7 @@ def read_links(
 
 
 def _in_plan(claims: Iterator[LinkStatement], outline: Outline) -> Iterator[LinkStatement]:
-    """What an entry says of its own work is no statement about the plan."""
+    """Downgrade or drop what an entry says of its own work: that is not a statement about the plan."""
     numbers, aside = ({one.start for one in some} for some in (outline.numbers, outline.aside))
     for claim in claims:
         if claim.mention.start in aside:
@@ -172,7 +171,7 @@ def _sureness(claim: LinkStatement) -> int:
 
 
 def _in_notes(document: Document, grammar: Grammar) -> Iterator[LinkStatement | Unread]:
-    """Only statements, and none that closes anything: a note may still be somebody else's words."""
+    """The statements in notes, except closing ones: a note may still be somebody else's words."""
     for one in _read(document.notes, document.source, grammar):
         if isinstance(one, Unread) or one.relation not in (Relation.RELATES, Relation.CLOSES):
             yield one

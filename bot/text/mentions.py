@@ -14,10 +14,10 @@ from bot.text.relations import Grammar
 
 @dataclass(frozen=True, slots=True)
 class Mention:
-    """An item as somebody named it. Two mentions are equal if they name it alike, wherever they are."""
+    """A reference to an item as it was written. Its position does not affect equality."""
 
     owner: str | None
-    """None with a ``repo``: ``repo`` is an alias, as written."""
+    """If ``None`` while ``repo`` is set, ``repo`` is an alias, as written."""
     repo: str | None
     """None: the repository that contains the text."""
     number: int
@@ -90,7 +90,7 @@ TRAIL = ".,;:!?*_~'\")]}»”’。，"
 
 
 def most_mentions(source: str) -> int:
-    """At most so many items are named in ``source``. It takes no parser, and is 0 for most texts."""
+    """An upper bound on the items named in ``source``. It needs no parser, and is 0 for most texts."""
     return len(_SIGN.findall(source))
 
 
@@ -151,7 +151,7 @@ def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
 
 
 def _after_its_kind(line: Line, source: str, grammar: Grammar, seen: _Written) -> _Written:
-    """``WAZAA Master Issue #29`` is of WAZAA."""
+    """Find the repository before the kind of item: ``WAZAA Master Issue #29`` is in WAZAA."""
     text, at = line.text, seen.begin
     if seen.repo or not _KIND_ENDS.search(text, max(0, at - 4), at):
         return seen

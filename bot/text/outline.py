@@ -47,10 +47,10 @@ class Counts(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """``source[start:end]`` is its line. ``ticked`` is ``None`` without a checkbox.
+    """``source[start:end]`` is the entry's line. ``ticked`` is ``None`` without a checkbox.
 
-    ``mentions``: the items that it names, except those that it waits for or is part of. Of these it ``stands`` for
-    some, and cites the others. ``under``: the index in the outline of the task that contains it, else of its heading.
+    ``mentions``: the items that it names, except those that it waits for or is part of. ``stands``: the mentions that
+    are its work; it only cites the others. ``under``: the index of the task that contains it, else of its heading.
     """
 
     kind: EntryKind
@@ -68,9 +68,9 @@ class Entry:
 
 @dataclass(slots=True)
 class Outline:
-    """``aside``: mentions that say nothing about the issue itself, such as what one entry requires. ``numbers``: those
-    that mean a row of a table. ``fenced``: those in a ``[tasklist]`` block, which is code to other readers.
-    """
+    """``aside``: mentions that say nothing about the issue itself, such as what one entry requires. ``numbers``:
+    mentions that mean a row of a table. ``fenced``: mentions in a ``[tasklist]`` block, which other parsers see as
+    code."""
 
     entries: list[Entry] = field(default_factory=list)
     aside: list[Mention] = field(default_factory=list)
@@ -87,7 +87,7 @@ _STRUCK = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
 _FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
 """A box of an issue form: "I have read the FAQ"."""
 MOST_REQUIRED = 50
-"""Dependencies of an entry, with those that it gets from others."""
+"""The most dependencies of an entry, including inherited ones."""
 _LABEL = 7
 """The level of a line that introduces a list, below those of headings."""
 _PLAIN = {
@@ -99,12 +99,12 @@ _BOXED = {Topic.EXCLUDED: Counts.NOWHERE, Topic.BLOCKERS: Counts.IN_MASTERS}
 
 
 def most_boxes(source: str) -> int:
-    """At most so many checkboxes are in ``source``. It takes no parser."""
+    """An upper bound on the checkboxes in ``source``. It needs no parser."""
     return len(_BOX.findall(source))
 
 
 def may_list_work(source: str) -> bool:
-    """Whether it may have a checklist, or items in a list or table. It takes no parser."""
+    """Whether ``source`` may have a checklist, or items in a list or table. It needs no parser."""
     return bool(most_boxes(source) or (_LIST.search(source) and most_mentions(source)))
 
 
@@ -140,11 +140,11 @@ class _Reader:
         self.headings: list[tuple[int, int]] = []
         """(level, index) of the headings that are open here, outermost first."""
         self.topics: list[tuple[int, Topic]] = []
-        """The same with what they say, followed by the lines that introduce the current list."""
+        """(level, topic) of the open headings, followed by the lines that introduce the current list."""
         self.open: list[tuple[int, int]] = []
         """(depth, index) of the list entries that lines may continue, outermost first."""
         self.stated = set[Mention]()
-        """What further lines of entries say they wait for."""
+        """The dependencies that continuation lines of entries state."""
 
     def run(self) -> Outline:
         lines = [one for one in self.lines if one.block is not Block.HTML]
@@ -165,7 +165,7 @@ class _Reader:
         return self.found
 
     def _pass_on(self) -> None:
-        """An entry also waits for what its group or phase does, and for the entries that block it."""
+        """Propagate dependencies: an entry inherits those of its group or phase, and waits for its blockers."""
         blockers = defaultdict[object, list[Mention]](list)
         for entry in self.entries:
             for one in entry.blocks:
@@ -212,7 +212,7 @@ class _Reader:
         return line.text[:1].isupper() or is_statement(line, self.source, self.grammar)
 
     def _begins_a_phase(self, line: Line) -> bool:
-        """Whether it is like "Blocked by #3", right below a heading such as "Phase 2"."""
+        """Whether ``line`` is like "Blocked by #3", right below a heading such as "Phase 2"."""
         last = self.entries[-1] if self.entries else None
         if last is None or last.kind is not EntryKind.HEADING or self._topic() is not Topic.WORK:
             return False
@@ -229,7 +229,7 @@ class _Reader:
             self.topics.append((level, self._topic_of(line)))
 
     def _belongs_above(self, line: Line, named: list[Named], marker: re.Match[str] | None) -> bool:
-        """Whether a line inside an entry is no entry of its own."""
+        """Whether a line inside an entry continues it instead of being a new entry."""
         if marker is None or is_statement(line, self.source, self.grammar):
             return True
         if marker["box"]:
@@ -310,7 +310,7 @@ class _Reader:
         return headings.is_board(self.source[:LENGTH_LIMIT])
 
     def _topic(self) -> Topic:
-        """That of the nearest heading, unless a line before the list says something."""
+        """The topic of the nearest heading, unless a line before the list has one."""
         found = Topic.OTHER
         for level, topic in self.topics:
             weaker = topic is Topic.OTHER or (topic, found) == (Topic.MAYBE_WORK, Topic.WORK)
@@ -318,10 +318,10 @@ class _Reader:
         return found
 
     def _plain(self, *, sure: bool) -> Counts:
-        """Where an entry without a box counts. ``sure``: it begins with an item, or names none.
+        """Where an entry without a checkbox counts. ``sure``: it begins with an item, or names none.
 
-        Such an entry also counts in a master issue where nothing says what the list is: in a text without headings,
-        and under a heading such as "Backend" inside "Tasks".
+        A sure entry also counts in a master issue if its list has no topic: in a text without headings, and under a
+        heading such as "Backend" inside "Tasks".
         """
         if (topic := self._topic()) is not Topic.OTHER:
             return _PLAIN.get(topic, Counts.NOWHERE)
@@ -335,7 +335,7 @@ class _Reader:
             self.topics.pop()
 
     def _introduces(self, line: Line) -> bool:
-        """Whether it is short, and ends with a colon or is bold."""
+        """Whether ``line`` introduces a list: it is short, and ends with a colon or is bold."""
         written = self.source[line.start : line.end]
         bold = written.startswith(("**", "__")) and written.endswith(("**", "__"))
         return len(line.text) <= headings.LONGEST and (bold or line.text.rstrip().endswith(":"))
@@ -366,7 +366,7 @@ class _Reader:
 
 
 def _standing(named: Sequence[Named], *, prose: bool = False) -> tuple[Mention, ...]:
-    """The items that a line stands for: those that it begins with, else those apart, else those in its ``prose``."""
+    """The items that a line stands for: those with the role ``FIRST``, else ``APART``, else ``IN_PROSE``."""
     for wanted in (Role.FIRST, Role.APART, *((Role.IN_PROSE,) if prose else ())):
         if found := _having(wanted, named):
             return found
@@ -388,7 +388,7 @@ def _goes_on(line: Line, listed: bool, depth: int) -> bool:
 
 
 def _in_checklists(lines: Sequence[Line], source: str) -> set[int]:
-    """Where the lines of those lists begin in which any entry has a box."""
+    """The starts of the lines of all lists in which any entry has a checkbox."""
     found = set[int]()
     for lines_of_list in _lists(lines, source):
         if any(box for _, box in lines_of_list):

@@ -228,4 +228,4 @@ EVERYDAY = frozenset(
         """
     )
 )
-"""Phrases that are as often said of something else, or give credit. They need a clear subject and a plain reference."""
+"""Phrases that often mean something else, or give credit. They need a clear subject and a plain reference."""

@@ -103,7 +103,7 @@ def _row_names(rows: Sequence[dict[int, Line]]) -> dict[str, int]:
 def _issue_column(
     header: dict[int, str], rows: Sequence[dict[int, list[Named]]], others: set[int]
 ) -> int:
-    """The first that its header calls so, else the first with an item in most rows; -1 if there is none."""
+    """The column of issues: the first so headed, else the first with an item in most rows; -1 if there is none."""
     filled = Counter(at for row in rows for at in row if any(role in _OWN for _, role in row[at]))
     columns = [
         at for at in sorted(filled.keys() - others) if not _REMARKS.search(header.get(at, ""))
@@ -113,7 +113,7 @@ def _issue_column(
 
 
 def _bare(cell: Line) -> list[str]:
-    """The rows in a cell that contains nothing else: ``1, 2``, ``1-3`` or ``A1``."""
+    """The row numbers or names in a cell that contains nothing else: ``1, 2``, ``1-3`` or ``A1``."""
 
     def spelled(ends: re.Match[str]) -> str:
         return " ".join(map(str, range(int(ends[1]), int(ends[2]) + 1)))

@@ -110,7 +110,7 @@ def grammar(
 
 
 def canonical_words() -> tuple[str, ...]:
-    """Those that commands accept, each relation and its inverse."""
+    """The relation words that commands accept: one for each relation and its inverse."""
     rows = dict.fromkeys((relation, inverse) for relation, inverse, _ in TABLE)
     return tuple(canonical_word(*row) for row in rows)
 

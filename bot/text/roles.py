@@ -105,7 +105,7 @@ def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
 
 
 def role_at(text: str, begin: int, end: int, grammar: Grammar) -> Role:
-    """That of the items ``text[begin:end]``."""
+    """The role of the items at ``text[begin:end]``."""
     before, after = text[max(0, begin - LONGEST_WORD) : begin], text[end : end + LONGEST_WORD]
     if (said := _said(_last_words(text, begin), grammar)) is not None:
         return said

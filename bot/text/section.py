@@ -1,9 +1,9 @@
-"""The sections by ecos in a body that people write: adds, removes and finds them.
+"""Adds, removes and finds ecos's sections in a body that people write.
 
 A section is between two HTML comments, which GitHub does not show. Both contain the number of lines between them and
 their digest, and nothing else. So one of them is enough to find the section again, and an unedited section is
-recognised wherever it was moved. Only in code and comments it is not, since it is a quotation there. Text outside of a
-section never changes.
+recognised wherever it was moved, except in code and comments, where it is a quotation. Text outside of a section never
+changes.
 """
 
 import re
@@ -33,7 +33,7 @@ _GAPS = ("\r\n\r\n", "\n\n")
 
 
 class Unplaceable(UserMistake):
-    """A section cannot be in this body, or not with this content."""
+    """The section cannot be placed in this body, or not with this content."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,9 +107,9 @@ def with_section(body: str | None, name: str, content: str | None) -> str:
 
 
 def with_sections_of(body: str, onto: str) -> str:
-    """``onto``, which has no sections, with those of ``body`` as they are, edited or not.
+    """``onto``, which has no sections, plus the sections of ``body``, edited or not.
 
-    ``onto`` alone if its words would change beside them.
+    Returns ``onto`` unchanged if adding them would change its words.
     """
     whole = onto
     for section in _sections(body):
@@ -241,7 +241,7 @@ def _without(body: str, sections: list[_Section]) -> str:
 
 
 def _copies(mine: list[_Section], token: _Token | None) -> list[_Section]:
-    """The copies that contain the same as the first one, or as what is to be written."""
+    """The later copies of a section that equal the first one, or the content to be written."""
     return [one for one in mine[1:] if one.standing.intact and one.token in (mine[0].token, token)]
 
 
@@ -258,7 +258,7 @@ def _gone(body: str, section: _Section, people: str) -> str:
 
 
 def _places(body: str, first: _Section | None, written: str) -> Iterator[str]:
-    """``body`` with ``written`` in place of ``first``, or after a gap if a block would include it, or elsewhere."""
+    """Candidate bodies: ``written`` in place of ``first``, after a gap if a block would swallow it, or elsewhere."""
     gap = 2 * _newline(body)
     if first is not None:
         before, after = body[: first.start], body[first.end :]

@@ -49,7 +49,7 @@ def label_digest(label: str) -> str:
 
 
 def name_digest(label: str) -> str:
-    """The same only for names that GitHub takes for one label."""
+    """A digest that is equal only for names that GitHub treats as the same label."""
     return digest(label.casefold())
 
 

@@ -47,7 +47,7 @@ _IRREGULAR = MappingProxyType(
 )
 """Words whose ending does not show which words they are related to."""
 _LEFT = 4
-"""Letters that must be left of a word without its ending."""
+"""The minimum length of a stem, in letters."""
 
 
 COMMON = frozenset(

@@ -1,4 +1,4 @@
-"""Check runs by ecos. One on the same commit is edited, so that none of its former texts stays readable.
+"""Writes check runs. A run on the same commit is edited, so that none of its former texts stays readable.
 
 GitHub can only add annotations to a run. When they change, a new run is made, and GitHub shows the newest of a name.
 
@@ -27,7 +27,7 @@ from bot.vocabulary import RepoId
 DEPENDENCIES = "ecos / dependencies"
 """The name of the check that a pull request may have to pass before it merges."""
 MOST_ANNOTATIONS = 50
-"""In one request."""
+"""GitHub's limit for one request."""
 MOST_TEXT = 65_535
 MOST_TITLE = 255
 MOST_MESSAGE = 16_000
@@ -66,9 +66,9 @@ class Button:
 class CheckRun:
     """What a check says about ``commit``.
 
-    ``known``: the last run that ecos made for it, maybe on another commit. ``cleared``: what its former runs are to say
-    from now on, if they name something that was hidden since; else empty. ``hidden`` as in ``CheckKept``. ``details``:
-    what else the receipt notes.
+    ``known``: the last run that ecos made for it, maybe on another commit. ``cleared``: the text that replaces that of
+    its former runs if they name something now hidden; else empty. ``hidden`` as in ``CheckKept``. ``details``: further
+    details for the receipt.
     """
 
     name: str
@@ -84,7 +84,7 @@ class CheckRun:
     details: Details = field(default_factory=Details)
 
     def digest(self) -> str:
-        """Identifies all that it says."""
+        """A digest of the check's whole content."""
         plain = (self.name, self.commit, self.conclusion, self.title, self.summary)
         more = (*map(astuple, self.annotations), *map(astuple, self.buttons))
         return _digest((*plain, *more))
@@ -103,7 +103,7 @@ class CheckRun:
         return self.known.older if self.edited() else (*self.known.older, self.known.run)
 
     def kept(self, run: int) -> CheckKept:
-        """What the receipt says of it once it is written as ``run``."""
+        """The receipt's detail once the check is written as ``run``."""
         older = () if self.cleared else self.replaced()[-MOST_OLDER:]
         return CheckKept(run, self.commit, self._notes(), older, self.hidden)
 
@@ -157,7 +157,7 @@ async def settle_check_run(task: Task) -> Settlement:
 
 
 async def _newest(task: Task) -> Success | Denied | Later:
-    """The number of the newest run of this name, if it says what is wanted."""
+    """The id of the newest run of this name, if it has the wanted content."""
     run = _run(task)
 
     def read(body: Any) -> int | None:
@@ -175,7 +175,7 @@ async def _newest(task: Task) -> Success | Denied | Later:
 
 
 async def _write(task: Task) -> Success | Denied | Later:
-    """Edit the run or make a new one, with all annotations. Returns its number."""
+    """Edit the run or make a new one, with all annotations. Returns its id."""
     run = _run(task)
     known = run.edited()
     output = {"title": run.title[:MOST_TITLE], "summary": run.summary[:MOST_TEXT]}

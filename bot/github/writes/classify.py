@@ -1,4 +1,4 @@
-"""What an outcome means for the action, all in one place, so that no action repeats what it must not.
+"""Classifies the outcome of a call as success, refusal or retry, in one place, so that no action retries unsafely.
 
 https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api#exceeding-the-rate-limit
 https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api
@@ -19,9 +19,9 @@ from bot.vocabulary import Duration, Instant
 SHORTEST_PAUSE = Duration(1_000)
 LONGEST_PAUSE = Duration(15 * 60_000)
 LIMIT_PAUSE = Duration(60_000)
-"""GitHub's advice for a limit without a date: at least a minute, growing."""
+"""GitHub's advice for a rate limit without a reset time: wait at least a minute, with backoff."""
 LONGEST_OUTAGE = Duration(24 * 3_600_000)
-"""An action that fails for so long is given up."""
+"""An action that keeps failing for this long is given up."""
 REASON_LENGTH = 240
 TOO_QUICK = "submitted too quickly"
 """In a 422: a limit on new content."""
@@ -127,7 +127,7 @@ REASONS = {401: "unauthorized", 403: "forbidden", 404: "not-found", 410: "gone",
 
 
 def refusal(outcome: Outcome) -> str | None:
-    """Why a call had no success, in one of few words; ``None`` if it had."""
+    """A short label for why a call failed; ``None`` if it succeeded."""
     match outcome:
         case NoAnswer():
             return "no-answer"

@@ -1,6 +1,6 @@
-"""Reads and writes the body of an issue. GitHub has no write that fails if somebody was faster.
+"""Reads and writes the body of an issue. GitHub has no conditional write.
 
-The webhook of a write contains what it replaced (``changes.body.from``); the decision about it puts lost edits back.
+The webhook of a write contains what it replaced (``changes.body.from``); the decision about it restores lost edits.
 
 https://docs.github.com/rest/issues/issues#update-an-issue
 """

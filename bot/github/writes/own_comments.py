@@ -75,12 +75,12 @@ async def find(
 
 
 def kept_first(task: Task, found: Found) -> tuple[SeenComment, ...]:
-    """The one to keep, then its duplicates: that of the receipt, else the oldest, so that all replicas agree."""
+    """The comment to keep, then its duplicates. It is the receipt's, else the oldest, so that all replicas agree."""
     return tuple(sorted(found.comments, key=lambda each: (each.id != task.comment, each.id)))
 
 
 async def remove(task: Task, comments: Sequence[SeenComment]) -> Removed | Denied | Later:
-    """Delete and count them. One that is gone already counts only if an earlier call of ours may have deleted it."""
+    """Delete and count ``comments``. One that is already gone counts only if our earlier call may have deleted it."""
     removed = 0
     for comment in comments:
         call = Call(task.installation, "DELETE", comment_path(task, comment.id))

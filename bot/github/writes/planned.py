@@ -22,7 +22,7 @@ def unplanned(task: Task) -> Performed | None:
 
 
 async def send_planned(task: Task, *, settles: bool = False) -> Result:
-    """``settles``: an earlier attempt that takes effect late would do harm, so it is looked at once more."""
+    """Send the task's call. ``settles``: a late earlier attempt would do harm, so check once more afterwards."""
     assert isinstance(task.plan, Call)
     meaning = await ask(task, task.plan)
     if not isinstance(meaning, Success):

@@ -1,4 +1,4 @@
-"""One reaction, given or taken back. GitHub keeps at most one of a kind for each user, so a repetition changes nothing.
+"""Adds or removes a reaction. GitHub keeps at most one of a kind for each user, so this is idempotent.
 
 An older GitHub Enterprise Server, or a comment that was deleted meanwhile, answers 404: then the reaction is given up.
 

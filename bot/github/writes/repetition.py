@@ -11,7 +11,7 @@ from bot.vocabulary import Instant
 
 
 def repeatable_at(task: Task) -> Instant:
-    """When an earlier write that does not show counts as not done; 0 if there is none to wait for."""
+    """When an earlier write that is not visible counts as failed; 0 if there is none to wait for."""
     last = task.tries.last
     if not task.tries.uncertain or last is None:
         return Instant(0)
@@ -35,7 +35,7 @@ def settle_at(task: Task, at: Instant) -> Instant | None:
 
 
 def slow_retry(task: Task, meaning: Denied | Later) -> Postponed | GivenUp:
-    """As ``failure``, but a write of unknown result is not repeated before it can be seen."""
+    """Like ``failure``, but a write of unknown result is not retried before it would be visible."""
     result = failure(task, meaning)
     if isinstance(result, Postponed) and isinstance(meaning, Later) and meaning.uncertain:
         seen = Instant(meaning.at + task.timeouts.quiet)

@@ -1,7 +1,7 @@
-"""Puts back what a person wrote into a body while ecos was writing it, and what ecos's write therefore replaced.
+"""Restores a person's edit of a body that a concurrent write by ecos overwrote.
 
 Only if GitHub still shows what that write left. If somebody wrote since, both texts are by people: the last one stays,
-and one sentence in the thread says that they crossed. The same happens if it is in doubt which text is the last.
+and a notice in the thread reports the conflict. The same happens if it is in doubt which text is the last.
 """
 
 from bot.errors import BrokenInvariant
@@ -16,11 +16,11 @@ from bot.text.section import with_sections_of, without_sections
 from bot.vocabulary import Duration, Instant
 
 DOUBT = Duration(15 * 60_000)
-"""How late a webhook may be that says whether an edit is lost: ecos asks for a missing one within minutes."""
+"""How long to wait for a webhook that tells whether an edit is lost. Ecos fetches a missing one within minutes."""
 
 
 async def restoration(task: Task) -> Result:
-    """Replace ``task.over`` with ``task.restored``; ``task.text`` is the sentence for the thread if that fails."""
+    """Replace ``task.over`` with ``task.restored``; ``task.text`` is the notice for the thread if that fails."""
     if task.restored is None or task.over is None:
         return GivenUp("what people had written there is erased", task.tries.uncertain)
     seen = await read_body(task)
@@ -52,12 +52,12 @@ async def restoration(task: Task) -> Result:
 
 
 async def settle_restoration(task: Task) -> Settlement:
-    """Only the sentence can have a duplicate. If a late write undid the body, the webhook of that write says so."""
+    """Only the notice can have a duplicate. If a late write undid the body, the webhook of that write says so."""
     return await settle_reply(task)
 
 
 async def _told(task: Task) -> Result:
-    """Post the sentence, if anything may be written there."""
+    """Post the notice, if there is one."""
     return _already(task) if task.text is None else await reply(task)
 
 

@@ -1,4 +1,4 @@
-"""What the code that performs an action is given, what GitHub answers to it, and what it returns.
+"""The input and the results of performing an action.
 
 Times are values here: nothing in this file, or in the code that performs actions, reads a clock.
 """
@@ -62,7 +62,7 @@ class Tries:
 
     @property
     def begun(self) -> Instant | None:
-        """Since when it has failed."""
+        """Since when the action has been failing."""
         return self.first if self.since is None else self.since
 
 
@@ -122,11 +122,10 @@ class Task:
 
 @dataclass(frozen=True, slots=True)
 class Performed:
-    """It is done on GitHub; fields as in ``Done``. ``settle_at``: an earlier write may appear late, so check again
-    then.
+    """The action is done; fields as in ``Done``. ``settle_at``: an earlier write may appear late, so check again then.
 
-    ``refusal``: what else was to be done and GitHub refused, in its own words. ``refused``: it refused everything; the
-    receipt then says when to try again.
+    ``refusal``: GitHub's message for a secondary step that it refused. ``refused``: it refused everything; the receipt
+    then says when to try again.
     """
 
     status: int
@@ -157,7 +156,7 @@ class Postponed:
 
 @dataclass(frozen=True, slots=True)
 class GivenUp:
-    """Trying again would not help, or was done for long enough. ``status``: that of GitHub's refusal, if any."""
+    """A retry would not help, or the retries have timed out. ``status``: that of GitHub's refusal, if any."""
 
     reason: str
     uncertain: bool
@@ -166,7 +165,7 @@ class GivenUp:
 
 @dataclass(frozen=True, slots=True)
 class Settled:
-    """No earlier write can appear any more. ``rewritten``: one had, and ``text``, made from ``as_of``, replaced it."""
+    """No earlier write can appear any more. ``rewritten``: a late one had, so ``text`` (from ``as_of``) replaced it."""
 
     twins_removed: int = 0
     rewritten: bool = False

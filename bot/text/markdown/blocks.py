@@ -94,7 +94,7 @@ def hides_what_follows(text: str, gap: str = "") -> bool:
 
 
 def _may_veil(text: str) -> bool:
-    """Whether there may be code or comments of several lines. Parsing the blocks is slow, so this comes first."""
+    """Whether there may be code or comments of several lines. A quick test, since parsing the blocks is slow."""
     return bool(_FENCE.search(text)) or any("\n" in one[0] for one in _VEILED.finditer(text))
 
 

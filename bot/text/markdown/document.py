@@ -89,7 +89,7 @@ class Line:
         return source[piece.start : piece.end].strip("`").strip(" ")
 
     def breaks(self, source: str) -> frozenset[int]:
-        """Where in ``text`` tags are that begin a new line."""
+        """The positions in ``text`` of the tags that begin a new line."""
         if SIGNS[Kind.TAG] not in self.text:
             return frozenset()
         return frozenset(

@@ -29,7 +29,7 @@ from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
 Rule = Callable[[StateInline, bool], bool]
 
 ENTITY = re.compile(r"&#?\w{1,32};")
-"""What ``html.unescape`` may get: it raises for a number of thousands of digits."""
+"""The entities that are safe for ``html.unescape``, which raises for a number of thousands of digits."""
 
 
 class Kind(Enum):
@@ -224,7 +224,7 @@ _WATCHED: tuple[tuple[str, Rule, Callable[[StateInline, Notes, int], None]], ...
 )
 
 _MARKUP = re.compile(r"[\[\]!&*<\\_`~]")
-"""Characters without which a text is plain, as most lines of lists are."""
+"""A text without these characters is plain, as most lines of lists are."""
 _UNREAD_TAG = re.compile(
     r"<(/?)(code|pre|tt|samp|kbd|blockquote|del|s|strike|script|style|textarea)(?![\w-])",
     re.IGNORECASE,

@@ -24,9 +24,9 @@ from bot.text.markdown.lines import cut
 LENGTH_LIMIT = 65_536
 """Code points: GitHub's own limit for bodies and comments."""
 LINE_LIMIT = 2_000
-"""Lines; blank ones and fenced code count an eighth, each further list or quote mark and four bars one more."""
+"""The most lines. Blank ones and fenced code count ⅛; each further list or quote mark adds 1, each bar ¼."""
 EFFORT_LIMIT = 10_000
-"""Characters that may be Markdown; those that take longer count several times."""
+"""The most characters that may be markup; the slower ones count several times."""
 CELL_LIMIT = 4_096
 """Columns times rows of a table; a larger one is read as plain lines."""
 
@@ -44,9 +44,9 @@ _ALERT = re.compile(r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", 
 _CREDITED = re.compile(
     r"Originally posted by|(?:wrote|a écrit) ?:|^[> ]{0,4}(?:—|--) ?@", re.MULTILINE
 )
-"""The first is what GitHub adds when it makes an issue of a comment."""
+"""Credits for a quote. The first is what GitHub adds when it makes an issue of a comment."""
 _LONG = 4_096
-"""Code points from which a parser with fewer rules saves more time than it takes to make."""
+"""From this length on, a parser with fewer rules saves more time than it takes to build."""
 _NEEDED_SIGNS = {
     "table": re.compile(r"\|"),
     "fence": re.compile(r"```|~~~"),
@@ -57,7 +57,7 @@ _NEEDED_SIGNS = {
     "heading": re.compile(r"#(?!\S)"),
     "lheading": re.compile(r"[-=][ \t]*$", re.MULTILINE),
 }
-"""For rules of markdown-it, what every block of that kind has in it."""
+"""For each rule of markdown-it, a pattern that every block of that kind contains."""
 _BLOCK_OF = {"heading_open": Block.HEADING, "th_open": Block.CELL, "td_open": Block.CELL}
 
 
@@ -113,7 +113,7 @@ class _Reader:
             self._fold(token.content)
 
     def _is_note(self, row: int) -> bool:
-        """Whether the quote that begins there is an alert, or comes first and is not said to be somebody else's."""
+        """Whether the quote at ``row`` is an alert, or begins the text and is not credited to somebody else."""
         if self.items or _ALERT.fullmatch(self.rows[row]):
             return not self.items
         first = not self.lines and not self.quoted
@@ -227,7 +227,7 @@ def _rows(source: str) -> tuple[list[int], list[str], int]:
 
 
 def _next_blank(rows: list[str]) -> list[int]:
-    """For each row the next blank one."""
+    """For each row, the index of the next blank row."""
     following = [len(rows)] * (len(rows) + 1)
     for row in range(len(rows) - 1, -1, -1):
         following[row] = following[row + 1] if rows[row].strip() else row
@@ -244,7 +244,7 @@ def _column(row: str, tail: str, block: Block) -> int:
 
 
 def _cost(row: str) -> float:
-    """How many lines a line counts for."""
+    """The cost of ``row`` against :data:`LINE_LIMIT`."""
     if not row or row.isspace():
         return 1 / 8
     nesting = _NESTING.match(row)

@@ -26,7 +26,7 @@ _COUNTED = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
 class Over:
     """What a label says of the entries below it. ``either``: not 0 if one of them is enough.
 
-    Without a ``word`` it weakens what they say: ``Options:`` leaves guesses, and ``Removed:`` (``void``) nothing.
+    Without a ``word`` it weakens their statements: ``Options:`` makes them guesses, ``Removed:`` (``void``) drops them.
     """
 
     word: RelationWord | None
@@ -38,7 +38,7 @@ class Over:
 
 @dataclass(slots=True)
 class Above:
-    """The label above the lines, which are passed in one after the other."""
+    """Tracks the label above the current line. Lines are passed in one after the other."""
 
     grammar: Grammar
     _heading: Over | None = None
@@ -49,7 +49,7 @@ class Above:
     _outer: tuple[int, Over | None] = (0, None)
     """The level of the last heading that is about dependencies, and what it says."""
     _child: int | None = None
-    """The depth of the entry, which began with an item, that the lines are in."""
+    """The depth of the enclosing entry, if that began with an item."""
 
     def over(self, named: Named, source: str) -> Over | None:
         """What is said of the items of a line."""
@@ -97,7 +97,7 @@ class Above:
         return None
 
     def _goes_on(self, named: Named) -> bool:
-        """Whether a paragraph is one more value of ``Depends on:``. It begins with items, and is no sentence."""
+        """Whether a paragraph is one more value of ``Depends on:``: it begins with items, and is not a sentence."""
         over = self.label()
         if over is None or over.word != NEEDS or not named.opens:
             return False
@@ -125,7 +125,7 @@ class Above:
 
 
 def _is_in_list(line: Line, source: str) -> bool:
-    """Whether it has a list mark or is indented. To Markdown, a line right below an entry is in it even without."""
+    """Whether ``line`` has a list mark or is indented. Markdown also takes an unindented line into the entry above."""
     return whole_row(source, line.start)[0] < line.start or bool(_COUNTED.match(line.text))
 
 

@@ -1,8 +1,8 @@
-"""How the item with a text relates to the items that a sentence in it names, if the sentence says so.
+"""Finds the relation that a sentence states between the text's own item and the items that it names.
 
-It is a statement if this item is one end, named or implied, and the items are the direct object; or the other way
-round. With another noun between, or with an unclear subject, it is a guess. Questions, conditions, negations, quoted
-and retracted words and the past say nothing. Pure, and bounded: only the words near the items are read.
+It is a statement if the own item is the subject, named or implied, and the items are the direct object; or the other
+way round. With another noun between, or with an unclear subject, it is a guess. Questions, conditions, negations,
+quoted and retracted words and the past state nothing. Pure, and bounded: only nearby words are read.
 """
 
 from collections.abc import Iterator, Sequence
@@ -36,10 +36,10 @@ from bot.text.sentences.word_lists import (
 from bot.vocabulary import Relation
 
 REACH = 40
-"""Words on either side of the items that may say something of them."""
+"""How many words on either side of the items are read."""
 
 _NO_ITEM = (Naming.LOOKALIKE, Naming.ADDRESS)
-"""Such a word is like any other noun, unless something is said of it."""
+"""These count as ordinary nouns, unless a phrase refers to them."""
 _DUPLICATES = RelationWord(Relation.DUPLICATES)
 _COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
 _CLOSING = frozenset(("closes", "fixes", "resolves", "corrige", "ferme"))
@@ -68,14 +68,14 @@ _BEFORE_OBJECT = frozenset(
     )
 )
 _OF_A_SUBJECT = (VERBS - {"of", "by", "a"}) | {":", "which", "that", "qui"}
-"""After an item, they show that the sentence goes on about it."""
+"""After an item, these words show that it is the subject of what follows."""
 _NOT_NOW = UNSURE | PAST | DENIED
 _CLOSING_QUOTE = {'"': '"', "“": "”", "«": "»"}
 
 
 @dataclass(frozen=True, slots=True)
 class Stated:
-    """``begin``: where the words that say so start in the line. ``sure``: a statement, and no guess."""
+    """``begin``: where the stating words start in the line. ``sure``: a statement, not a guess."""
 
     word: RelationWord
     begin: int
@@ -195,7 +195,7 @@ def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
 
 
 def _follows_an_object(said: Sequence[str]) -> bool:
-    """Whether the last item named is no subject: ``Split from #3,`` but not ``The fix for #3 is late,``."""
+    """Whether the last item named is an object, as in ``Split from #3,`` but not ``The fix for #3 is late,``."""
     if ITEM not in said:
         return False
     at = len(said) - 1 - said[::-1].index(ITEM)
@@ -221,7 +221,7 @@ def _is_denied(clause: Sequence[str]) -> bool:
 
 
 def _is_conditional(said: Sequence[str]) -> bool:
-    """Not so what follows ``If you review this, note that``."""
+    """Whether the sentence is conditional. What follows ``If you review this, note that`` is not."""
     if CONDITIONS.isdisjoint(said):
         return False
     return not CONDITIONS.isdisjoint(" ".join(said).rpartition(" note that ")[2].split())
@@ -273,7 +273,7 @@ def _ends(words: Sequence[Token], at: int) -> bool:
 
 
 def _asks(said: Sequence[str], rest: Sequence[str]) -> bool:
-    """Whether the relation is in question. Not so in ``Part of #3, can somebody set the parent?``."""
+    """Whether the question is about the relation. In ``Part of #3, can somebody set the parent?`` it is not."""
     pause = next((nth for nth, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None)
     if (said and said[0] in QUESTIONS) or pause is None:
         return True

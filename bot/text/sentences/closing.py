@@ -1,6 +1,6 @@
 """Closing keywords. GitHub obeys them whatever the sentence says, but not before a short name such as ``gear#1``.
 
-There ecos closes the issue itself, so the keyword must be meant.
+There ecos closes the issue itself, so the sentence must really state that.
 """
 
 import re
@@ -23,7 +23,7 @@ https://docs.github.com/issues/tracking-your-work-with-issues/using-issues/linki
 _OTHER_FORMS = words("close closed fix fixed resolve resolved")
 _TO_DO = {("to", verb) for verb in ("do", "close", "fix", "resolve")}
 _NOT_YET = words("will ll should can must need later next future")
-"""Earlier in the sentence, they make ``fix`` something to do."""
+"""Earlier in the sentence, these words make ``fix`` a future task."""
 
 
 def has_keyword(text: str, group: Group) -> bool:
@@ -38,7 +38,7 @@ def must_be_meant(text: str, group: Group) -> bool:
 
 
 def as_pull_request(named: Named) -> Named:
-    """With ``fixes`` for ``fix`` and ``fixed``, which mean the same in a pull request unless they are put off."""
+    """Replace ``fix`` and ``fixed`` by ``fixes``: in a pull request they mean the same, unless they are deferred."""
     return replace(
         named,
         words=[

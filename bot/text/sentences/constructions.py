@@ -172,7 +172,7 @@ _OVER = re.compile(
 _PAST_WORDS = words(
     "most until till last back jusqu longer more anymore removed dropped obsolete retire retiree"
 )
-"""Each of those has one."""
+"""A quick test: each match of ``_OVER`` contains one of these words."""
 _SAME = words("same meme duplicate dupe dup doublon double identical identique")
 _CLOSING = words("closing close clos ferme fermer marking")
 _SOLVES = frozenset(

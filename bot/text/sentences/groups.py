@@ -34,7 +34,7 @@ _OR_ELSE = re.compile(
     r"(?![^.,;]{0,60}\b(?:will|won|fails|breaks)\b)",
     re.IGNORECASE,
 )
-"""An alternative that is no item: ``#3 or a rewrite``. Not so ``needs #3, or the build breaks``."""
+"""An alternative that is not an item: ``#3 or a rewrite``, but not ``needs #3, or the build breaks``."""
 _SUBJECT = re.compile(
     r"\s+(?:is|isn['’]t|has|hasn['’]t|was|explains|describes|covers|shows|needs|does|adds|tracks|contains|lists"
     r"|est|n['’]est|a|explique|décrit|couvre|contient)\b",
@@ -50,7 +50,7 @@ _BY_NAME = re.compile(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """``line.text[begin:end]``. ``choice``: one member is enough. ``option``: so is something that is no item."""
+    """``line.text[begin:end]``. ``choice``: one member is enough. ``option``: a non-item alternative is enough too."""
 
     members: Sequence[Member]
     begin: int
@@ -58,7 +58,7 @@ class Group:
     choice: bool
     option: bool
     names: bool
-    """Whether it has more than lookalikes."""
+    """Whether the group has a real mention, not only lookalikes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,7 @@ class Named:
 
     @property
     def names(self) -> bool:
-        """Whether it has more than lookalikes."""
+        """Whether the line has a real mention, not only lookalikes."""
         return any(group.names for group in self.groups)
 
     @property
@@ -125,7 +125,7 @@ def _group(members: Sequence[Member], text: str) -> Group:
 
 
 def _is_choice(members: Sequence[Member], text: str) -> bool:
-    """``#3, #4 or #5``. A mix such as ``#3 and #4 or #5`` can be read in two ways, so all of it is needed."""
+    """Whether the list is like ``#3, #4 or #5``. A mix such as ``#3 and #4 or #5`` is ambiguous, so all are needed."""
     one_of = _ONE_OF.search(text, max(0, members[0].begin - 60), members[0].begin)
     if not one_of and not _OR.search(text, members[0].end, members[-1].begin):
         return False

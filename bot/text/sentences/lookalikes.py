@@ -28,7 +28,7 @@ class Likeness(IntEnum):
 class Lookalike:
     """``line.text[begin:end]``, which is ``source[span[0]:span[1]]``. ``meant``: the reference that it may mean.
 
-    ``mention``: the number in ``QUAYSIDE #29``, which is one of this repository if the word before it is no name.
+    ``mention``: the ``#29`` of ``QUAYSIDE #29``, an item of this repository if the word before it is not a name.
     """
 
     begin: int
@@ -87,7 +87,7 @@ _WORDS = COMMON | {word for one in (*PHRASES, *LABELS, *default_words()) for wor
 
 
 def may_refer(source: str, grammar: Grammar) -> bool:
-    """False if ``source`` has neither a mention nor anything shaped like one. It takes no parser."""
+    """False if ``source`` has neither a mention nor anything shaped like one. It needs no parser."""
     if most_mentions(source) or _ANY.search(source):
         return True
     bare = source.replace("*", "").replace("~", "")
@@ -127,7 +127,7 @@ def _without(text: str, taken: Sequence[Sighting | Lookalike]) -> str:
 
 
 def _after_a_name(line: Line, seen: Sighting, grammar: Grammar) -> Sighting | Lookalike:
-    """``QUAYSIDE #29``. Not so ``the public API #29``: a name follows no other noun or adjective."""
+    """A lookalike for ``QUAYSIDE #29``, but not ``the public API #29``: a name follows no noun or adjective."""
     text, at = line.text, seen.begin
     if seen.mention.repo or text[at] != "#" or not text[at - 1 : at].isspace():
         return seen
@@ -196,7 +196,7 @@ def _numbered(line: Line, text: str, grammar: Grammar) -> Iterator[Lookalike]:
 
 
 def _unsigned(text: str) -> Iterator[re.Match[str]]:
-    """Also those that overlap: ``on PR 31`` has ``PR 31`` in it."""
+    """All matches of ``_UNSIGNED``, including overlapping ones: ``on PR 31`` contains ``PR 31``."""
     at = 0 if _DIGIT.search(text) else len(text)
     while match := _UNSIGNED.search(text, at):
         yield match

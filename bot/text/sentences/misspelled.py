@@ -7,11 +7,11 @@ from bot.text.phrases import PHRASES
 from bot.text.relations import RelationWord
 
 _SHORTEST = 9
-"""Letters: shorter words are too near to others."""
+"""The shortest phrase that is corrected, in letters: shorter ones are too similar to other words."""
 
 
 def meant(written: str) -> RelationWord | None:
-    """What ``written`` says if it is a relation's phrase with one such letter: ``bloked by``."""
+    """The relation of ``written`` if it is a phrase with one typo: ``bloked by``."""
     near = _by_length().get((written[:1], len(written)), ()) if len(written) >= _SHORTEST else ()
     return next((PHRASES[known] for known in near if _is_slip(known, written)), None)
 
@@ -27,7 +27,7 @@ def _by_length() -> dict[tuple[str, int], list[str]]:
 
 
 def _is_slip(known: str, written: str) -> bool:
-    """Whether ``written`` is ``known`` except for one such letter."""
+    """Whether ``written`` is ``known`` with one typo."""
     if known[1] != written[1] and known[-1] != written[-1] and known[-2] != written[-2]:
         return False
     pairs = zip(known, written, strict=False)

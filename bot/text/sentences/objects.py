@@ -48,7 +48,7 @@ _ALMOST = words("partly partially mostly almost nearly half presque")
 class Phrase:
     """``words[begin:end]`` mean ``word``.
 
-    ``direct``: no other noun is between them and the items. ``described``: a name is, as in ``the parser PR #3``.
+    ``direct``: no other noun is between them and the items. ``described``: only a name is, as in ``the parser PR #3``.
     """
 
     begin: int
@@ -83,7 +83,7 @@ def phrase_before(said: Sequence[str], grammar: Grammar) -> Phrase | None:
 
 
 def is_whole(said: Sequence[str], rest: Sequence[str], phrase: Phrase) -> bool:
-    """Whether the items are meant, and no part or property: ``#3 task 2``, ``the #3 checkout``, ``#3 only partly``."""
+    """Whether the whole items are meant, unlike in ``#3 task 2``, ``the #3 checkout`` or ``#3 only partly``."""
     if len(rest) > 1 and rest[0] in PIECES and rest[1].isdigit():
         return False
     if phrase.word.relation is Relation.CLOSES and _is_unfinished(said[: phrase.begin], rest):

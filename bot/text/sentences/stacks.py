@@ -36,7 +36,7 @@ _NEAR = 400
 
 
 def stacked(all_named: Sequence[Named], source: str) -> dict[int, Stated]:
-    """What is said of the first items of each entry, by the start of its line."""
+    """The statement about the first items of each stack entry, by the start of its line."""
     runs = groupby(all_named, lambda one: one.line.depth > 0 and one.line.block is Block.PARAGRAPH)
     return {
         start: said for listed, run in runs if listed for start, said in _of_list([*run], source)
@@ -57,7 +57,7 @@ def _of_list(entries: Sequence[Named], source: str) -> Iterator[tuple[int, State
 
 
 def _order(entries: Sequence[Named], source: str) -> tuple[bool, bool] | None:
-    """Whether the entry next to the trunk comes first, and whether that is sure. ``None``: it is no stack."""
+    """Whether the entry next to the trunk comes first, and whether that is sure; ``None`` if it is not a stack."""
     first, last = entries[0].line, entries[-1].line
     if _is_trunk(first, source) or _is_trunk(last, source):
         return _is_trunk(first, source), True
@@ -78,7 +78,7 @@ def _is_trunk(line: Line, source: str) -> bool:
 
 
 def _in_line_with(entries: Sequence[Named], here: int) -> list[int]:
-    """All others of a flat list. In a tree, only those above and below ``here``: other branches are unrelated."""
+    """The entries related to ``here``: all others in a flat list, only its ancestors and descendants in a tree."""
     depths = [one.line.depth for one in entries]
     if len({depth for depth, one in zip(depths, entries, strict=True) if one.names}) <= 1:
         return [nth for nth in range(len(entries)) if nth != here]

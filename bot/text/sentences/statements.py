@@ -22,7 +22,7 @@ _EACH = re.compile(
     r"|,? (?:and|et) (?:on |by |de )?(?:either|one of|soit) ",
     re.IGNORECASE,
 )
-"""What may be between two lists of which the same is said: ``#3 for the server and #4 for the app``."""
+"""What may be between two lists that share a statement: ``#3 for the server and #4 for the app``."""
 _NOT_NEEDED = re.compile(
     r"\s?(?:[(—–:,-] ?|is )(?:optional|optionnel|facultati|soft\b|nice to have|related(?: only|\))"
     r"|no[nt][ -](?:an? )?(?:hard |strictly )?(?:block|bloqu|requir|needed|dependency))",
@@ -32,11 +32,11 @@ _NOT_NEEDED = re.compile(
 _AFTER_ALL = re.compile(
     r"[\w/. ]{1,14}, ?|[^()]{1,40} (?:than|but|except|que|sauf) (?:for |on |pr )?", re.IGNORECASE
 )
-"""A value that begins like none, up to an item: ``N/A, #5``, ``no other PR than #5``."""
+"""A value that begins like "none" and still names an item: ``N/A, #5``, ``no other PR than #5``."""
 _GOES_ON = re.compile(r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE)
 _PLACEHOLDER = re.compile(r"#[A-Za-z_?]*")
 _CHANGED = words("bump bumps bumped updated upgraded downgraded pinned added")
-"""They begin an entry of a change log."""
+"""Words that begin an entry of a changelog."""
 _OPENED = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
 _NOT = re.compile(
     r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
@@ -46,9 +46,9 @@ _NOT = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class GroupStatement:
-    """What is said of one group. ``least``: lookalikes count from there. ``either``: the choice that it belongs to.
+    """The statement about one group. ``least``: the lowest likeness that counts. ``either``: its set of alternatives.
 
-    ``waiting``: it is in the value of a label such as ``Blocks:``.
+    ``waiting``: the group is in the value of a label such as ``Blocks:``.
     """
 
     stated: Stated | None
@@ -64,7 +64,7 @@ class GroupStatement:
 def told(
     named: Named, trailers: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
 ) -> Iterator[GroupStatement]:
-    """For each group of the line. ``over``: what a heading or the like says of it."""
+    """The statement about each group of the line. ``over``: what a heading or label above says of it."""
     text, form = named.line.text, is_unticked(named, source)
     last: GroupStatement | None = None
     reached = nth = 0
@@ -96,14 +96,14 @@ def told(
 
 
 def _is_waiting(found: GroupStatement, label: Trailer, over: Over | None) -> bool:
-    """Whether items in the value of an inverse label wait for this one: no other words say something else."""
+    """Whether items in the value of an inverse label wait for this one, which other words may contradict."""
     if label.none or (over is not None and over.word is None):
         return False
     return found.stated is None or not found.stated.sure or found.stated.word == NEEDED
 
 
 def _holds_unticked(said: Stated) -> bool:
-    """An empty checkbox may be a row of a form that does not apply, or something that is still to do."""
+    """Whether ``said`` counts after an empty checkbox, which may be an unused row of a form or a task to do."""
     return said.word == NEEDS or not (said.begin or said.word == CLOSES)
 
 

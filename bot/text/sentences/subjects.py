@@ -1,4 +1,4 @@
-"""Whom the words of a clause are said of: the item with the text, another item, or something unclear."""
+"""Finds the subject of a clause: the text's own item, another item, or something unclear."""
 
 from collections.abc import Sequence
 from enum import Enum
@@ -18,15 +18,15 @@ from bot.text.sentences.word_lists import (
 )
 
 _NOT_A_SUBJECT = PREPOSITIONS | {"than", "to", "que"}
-"""Before "this"."""
+"""Before "this", these words show that it is not the subject."""
 _RELATIVE = frozenset(("which", "who", "qui"))
 
 
 class Subject(Enum):
     NAMED = "named"
-    """``this``, ``this pull request``, ``we``; or none, at the beginning of a sentence or after one about this item."""
+    """``this``, ``this pull request``, ``we``; or omitted at the start of a sentence or after one about this item."""
     LIKELY = "likely"
-    """None, or ``it``, after words about something else. That is enough only for words that are made for links."""
+    """Omitted, or ``it``, after words about something else. That is enough only for phrases that always mean a link."""
     UNCLEAR = "unclear"
 
 

@@ -112,7 +112,7 @@ def tables_of(cells: Sequence[Line], source: str) -> Iterator[list[list[Line]]]:
 
 
 def column_of(cell: Line, source: str) -> int:
-    """Counted by the bars before it, since empty cells are left out."""
+    """The column of ``cell``, counted by the bars before it, since empty cells are left out."""
     start, _ = whole_row(source, cell.start)
     before = source[start : cell.start].lstrip().replace("\\|", "")
     return before.count("|") - before.startswith("|")

@@ -15,7 +15,7 @@ NEW_LINE = "\n"
 
 _TOKEN = re.compile(r":[a-z0-9_+-]{2,}:|[^\W_]+|[^\w\s]")
 _JOINING = frozenset("-\u2010\u2011\u2012\u2013'’")
-"""Between two letters they separate words: ``sub-task``, ``l'épopée``."""
+"""Between two letters, these characters separate words: ``sub-task``, ``l'épopée``."""
 _SILENT = frozenset("*_`~\x00\x02")
 
 

@@ -1,6 +1,6 @@
 """Labels with a colon that say that this item waits, as in ``Depends-On: WAZAA#31``, and their values.
 
-Such a value is never passed over: a dependency that is silently none would let a pull request merge too early.
+Such a value is never ignored: a silently dropped dependency would let a pull request merge too early.
 """
 
 import re
@@ -27,7 +27,7 @@ _AROUND = re.compile(
 )
 _END = re.compile(r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]")
 _MARK = re.compile(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
-"""That of a list entry without a checkbox."""
+"""The marker of a list entry without a checkbox."""
 _NEXT_ROW = re.compile(r" *\r?\n *")
 _BLANK = re.compile(r"[\s\x00\x02]*")
 _NONE = re.compile(
@@ -62,7 +62,7 @@ class Trailer:
 
 
 def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar) -> list[Trailer]:
-    """Those of one line. A label begins its sentence, so ``Removed: Depends on: #3`` has none."""
+    """The trailers of one line. A label begins its sentence, so ``Removed: Depends on: #3`` has none."""
     if ":" not in line.text and "：" not in line.text:
         return []
     labels = [
@@ -87,7 +87,7 @@ def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar)
 def of_row(
     label: Line, value: Line, groups: Sequence[Group], grammar: Grammar
 ) -> Iterator[Trailer]:
-    """The same as two cells of a table: ``| Blocked by | #3 |``."""
+    """A trailer that is written as two cells of a table: ``| Blocked by | #3 |``."""
     match = _CELL.fullmatch(label.text)
     if match and _means(said := _bare(match["label"]), grammar) == NEEDS:
         found = _trailer(_masked(value.text, groups), 0, 0, len(value.text), said)
@@ -97,7 +97,7 @@ def of_row(
 def of_entries(
     all_named: Sequence[Named], source: str, grammar: Grammar
 ) -> Iterator[tuple[int, Trailer]]:
-    """The same as entries without an item below a label, each with the start of its line."""
+    """Trailers that are written as entries without an item below a label, each with the start of its line."""
     label: Line | None = None
     for one, following in zip_longest(all_named, all_named[1:]):
         line = one.line
@@ -111,7 +111,7 @@ def of_entries(
 
 
 def _is_value(line: Line, label: Line, source: str) -> bool:
-    """Whether it is an entry of the list below ``label``, or words on the very next line."""
+    """Whether ``line`` is an entry of the list below ``label``, or words on the very next line."""
     if line.depth == label.depth + 1:
         return bool(_MARK.fullmatch(source, whole_row(source, line.start)[0], line.start))
     below = label.block is Block.PARAGRAPH and _NEXT_ROW.fullmatch(source, label.end, line.start)
@@ -119,7 +119,7 @@ def _is_value(line: Line, label: Line, source: str) -> bool:
 
 
 def says_none(written: str) -> bool:
-    """Whether a value says in code that there is nothing to wait for."""
+    """Whether a value in inline code says that there is nothing to wait for."""
     return written.startswith("`") and bool(_NONE.match(written))
 
 
@@ -136,7 +136,7 @@ def _means(said: str, grammar: Grammar) -> RelationWord | None:
 
 
 def _masked(text: str, groups: Sequence[Group]) -> str:
-    """``text`` with letters in place of its references, whose signs end nothing."""
+    """``text`` with letters in place of its references, so that their punctuation ends no value."""
     letters = list(text)
     for one in (one for group in groups for one in group.members):
         letters[one.begin : one.end] = "x" * (one.end - one.begin)

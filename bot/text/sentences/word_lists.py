@@ -100,15 +100,15 @@ DETAILS = words(
     "nit part "
     "ligne fichier fonction commentaire etape"
 )
-"""After "this" they mean something in the item, and not the item."""
+"""After "this", these words mean something in the item, not the item."""
 PREPOSITIONS = words("in on from of for with about by ( de du dans sur pour avec")
 OPENERS = words("yes yep ok okay thanks right sorry nb hi hey ah oh oui merci status draft wip for")
-"""Words at the beginning of a sentence that are about nothing."""
+"""Filler words at the beginning of a sentence."""
 RETRACTED = words(
     "removed was previously formerly old dropped obsolete outdated before example "
     "retire supprime avant auparavant anciennement exemple"
 )
-"""Before a colon they take back what follows."""
+"""Before a colon, these words retract what follows."""
 OPTIONS = words("options alternatives possibilities choices choix possibilites")
 WAITING = words(
     "hard upstream internal external wait waits first before until need needs needed require requires required "
@@ -131,4 +131,4 @@ COMMON = (
     | NOT
     | words("also either ou et soit see")
 )
-"""Words that are no name, however they are spelt."""
+"""Words that are never a name, however they are spelt."""
