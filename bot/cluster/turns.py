@@ -18,7 +18,6 @@ from bot.log.port import Fence
 from bot.log.tail import Tail
 from bot.record.entry import Committed
 
-
 _Run = tuple[Committed, ...]
 
 

@@ -13,7 +13,6 @@ from bot.config.plain_text import NotText, decoded, unquoted
 from bot.config.values import quoted, repeated
 from bot.errors import Misconfigured
 
-
 _NO_BREAK = re.compile(r"^[ -]*\u00a0|[:\-]\u00a0")
 """A no-break space where YAML needs a plain one."""
 _BREAK = re.compile("[\n\x85\u2028\u2029]")

@@ -15,7 +15,6 @@ from bot.record.entry import BATCH_LIMIT, Committed
 from bot.record.text import Place, Text
 from bot.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
 
-
 Row = tuple[Any, ...]
 """A row as SQLite returns it; its columns depend on the statement."""
 

@@ -12,7 +12,6 @@ from bot.log.outcome import Stopped
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Instant
 
-
 KEPT_BYTES = 4 * 1024 * 1024
 _ENTRY_BYTES = 512
 """Estimated memory of an entry besides its payload."""

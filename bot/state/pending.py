@@ -9,7 +9,6 @@ from bot.record.detail import Details
 from bot.record.payload import Refused
 from bot.vocabulary import CommentId, Duration, Index, Instant, IssueId, RepoId
 
-
 CLOCKS_DIFFER = Duration(60_000)
 """The tolerated clock skew: between two replicas, or when one clock is corrected."""
 

@@ -11,7 +11,6 @@ from typing import Any, Final, Generic, Self, TypeAlias, TypeVar
 
 from immutables import Map
 
-
 Key = TypeVar("Key")
 Value = TypeVar("Value")
 

@@ -7,7 +7,6 @@ from hashlib import sha256
 
 from bot.record.snapshots import USUAL_PRIORITY, Marks
 
-
 _LABEL = re.compile(r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*")
 _WORDS = (
     ("p0", "critical", "urgent", "critique", "urgente"),

@@ -14,7 +14,6 @@ from bot.record.message import MistakeKind
 from bot.text.mentions import Mention
 from bot.vocabulary import DraftId, Duration, Permission
 
-
 _DOMAIN = re.compile(r"[^\W_][\w -]{1,59}")
 
 

@@ -33,7 +33,6 @@ from bot.record.entry import Entry
 from bot.record.payload import Decided, Done
 from bot.vocabulary import DraftId, Index, IssueId, TextId
 
-
 _KINDS = frozenset((codec.kind_of(Decided), codec.kind_of(Done)))
 
 

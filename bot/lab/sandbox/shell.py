@@ -39,7 +39,6 @@ from bot.lab.sandbox.world import World
 from bot.system.tasks import cancel, wait_for
 from bot.vocabulary import Instant
 
-
 _EXTENSION = "sandbox.connection"
 
 

@@ -26,7 +26,6 @@ from bot.record.entry import Committed
 from bot.record.payload import MembershipChanged
 from bot.vocabulary import Index, Term
 
-
 Names = frozenset[NodeId]
 NOBODY: Names = frozenset()
 

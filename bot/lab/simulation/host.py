@@ -13,7 +13,6 @@ from bot.lab.simulation.timeline import BEGIN, Micros
 from bot.lab.simulation.world import World
 from bot.vocabulary import Index, Instant, Term
 
-
 _LONGEST_JUMP = 300_000
 
 

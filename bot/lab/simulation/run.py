@@ -22,7 +22,6 @@ from bot.lab.simulation.witness import Witness
 from bot.lab.simulation.world import Trace, World
 from bot.vocabulary import Index
 
-
 _TIMEOUTS = 40
 """Until there is a leader, failed elections included."""
 _TICKS_AN_ENTRY = 4

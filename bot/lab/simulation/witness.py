@@ -11,7 +11,6 @@ from bot.log.history import Slot as Written
 from bot.record.entry import Committed
 from bot.vocabulary import Index, Term
 
-
 KIND = "proposal"
 """The kind of entries that the simulation itself proposes; the key names the proposal."""
 

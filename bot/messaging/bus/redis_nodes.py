@@ -22,7 +22,6 @@ from redis.exceptions import ClusterError, InvalidResponse, MovedError, RedisErr
 
 from bot.errors import Misconfigured, Outage
 
-
 TIMEOUT = 5.0
 """Seconds to connect and get an answer, unless the URL has ``socket_timeout``."""
 TLS_FILES = ("ssl_ca_certs", "ssl_certfile", "ssl_keyfile")

@@ -35,7 +35,6 @@ from bot.state.pending import Waiting
 from bot.state.slice import reads, slice_of
 from bot.vocabulary import Duration, InstallationId, Instant
 
-
 FRESH = Duration(60_000)
 
 

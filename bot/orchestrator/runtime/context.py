@@ -67,7 +67,7 @@ class _Watch:
 class Context:
     """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, or when its clock was
     last corrected. ``inbounds``: the inbound of each waiting cause; ``leaving``: the causes among them that may erase
-    texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``earlier_entries.py``.
+    texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``EarlierEntries``.
     ``shut_out`` is called with an installation that gives no token, ``clock_set_back`` when all waits must restart.
     ``broken`` is done when this replica must end.
     """

@@ -10,7 +10,6 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.text.relations import unaccented
 
-
 ARXIV_ID = re.compile(r"[0-9]{2}(?:0[1-9]|1[0-2])\.[0-9]{4,5}|[a-z-]{2,10}/[0-9]{7}")
 DOI = re.compile(r"(?!\S*/\.\.?(?:/|$))10\.[0-9]{4,9}/[\w.;:()<>/+-]{1,150}", re.ASCII)
 """Without dot segments, which would lead to another path."""

@@ -12,7 +12,6 @@ from bot.errors import UserMistake
 from bot.features.claims.teams.model import Distances, Mix, Task, Team, Wanted, Worker
 from bot.features.claims.teams.score import Group, Scorer
 
-
 ROUNDS = 60
 WORK = 5_000_000
 """The most rounds and operations for tightening the bound on fit."""

@@ -22,7 +22,6 @@ from bot.text.escape import inert
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import DraftId, Instant, TextId
 
-
 KINDS = (NoteKind.DECISION, NoteKind.FINDING)
 """The kinds of notes, by priority if not all fit."""
 PART_LIMIT, LIMIT = 10_000, 24_000

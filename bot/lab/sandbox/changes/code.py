@@ -19,7 +19,6 @@ from bot.lab.sandbox.shapes.commit import push as push_shape
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.vocabulary import Instant, IssueId, ItemKind, RepoId, RepoName, UserId
 
-
 _KEYWORD = r"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):?[ \t]+"
 _REPO = r"([\w-]+/[\w.-]+)"
 

@@ -16,7 +16,6 @@ from bot.lab.sandbox.mermaid.outlines import extent, outline
 from bot.lab.sandbox.mermaid.places import Place, placed
 from bot.lab.sandbox.mermaid.strokes import gaps, strokes
 
-
 MARGIN = 12.0
 
 

@@ -21,7 +21,6 @@ from bot.record.payload import PolicyAdopted
 from bot.state.model import State
 from bot.vocabulary import Index
 
-
 NOVELTY = codec.encode(InboxRead("nobody", Index(0), 0), "novelty")
 """An entry without an effect, of a kind that release 0 does not know."""
 

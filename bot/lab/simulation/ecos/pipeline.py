@@ -55,7 +55,6 @@ from bot.state.model import State
 from bot.vocabulary import Index, Term
 from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, WebhookEndpoint, WebhookSettings
 
-
 _LOST = 0.05
 """The share of runs that never return."""
 _STEPWISE = 0.5

@@ -21,7 +21,6 @@ from bot.lab.simulation.world import World
 from bot.messaging.peers import Identity
 from bot.vocabulary import ReplicaId
 
-
 Written = dict[Stream, list[bytes]]
 
 
