@@ -4,11 +4,12 @@ Pure: no clock, no random numbers. It never raises anything but ``Malformed``, w
 """
 
 from bot.frozen import dataclass
+from bot.github.objects import NOBODY
 from bot.record.inbound import Inbound
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId
 from bot.webhooks.translate.decoding import read, read_action
-from bot.webhooks.translate.nouns import NOBODY, TextCollector, Texts
+from bot.webhooks.translate.nouns import TextCollector, Texts
 from bot.webhooks.translate.shapes import Malformed
 from bot.webhooks.translate.table import EVENTS, row
 

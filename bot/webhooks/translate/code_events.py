@@ -6,11 +6,12 @@ from typing import Any
 
 import msgspec
 
+from bot.github.objects import Sha
 from bot.record.inbound import CheckAsked, Inbound, MergeGroupChanged, Pushed
 from bot.record.policy import PATHS
 from bot.vocabulary import IssueId, RepoId
 from bot.webhooks.translate.nouns import TextCollector
-from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull, Sha
+from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
 from bot.webhooks.translate.workflow_run import workflow_ran
 
 MOST_COMMITS = 2_048

@@ -1,19 +1,14 @@
 """Translates what people write below an item: comments of its thread, reviews, and comments on lines of a diff."""
 
 from bot.frozen import dataclass
+from bot.github.objects import Comment, Item, actor, instant
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import CommentDeleted, CommentSnapshot, CommentWritten, Inbound
 from bot.record.text import Place
 from bot.text.skills import NOT_PLANNED
 from bot.vocabulary import CommentId, ItemKind, RepoId
-from bot.webhooks.translate.nouns import TextCollector, actor, instant
-from bot.webhooks.translate.shapes import (
-    Comment,
-    CommentEvent,
-    Item,
-    ReviewCommentEvent,
-    ReviewEvent,
-)
+from bot.webhooks.translate.nouns import TextCollector
+from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, ReviewEvent
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,5 +1,6 @@
 """What happens to issues and pull requests themselves."""
 
+from bot.github.objects import Item, Repository, actor, instant, marks, repository
 from bot.record.inbound import (
     Inbound,
     ItemChange,
@@ -19,20 +20,8 @@ from bot.vocabulary import (
     RepoId,
     TextId,
 )
-from bot.webhooks.translate.nouns import (
-    TextCollector,
-    actor,
-    instant,
-    marks,
-    repository,
-)
-from bot.webhooks.translate.shapes import (
-    Changes,
-    IssueEvent,
-    Item,
-    PullRequestEvent,
-    Repository,
-)
+from bot.webhooks.translate.nouns import TextCollector
+from bot.webhooks.translate.shapes import Changes, IssueEvent, PullRequestEvent
 
 
 def issue_written(collector: TextCollector, event: IssueEvent, *, change: ItemChange) -> Inbound:

@@ -5,45 +5,39 @@ must never be shown as more public than it is.
 """
 
 from collections.abc import Callable
-from datetime import UTC, datetime
 
 from bot.frozen import dataclass
+from bot.github.objects import (
+    Item,
+    actor,
+    instant,
+    repository,
+    state,
+    visibility,
+)
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.snapshots import Marks
 from bot.record.text import Place, Text, salted
 from bot.text.section import without_sections
-from bot.text.skills import marks_from
 from bot.vocabulary import (
     DeliveryId,
     InstallationId,
-    Instant,
     IssueId,
     ItemKind,
-    ItemState,
     RepoId,
     RepoName,
     TextId,
     UserId,
-    Visibility,
 )
 from bot.webhooks.translate.shapes import (
-    Account,
     Before,
     Given,
     InRepository,
-    Item,
     ListedRepository,
     Malformed,
-    MarkedIssue,
-    Named,
     Renamed,
-    Repository,
     RepositoryChanges,
     RepositoryEvent,
 )
-
-NOBODY = UserId(0)
-"""The author of what a deleted account left: GitHub sends ``null``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,30 +97,6 @@ class TextCollector:
         )
 
 
-def marks(issue: MarkedIssue) -> Marks | None:
-    if issue.assignees is None or issue.labels is None:
-        return None
-    logins = (one.login for one in issue.assignees if one)
-    return marks_from(logins, [one.name for one in issue.labels if one], issue.state_reason)
-
-
-def actor(account: Account | None) -> Actor:
-    if account is None:
-        return Actor(NOBODY, "")
-    return Actor(UserId(account.id), account.login, account.type == "Bot")
-
-
-def repository(repository: Repository, enterprise: Named | None) -> RepositorySnapshot:
-    return RepositorySnapshot(
-        RepoId(repository.id),
-        RepoName(repository.owner.login, repository.name),
-        UserId(repository.owner.id),
-        visibility(repository.visibility, repository.private),
-        repository.archived,
-        enterprise.id if enterprise else None,
-    )
-
-
 def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
     login, _, name = repository.full_name.partition("/")
     if not (login and name):
@@ -134,33 +104,6 @@ def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
     return RepositorySnapshot(
         RepoId(repository.id), RepoName(login, name), owner, visibility(None, repository.private)
     )
-
-
-def visibility(said: str | None, private: bool | None) -> Visibility:
-    """The stricter of the two fields: recorded ``privatized`` events still say ``visibility: public``."""
-    match said, private:
-        case "internal", _:
-            return Visibility.INTERNAL
-        case ("public", False | None) | (None, False):
-            return Visibility.PUBLIC
-        case _:
-            return Visibility.PRIVATE
-
-
-def state(item: Item) -> ItemState:
-    """Recorded ``pinned`` events have no ``state``; the time of closing says the same."""
-    if item.merged_at or (item.pull_request and item.pull_request.merged_at):
-        return ItemState.MERGED
-    closed = item.state == "closed" if item.state else item.closed_at is not None
-    return ItemState.CLOSED if closed else ItemState.OPEN
-
-
-_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-
-
-def instant(at: datetime) -> Instant:
-    since = at - _EPOCH  # adding its fields is faster than dividing by a timedelta
-    return Instant(since.days * 86_400_000 + since.seconds * 1000 + since.microseconds // 1000)
 
 
 def former_name(event: RepositoryEvent) -> RepoName | None:

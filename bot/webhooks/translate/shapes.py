@@ -3,40 +3,29 @@
 https://docs.github.com/webhooks/webhook-events-and-payloads.
 """
 
-from datetime import datetime
-from typing import Annotated
-
 import msgspec
 
 from bot.errors import UserMistake
-from bot.record.comment import LARGEST
+from bot.github.objects import (
+    Account,
+    Comment,
+    CommentNumber,
+    Commit,
+    Home,
+    Id,
+    Installation,
+    Item,
+    Label,
+    MarkedIssue,
+    Named,
+    Pull,
+    Repository,
+    Time,
+)
 
 
 class Malformed(UserMistake):
     """The body is not JSON, or not in the format that GitHub documents. The message repeats nothing of it."""
-
-
-Id = Annotated[int, msgspec.Meta(ge=1, le=2**63 - 1)]
-Time = Annotated[datetime, msgspec.Meta(tz=True)]
-
-
-class Account(msgspec.Struct):
-    id: Id
-    login: str = ""
-    type: str = ""
-
-
-class Named(msgspec.Struct):
-    id: Id
-
-
-class Repository(msgspec.Struct):
-    id: Id
-    name: str
-    owner: Account
-    private: bool | None = None
-    visibility: str | None = None
-    archived: bool = False
 
 
 class HomeRepository(Repository, kw_only=True):
@@ -53,21 +42,6 @@ class ListedRepository(msgspec.Struct):
     private: bool | None = None
 
 
-class Merge(msgspec.Struct):
-    merged_at: str | None = None
-
-
-Sha = Annotated[str, msgspec.Meta(pattern="^[0-9a-f]{40,64}$")]
-
-
-class Commit(msgspec.Struct):
-    sha: Sha
-
-
-class Home(msgspec.Struct):
-    id: Id
-
-
 class Base(msgspec.Struct):
     repo: Home
 
@@ -81,46 +55,6 @@ class ListedPull(msgspec.Struct):
 
     def is_in(self, repository: Repository) -> bool:
         return self.base is None or self.base.repo.id == repository.id
-
-
-class Item(msgspec.Struct):
-    """An issue, or a pull request: as itself (``merged_at``) or shown as an issue (``pull_request``)."""
-
-    number: Id
-    title: str
-    created_at: Time
-    updated_at: Time
-    body: str | None = None
-    state: str | None = None
-    state_reason: str | None = None
-    closed_at: str | None = None
-    merged_at: Time | None = None
-    user: Account | None = None
-    pull_request: Merge | None = None
-
-
-class Branch(Commit):
-    """``repo`` is null once a fork is deleted."""
-
-    ref: str = ""
-    repo: Home | None = None
-
-
-class Pull(Item):
-    head: Branch | None = None
-    base: Branch | None = None
-    merged_by: Account | None = None
-
-
-CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=LARGEST)]
-
-
-class Comment(msgspec.Struct):
-    id: CommentNumber
-    created_at: Time
-    updated_at: Time
-    body: str | None = None
-    user: Account | None = None
 
 
 class Review(msgspec.Struct):
@@ -183,17 +117,6 @@ class RepositoryEvent(InRepository, kw_only=True):
     changes: RepositoryChanges | None = None
 
 
-class Label(msgspec.Struct):
-    name: str = ""
-
-
-class MarkedIssue(Item):
-    """Some recorded events have neither list."""
-
-    assignees: tuple[Account | None, ...] | None = None
-    labels: tuple[Label | None, ...] | None = None
-
-
 class IssueEvent(InRepository, kw_only=True):
     issue: MarkedIssue
     assignee: Account | None = None
@@ -240,15 +163,6 @@ class DependencyEvent(InRepository, kw_only=True):
     blocked_issue_repo: Repository | None = None
     blocking_issue: Item | None = None
     blocking_issue_repo: Repository | None = None
-
-
-class Installation(msgspec.Struct):
-    """Old recordings contain times in seconds."""
-
-    id: Id
-    account: Account | None = None
-    updated_at: Time | int | None = None
-    suspended_at: str | int | None = None
 
 
 class InstallationEvent(msgspec.Struct, kw_only=True):

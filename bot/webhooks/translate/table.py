@@ -7,6 +7,7 @@ from typing import Any
 
 import msgspec
 
+from bot.github.objects import Installation, Item, Repository, actor, instant, repository
 from bot.record.inbound import (
     Inbound,
     InstallationChange,
@@ -36,21 +37,11 @@ from bot.webhooks.translate.items import (
     issue_written,
     pull_request_written,
 )
-from bot.webhooks.translate.nouns import (
-    TextCollector,
-    actor,
-    former_name,
-    instant,
-    listed,
-    repository,
-)
+from bot.webhooks.translate.nouns import TextCollector, former_name, listed
 from bot.webhooks.translate.shapes import (
     DependencyEvent,
     InRepository,
-    Installation,
     InstallationEvent,
-    Item,
-    Repository,
     RepositoryEvent,
     SubIssueEvent,
     TargetEvent,

@@ -2,19 +2,12 @@
 
 import msgspec
 
+from bot.github.objects import Commit, Id, Sha, Time, instant
 from bot.record.inbound import Inbound, RunSnapshot, WorkflowRan
 from bot.record.text import Place
 from bot.vocabulary import RepoId
-from bot.webhooks.translate.nouns import TextCollector, instant
-from bot.webhooks.translate.shapes import (
-    Commit,
-    HomeRepository,
-    Id,
-    InRepository,
-    ListedPull,
-    Sha,
-    Time,
-)
+from bot.webhooks.translate.nouns import TextCollector
+from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
 
 FAILED = {"success": False, "failure": True, "timed_out": True, "startup_failure": True}
 """Other ends, such as ``cancelled`` or ``skipped``, say nothing about the code: the run before them still counts."""
