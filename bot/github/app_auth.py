@@ -8,6 +8,7 @@ import asyncio
 import re
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
+from datetime import datetime
 from email.utils import parsedate_to_datetime
 from functools import lru_cache
 
@@ -16,9 +17,9 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
-from bot.errors import Misconfigured
-from bot.github.fields import instant
+from bot.errors import Misconfigured, Outage
 from bot.github.limits import is_limit
+from bot.github.objects import instant, parse
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
 from bot.system.tasks import cancel
 from bot.vocabulary import Duration, InstallationId, Instant
@@ -192,8 +193,10 @@ class AppAuth:
     def _usable_until(self, expires_at: object) -> Instant:
         """A minute before its end, but at least a minute and at most an hour from now: a 401 corrects the rest."""
         now = self._now()
-        end = instant(expires_at) if isinstance(expires_at, str) else None
-        ours = now if end is None else end - self._skew - TOKEN_MARGIN
+        try:
+            ours = instant(parse(expires_at, datetime, "a token")) - self._skew - TOKEN_MARGIN
+        except Outage:
+            ours = now
         return Instant(min(max(ours, now + TOKEN_MARGIN), now + TOKEN_LONGEST))
 
 

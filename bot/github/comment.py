@@ -2,12 +2,18 @@
 
 from dataclasses import dataclass
 
-from bot.github.fields import Fields
+from bot.github.objects import Comment, Shape, instant
 from bot.github.port import Call, Outcome
-from bot.github.reader import ABSENT, good, repository_path, spoken
+from bot.github.reader import if_present, repository_path
 from bot.record.comment import CommentKind, comment_of
 from bot.record.link import Origin
 from bot.vocabulary import InstallationId, Instant, RepoName
+
+
+class _Text(Shape):
+    """What a review has in common with a comment."""
+
+    body: str
 
 
 def comment_path(repo: RepoName, at: Origin) -> str:
@@ -27,10 +33,8 @@ def comment_call(installation: InstallationId, repo: RepoName, at: Origin) -> Ca
 
 def read_comment(outcome: Outcome) -> str | None:
     """Its current text; ``None`` if it is gone."""
-    answer = spoken(outcome, "a comment")
-    if answer.status in ABSENT:
-        return None
-    return Fields.of(good(answer, "a comment").body, "a comment").text("body")
+    text = if_present(outcome, _Text, "a comment")
+    return None if text is None else text.body
 
 
 # A comment as GitHub shows it now, and when it was last changed.
@@ -49,9 +53,8 @@ class Shown:
 
 def read_shown(outcome: Outcome) -> Shown | None:
     """``None`` if it is gone. Raises Outage if GitHub gives no usable answer."""
-    answer = spoken(outcome, "a comment")
-    if answer.status in ABSENT:
+    comment = if_present(outcome, Comment, "a comment")
+    if comment is None:
         return None
-    found = Fields.of(good(answer, "a comment").body, "a comment")
-    since = found.instant("updated_at")
-    return Shown(found.text("body"), since, since != found.instant("created_at"))
+    edited = comment.updated_at != comment.created_at
+    return Shown(comment.body or "", instant(comment.updated_at), edited)

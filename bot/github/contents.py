@@ -4,11 +4,9 @@ https://docs.github.com/rest/repos/contents#get-repository-content
 """
 
 from base64 import b64decode
-from binascii import Error
 from typing import Any
 
-from bot.errors import Outage
-from bot.github.fields import Fields
+from bot.github.objects import Shape, parse, unexpected
 from bot.github.port import Call, Outcome
 from bot.github.reader import good, repository_path, spoken
 from bot.vocabulary import InstallationId, RepoName
@@ -16,6 +14,12 @@ from bot.vocabulary import InstallationId, RepoName
 MOST_SENT = 1_000_000
 _NO_FILE = (404, 410, 451)
 """Not 403, which means that the App lacks the permission."""
+
+
+class _File(Shape):
+    type: str
+    encoding: str | None = None
+    content: str | None = None
 
 
 def contents_call(
@@ -39,12 +43,12 @@ def read_body(body: Any) -> bytes | None:
     """The same for the body of a successful answer."""
     if isinstance(body, list):
         return None  # a folder has this name
-    found = Fields.of(body, "a file")
-    if found.text("type") != "file":
+    file = parse(body, _File, "a file")
+    if file.type != "file":
         return None
-    if found.text("encoding") != "base64":
-        return bytes(MOST_SENT)
+    if file.encoding is None or (file.encoding == "base64" and file.content is None):
+        raise unexpected("a file", "it has no content")
     try:
-        return b64decode(found.text("content"))
-    except (Error, ValueError):
-        raise Outage("GitHub answered something unexpected at a file.content") from None
+        return b64decode(file.content or "") if file.encoding == "base64" else bytes(MOST_SENT)
+    except ValueError:
+        raise unexpected("a file", "its content is not in base64") from None

@@ -8,9 +8,9 @@ listed here.
 from collections.abc import Iterator, Mapping
 from typing import Literal
 
-from bot.github.fields import Fields
+from bot.github.objects import Installation
 from bot.github.port import Call, Outcome
-from bot.github.reader import good, spoken
+from bot.github.reader import parsed
 from bot.record.observed import Lacks
 from bot.vocabulary import InstallationId
 
@@ -62,6 +62,11 @@ WITHOUT: Mapping[str, str] = {
 _STRENGTH = {"read": 1, "write": 2, "admin": 3}
 
 
+class Grant(Installation, kw_only=True):
+    permissions: dict[str, str]
+    events: tuple[str, ...] | None = None
+
+
 def lacking(held: Mapping[str, str]) -> Iterator[str]:
     """The needed permissions that ``held`` does not cover, by name."""
     for name, level in PERMISSIONS.items():
@@ -76,11 +81,8 @@ def grant_call(installation: InstallationId) -> Call:
 
 def read_lacks(outcome: Outcome) -> Lacks:
     """Raises Outage if GitHub gives no usable answer."""
-    answer = good(spoken(outcome, "an installation"), "an installation")
-    told = Fields.of(answer.body, "an installation")
-    heard = told.value.get("events") or ()
-    short = lacking(told.object("permissions").value)
+    grant = parsed(outcome, Grant, "an installation")
     return Lacks(
-        tuple(f"{name}: {PERMISSIONS[name]}" for name in short),
-        tuple(event for event in EVENTS if event not in heard),
+        tuple(f"{name}: {PERMISSIONS[name]}" for name in lacking(grant.permissions)),
+        tuple(event for event in EVENTS if event not in (grant.events or ())),
     )

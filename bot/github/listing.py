@@ -11,10 +11,9 @@ from datetime import UTC, datetime
 from typing import TypeVar
 
 from bot.github import reader
-from bot.github.fields import Fields, objects
-from bot.github.port import Answer, Call, Outcome
-from bot.github.pulls import pull_from
-from bot.github.reader import ItemRead, repository_path
+from bot.github.objects import GHOST, Branch, Comment, ItemRead, Pull, Shape, actor, instant, parse
+from bot.github.port import Call, Outcome
+from bot.github.reader import Issue, repository_path
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import Actor
 from bot.record.snapshots import Branches
@@ -51,6 +50,22 @@ class HeadRead:
     branches: Branches | None = None
 
 
+class _ThreadComment(Comment, kw_only=True):
+    issue_url: str
+
+
+class _LineComment(Comment, kw_only=True):
+    pull_request_url: str
+
+
+class OpenPull(Pull, kw_only=True):
+    head: Branch
+
+
+class _Source(Shape):
+    issue: Issue | None = None
+
+
 def items_call(installation: InstallationId, repo: RepoName, state: str = "all") -> Call:
     """https://docs.github.com/rest/issues/issues#list-repository-issues: pull requests are among them."""
     path = f"{repository_path(repo)}/issues"
@@ -59,8 +74,7 @@ def items_call(installation: InstallationId, repo: RepoName, state: str = "all")
 
 def read_items(outcome: Outcome) -> tuple[ItemRead, ...]:
     """One page; empty if there is no list. Raises Outage: NotOffered if GitHub does not show it."""
-    found = (reader.read_item(Answer(200, body=one.value)) for one in _elements(outcome, "items"))
-    return tuple(one for one in found if one is not None)
+    return tuple(map(reader.item_from, _page(outcome, list[Issue], "items")))
 
 
 def parts_call(installation: InstallationId, parent: IssueRef) -> Call:
@@ -77,10 +91,10 @@ def timeline_call(installation: InstallationId, item: IssueRef) -> Call:
 
 def read_references(outcome: Outcome) -> tuple[ItemRead, ...]:
     """The items on one page of a timeline that name its item. Raises Outage: NotOffered if GitHub does not show it."""
-    events = _elements(outcome, "a timeline")
-    named = (one for one in events if one.value.get("event") == "cross-referenced")
-    sources = (one.object("source") for one in named if one.has("source"))
-    return read_items(Answer(200, body=[one.value["issue"] for one in sources if one.has("issue")]))
+    events = _page(outcome, list[dict[str, object]], "a timeline")
+    named = [event.get("source") for event in events if event.get("event") == "cross-referenced"]
+    sources = parse(named, list[_Source | None], "a timeline")
+    return tuple(reader.item_from(source.issue) for source in sources if source and source.issue)
 
 
 async def whole(
@@ -116,8 +130,8 @@ def comments_call(installation: InstallationId, repo: RepoName) -> Call:
 
 def read_comments(outcome: Outcome) -> tuple[CommentRead, ...]:
     """One page; empty if there is no list. Raises Outage: NotOffered if GitHub does not show it."""
-    kind = CommentKind.COMMENT
-    return tuple(_comment(one, kind, "issue_url") for one in _elements(outcome, "comments"))
+    page = _page(outcome, list[_ThreadComment], "comments")
+    return tuple(_comment(comment, CommentKind.COMMENT, comment.issue_url) for comment in page)
 
 
 def review_comments_call(installation: InstallationId, repo: RepoName) -> Call:
@@ -127,9 +141,8 @@ def review_comments_call(installation: InstallationId, repo: RepoName) -> Call:
 
 def read_review_comments(outcome: Outcome) -> tuple[CommentRead, ...]:
     """One page; empty if there is no list. Raises Outage: NotOffered if GitHub does not show it."""
-    kind = CommentKind.REVIEW_COMMENT
-    listed = _elements(outcome, "review comments")
-    return tuple(_comment(one, kind, "pull_request_url") for one in listed)
+    page, kind = _page(outcome, list[_LineComment], "review comments"), CommentKind.REVIEW_COMMENT
+    return tuple(_comment(comment, kind, comment.pull_request_url) for comment in page)
 
 
 def pulls_call(installation: InstallationId, repo: RepoName) -> Call:
@@ -140,13 +153,10 @@ def pulls_call(installation: InstallationId, repo: RepoName) -> Call:
 
 def read_heads(outcome: Outcome) -> tuple[HeadRead, ...]:
     """One page; empty if there is no list. Raises Outage: NotOffered if GitHub does not show it."""
-    return tuple(map(_head, _elements(outcome, "pull requests")))
-
-
-def _head(found: Fields) -> HeadRead:
-    commit, pull = found.object("head").text("sha"), pull_from(found)
-    branches = pull.branches if pull else None
-    return HeadRead(found.number("number"), commit, found.instant("updated_at"), branches)
+    return tuple(
+        HeadRead(pull.number, pull.head.sha, instant(pull.updated_at), pull.branches())
+        for pull in _page(outcome, list[OpenPull], "pull requests")
+    )
 
 
 def changed_since(call: Call, at: Instant) -> Call:
@@ -155,27 +165,17 @@ def changed_since(call: Call, at: Instant) -> Call:
     return replace(call, query=(*call.query, ("since", since)))
 
 
-def _elements(outcome: Outcome, what: str) -> tuple[Fields, ...]:
-    answer = reader.spoken(outcome, what)
-    if answer.status in _NONE:
-        return ()
-    return objects(reader.good(answer, what).body, what)
+def _page(outcome: Outcome, shape: type[list[T]], what: str) -> list[T]:
+    absent = reader.spoken(outcome, what).status in _NONE
+    return [] if absent else reader.parsed(outcome, shape, what)
 
 
-def _comment(found: Fields, kind: CommentKind, item: str) -> CommentRead:
-    """``item`` is the field with the URL of the item."""
-    body = found.text("body") if found.has("body") else ""
+def _comment(comment: Comment, kind: CommentKind, item_url: str) -> CommentRead:
     return CommentRead(
-        id=comment_id(kind, found.number("id")),
-        number=_number(found.text(item)),
-        author=reader.author_of(found),
-        body=body or None,
-        created_at=found.instant("created_at"),
-        updated_at=found.instant("updated_at"),
+        comment_id(kind, comment.id),
+        reader.number_at(item_url),
+        actor(comment.user, GHOST),
+        comment.body or None,
+        instant(comment.created_at),
+        instant(comment.updated_at),
     )
-
-
-def _number(url: str) -> int:
-    """The number of the item; 0, which none has, if the URL is of another kind."""
-    last = url.rpartition("/")[2]
-    return int(last) if last.isascii() and last.isdigit() else 0

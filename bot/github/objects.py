@@ -1,69 +1,209 @@
-"""GitHub's accounts, repositories, items and comments, and what they become in the log."""
+"""GitHub's accounts, repositories, items and comments in webhooks and REST answers, and what they become in the log.
+
+A shape lists only the fields that are read. One with a default may be missing: in old recordings, or on an old GitHub
+Enterprise Server. Any value is accepted for one of the type ``object``.
+"""
 
 from datetime import UTC, datetime
-from typing import Annotated
+from typing import Annotated, TypeVar
 
 import msgspec
 
+from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.record.comment import LARGEST
-from bot.record.snapshots import Actor, Marks, RepositorySnapshot
+from bot.record.listed import Relatives
+from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot
+from bot.text.section import without_sections
 from bot.text.skills import marks_from
-from bot.vocabulary import Instant, ItemState, RepoId, RepoName, UserId, Visibility
+from bot.vocabulary import (
+    Instant,
+    IssueId,
+    ItemKind,
+    ItemState,
+    RepoId,
+    RepoName,
+    TextId,
+    UserId,
+    Visibility,
+)
 
-Id = Annotated[int, msgspec.Meta(ge=1, le=2**63 - 1)]
-
-
-Time = Annotated[datetime, msgspec.Meta(tz=True)]
-
-
-class Account(msgspec.Struct):
-    id: Id
-    login: str = ""
-    type: str = ""
-
-
-class Named(msgspec.Struct):
-    id: Id
-
-
-class Repository(msgspec.Struct):
-    id: Id
-    name: str
-    owner: Account
-    private: bool | None = None
-    visibility: str | None = None
-    archived: bool = False
-
-
-class Merge(msgspec.Struct):
-    merged_at: str | None = None
-
-
+T = TypeVar("T")
+_ID = msgspec.Meta(ge=1, le=2**63 - 1)
+Id = Annotated[int, _ID]
+CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=LARGEST)]
 Sha = Annotated[str, msgspec.Meta(pattern="^[0-9a-f]{40,64}$")]
 
+NOBODY = Actor(UserId(0), "")
+"""Stands for ``null`` in a webhook, which GitHub sends for a deleted account, and for the sender of what ecos read."""
+GHOST = Actor(UserId(10137), "ghost")
+"""Stands for ``null`` in a REST answer: the account that GitHub shows in place of a deleted one."""
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
-class Commit(msgspec.Struct):
-    sha: Sha
+
+class Shape(msgspec.Struct, gc=False):
+    """The base of what is read from GitHub's JSON, which has no reference cycles."""
 
 
-class Home(msgspec.Struct):
+def parse(body: object, shape: type[T], what: str) -> T:
+    """The decoded ``body`` of a REST answer about ``what``, as ``shape``. Raises Outage, which quotes no value."""
+    try:
+        return msgspec.convert(body, shape)
+    except msgspec.ValidationError as error:
+        raise unexpected(what, str(error)) from None
+    except UnicodeEncodeError:
+        raise unexpected(what, "a key or a time has a lone surrogate") from None
+
+
+def unexpected(what: str, flaw: str) -> Outage:
+    return Outage(f"GitHub answered something unexpected for {what}: {flaw}")
+
+
+def instant(at: datetime) -> Instant:
+    """A time without a zone is in UTC."""
+    since = (at if at.tzinfo else at.replace(tzinfo=UTC)) - _EPOCH
+    # Adding its fields is faster than dividing by a timedelta.
+    return Instant(since.days * 86_400_000 + since.seconds * 1000 + since.microseconds // 1000)
+
+
+class Named(Shape):
     id: Id
 
 
-class Item(msgspec.Struct):
+class Account(Shape):
+    """An enterprise has a slug where other accounts have a login."""
+
+    id: Annotated[UserId, _ID]
+    login: str | None = None
+    slug: str | None = None
+    type: object = None
+
+
+def actor(account: Account | None, deleted: Actor = NOBODY) -> Actor:
+    if account is None:
+        return deleted
+    return Actor(account.id, account.login or account.slug or "", account.type == "Bot")
+
+
+class Owner(Shape):
+    id: Annotated[UserId, _ID]
+    login: str
+
+
+class Repository(Shape):
+    id: Annotated[RepoId, _ID]
+    name: str
+    owner: Owner
+    private: bool | None = None
+    visibility: str | None = None
+    archived: bool | None = None
+
+    def snapshot(self, enterprise: Named | None = None) -> RepositorySnapshot:
+        """Only a webhook names the ``enterprise``."""
+        return RepositorySnapshot(
+            self.id,
+            RepoName(self.owner.login, self.name),
+            self.owner.id,
+            visibility(self.visibility, self.private),
+            bool(self.archived),
+            enterprise.id if enterprise else None,
+        )
+
+
+def visibility(named: str | None, private: bool | None) -> Visibility:
+    """The stricter of the two fields, and private if in doubt. Recorded ``privatized`` events still say ``public``."""
+    if not private and (named == "public" or (named is None and private is False)):
+        return Visibility.PUBLIC
+    return Visibility.INTERNAL if named == "internal" else Visibility.PRIVATE
+
+
+@dataclass(frozen=True, slots=True)
+class ItemRead:
+    """An issue or pull request with what people wrote, without sections by ecos. An empty body is ``None``.
+
+    ``repository`` and ``number`` are its current place. ``reader.item_from`` adds the fields that have a default.
+    """
+
+    repository: RepoName
+    number: int
+    kind: ItemKind
+    state: ItemState
+    title: str
+    body: str | None
+    author: Actor
+    created_at: Instant
+    updated_at: Instant
+    closed_at: Instant | None = None
+    relatives: Relatives = Relatives(0)
+    marks: Marks = Marks()
+    labels: tuple[str, ...] = ()
+
+    def snapshot(self, repo: RepoId, title: TextId, body: TextId | None) -> ItemSnapshot:
+        id_, created, updated = IssueId(repo, self.number), self.created_at, self.updated_at
+        return ItemSnapshot(id_, self.kind, self.state, title, body, self.author, created, updated)
+
+
+class Merge(Shape):
+    merged_at: object = None
+
+
+class Item(Shape):
     """An issue, or a pull request: as itself (``merged_at``) or shown as an issue (``pull_request``)."""
 
     number: Id
     title: str
-    created_at: Time
-    updated_at: Time
+    created_at: datetime
+    updated_at: datetime
     body: str | None = None
     state: str | None = None
-    state_reason: str | None = None
-    closed_at: str | None = None
-    merged_at: Time | None = None
+    state_reason: object = None
+    closed_at: datetime | None = None
+    merged_at: datetime | None = None
     user: Account | None = None
     pull_request: Merge | None = None
+
+    def read(self, home: RepoName, deleted: Actor, kind: ItemKind | None = None) -> ItemRead:
+        """``kind``: needed for a pull request as itself. Recorded ``pinned`` events have no ``state``."""
+        if self.merged_at or (self.pull_request and self.pull_request.merged_at):
+            state = ItemState.MERGED
+        else:
+            closed = self.state == "closed" if self.state else self.closed_at is not None
+            state = ItemState.CLOSED if closed else ItemState.OPEN
+        return ItemRead(
+            home,
+            self.number,
+            kind or (ItemKind.PULL_REQUEST if self.pull_request else ItemKind.ISSUE),
+            state,
+            self.title,
+            without_sections(self.body) or None,
+            actor(self.user, deleted),
+            instant(self.created_at),
+            instant(self.updated_at),
+        )
+
+
+def label_names(labels: object) -> tuple[str, ...]:
+    """A label is an object, or only its name. Anything else is skipped."""
+    listed = labels if isinstance(labels, list) else ()
+    names = [label.get("name") if isinstance(label, dict) else label for label in listed]
+    return tuple([name for name in names if isinstance(name, str)])
+
+
+class MarkedIssue(Item):
+    assignees: tuple[Account | None, ...] | None = None
+    labels: object = None
+
+    def marks(self) -> Marks:
+        logins = [user.login for user in self.assignees or () if user and user.login]
+        return marks_from(logins, label_names(self.labels), self.state_reason)
+
+
+class Home(Named):
+    default_branch: str | None = None
+
+
+class Commit(Shape):
+    sha: Sha
 
 
 class Branch(Commit):
@@ -78,88 +218,35 @@ class Pull(Item):
     base: Branch | None = None
     merged_by: Account | None = None
 
+    def branches(self, home: Home | None = None) -> Branches | None:
+        """``home``: its repository, by default that of its base. ``None`` if the default branch is not known."""
+        base, head = self.base, self.head
+        home = home or (base.repo if base else None)
+        if not (base and base.ref and head and home and home.default_branch):
+            return None
+        return Branches.named(
+            None if base.ref == home.default_branch else base.ref,
+            head.ref if head.repo and head.repo.id == home.id else None,
+            instant(self.merged_at) if self.merged_at else Instant(0),
+        )
 
-CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=LARGEST)]
 
-
-class Comment(msgspec.Struct):
+class Comment(Shape):
     id: CommentNumber
-    created_at: Time
-    updated_at: Time
+    created_at: datetime
+    updated_at: datetime
     body: str | None = None
     user: Account | None = None
 
 
-class Label(msgspec.Struct):
-    name: str = ""
-
-
-class MarkedIssue(Item):
-    """Some recorded events have neither list."""
-
-    assignees: tuple[Account | None, ...] | None = None
-    labels: tuple[Label | None, ...] | None = None
-
-
-class Installation(msgspec.Struct):
+class Installation(Named):
     """Old recordings contain times in seconds."""
 
-    id: Id
     account: Account | None = None
-    updated_at: Time | int | None = None
-    suspended_at: str | int | None = None
+    updated_at: datetime | Annotated[int, msgspec.Meta(ge=0, le=2**40)] | None = None
+    suspended_at: object = None
 
-
-NOBODY = UserId(0)
-"""The author of what a deleted account left: GitHub sends ``null``."""
-
-
-def marks(issue: MarkedIssue) -> Marks | None:
-    if issue.assignees is None or issue.labels is None:
-        return None
-    logins = (one.login for one in issue.assignees if one)
-    return marks_from(logins, [one.name for one in issue.labels if one], issue.state_reason)
-
-
-def actor(account: Account | None) -> Actor:
-    if account is None:
-        return Actor(NOBODY, "")
-    return Actor(UserId(account.id), account.login, account.type == "Bot")
-
-
-def repository(repository: Repository, enterprise: Named | None) -> RepositorySnapshot:
-    return RepositorySnapshot(
-        RepoId(repository.id),
-        RepoName(repository.owner.login, repository.name),
-        UserId(repository.owner.id),
-        visibility(repository.visibility, repository.private),
-        repository.archived,
-        enterprise.id if enterprise else None,
-    )
-
-
-def visibility(said: str | None, private: bool | None) -> Visibility:
-    """The stricter of the two fields: recorded ``privatized`` events still say ``visibility: public``."""
-    match said, private:
-        case "internal", _:
-            return Visibility.INTERNAL
-        case ("public", False | None) | (None, False):
-            return Visibility.PUBLIC
-        case _:
-            return Visibility.PRIVATE
-
-
-def state(item: Item) -> ItemState:
-    """Recorded ``pinned`` events have no ``state``; the time of closing says the same."""
-    if item.merged_at or (item.pull_request and item.pull_request.merged_at):
-        return ItemState.MERGED
-    closed = item.state == "closed" if item.state else item.closed_at is not None
-    return ItemState.CLOSED if closed else ItemState.OPEN
-
-
-_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-
-
-def instant(at: datetime) -> Instant:
-    since = at - _EPOCH  # adding its fields is faster than dividing by a timedelta
-    return Instant(since.days * 86_400_000 + since.seconds * 1000 + since.microseconds // 1000)
+    @property
+    def changed_at(self) -> Instant:
+        at = self.updated_at
+        return instant(at) if isinstance(at, datetime) else Instant((at or 0) * 1000)

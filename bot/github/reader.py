@@ -4,46 +4,84 @@
 present. Never sends, never salts: titles and bodies are returned as people wrote them, without sections by ecos.
 """
 
+import dataclasses
 import re
-from dataclasses import dataclass, replace
+from typing import TypeVar
 from urllib.parse import parse_qsl, quote, urlsplit
 
 from bot.errors import Outage
-from bot.github.fields import Fields, objects
-from bot.github.item_read import ItemRead as ItemRead  # noqa: PLC0414 modules import it from here
-from bot.github.item_read import labels_of, marks_of, relatives_of
+from bot.frozen import dataclass, replace
 from bot.github.limits import is_limit
+from bot.github.objects import (
+    GHOST,
+    Account,
+    Installation,
+    ItemRead,
+    MarkedIssue,
+    Named,
+    Repository,
+    Shape,
+    actor,
+    instant,
+    label_names,
+    parse,
+    unexpected,
+)
 from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.github.sunset import ENDED, ended
 from bot.record.inbound import Actor, RepositorySnapshot
-from bot.text.section import without_sections
+from bot.record.listed import Relatives
 from bot.vocabulary import (
     ROLES,
     InstallationId,
     Instant,
     IssueRef,
-    ItemKind,
-    ItemState,
     Permission,
-    RepoId,
     RepoName,
     UserId,
-    Visibility,
 )
 
-GHOST = Actor(UserId(10137), "ghost")
-"""The account that GitHub shows in place of a deleted one."""
-
+T = TypeVar("T")
 _PAGE = (("per_page", "100"),)
 _NEXT = re.compile(r"<([^<>]*)>\s*;[^,]*\brel=\"?next\b")
 ABSENT = frozenset({403, 404, 410, 451})
 """Hidden, blocked, or withheld by law: a 403 that is no rate limit does not go away when the call is repeated."""
 
 
-@dataclass(frozen=True, slots=True)
-class AppRead:
-    id: int
+class App(Named):
     slug: str
+    owner: Account | None = None
+    permissions: dict[str, str] | None = None
+    events: tuple[str, ...] | None = None
+
+
+class Summary(Shape):
+    total: int | None = None
+    total_blocked_by: int | None = None
+    total_blocking: int | None = None
+
+
+class Issue(MarkedIssue, kw_only=True):
+    """An item in a REST answer. It names its repository only in ``repository_url``."""
+
+    repository_url: str
+    parent_issue_url: str | None = None
+    sub_issues_summary: Summary | None = None
+    issue_dependencies_summary: Summary | None = None
+
+
+class _Role(Shape):
+    permission: str
+    role_name: str | None = None
+    user: Named | None = None
+
+
+class _Collaborator(Named):
+    role_name: str | None = None
+
+
+class _Repositories(Shape):
+    repositories: list[Repository]
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,13 +117,11 @@ def read_permission(outcome: Outcome, user: UserId, *, or_unknown: bool = False)
         return Permission.UNKNOWN
     if answer.status in (404, 410):
         return Permission.NONE
-    found = _found(answer, "a permission")
-    coarse = found.text("permission")
-    if not found.has("user") or found.object("user").number("id") != user:
+    role = parsed(answer, _Role, "a permission")
+    if role.user is None or role.user.id != user:
         return Permission.NONE
     # An organisation's own role counts as the built-in permission that it is based on.
-    role = found.text("role_name") if found.has("role_name") else ""
-    return ROLES.get(role) or ROLES.get(coarse, Permission.NONE)
+    return ROLES.get(role.role_name or "") or ROLES.get(role.permission, Permission.NONE)
 
 
 def item_call(installation: InstallationId, ref: IssueRef) -> Call:
@@ -94,32 +130,39 @@ def item_call(installation: InstallationId, ref: IssueRef) -> Call:
 
 
 def read_item(outcome: Outcome) -> ItemRead | None:
-    answer = spoken(outcome, "an item")
-    if answer.status in ABSENT:
-        return None
-    found = _found(answer, "an item")
-    pull = found.object("pull_request") if found.has("pull_request") else None
-    body = without_sections(found.text("body")) if found.has("body") else ""
-    return ItemRead(
-        repository=_repository_of(found),
-        number=found.number("number"),
-        kind=ItemKind.ISSUE if pull is None else ItemKind.PULL_REQUEST,
-        state=_state(found, pull),
-        title=found.text("title"),
-        body=body or None,
-        author=author_of(found),
-        created_at=found.instant("created_at"),
-        updated_at=found.instant("updated_at"),
-        closed_at=found.instant("closed_at") if found.has("closed_at") else None,
-        marks=marks_of(found),
-        labels=labels_of(found),
-        relatives=relatives_of(found),
+    issue = if_present(outcome, Issue, "an item")
+    return None if issue is None else item_from(issue)
+
+
+def item_from(issue: Issue) -> ItemRead:
+    """Raises Outage."""
+    owner, name = ("", "", *issue.repository_url.split("/"))[-2:]
+    if not owner or not name:
+        raise unexpected("an item", "its repository_url names no repository")
+    parts, blockers = issue.sub_issues_summary, issue.issue_dependencies_summary
+    return replace(
+        issue.read(RepoName(owner, name), GHOST),
+        closed_at=instant(issue.closed_at) if issue.closed_at else None,
+        marks=issue.marks(),
+        labels=label_names(issue.labels),
+        relatives=Relatives(
+            issue.number,
+            _item_at(issue.parent_issue_url) if issue.parent_issue_url else None,
+            parts.total if parts else None,
+            blockers.total_blocked_by if blockers else None,
+        ),
     )
 
 
-def author_of(found: Fields) -> Actor:
-    """The author of an item or a comment."""
-    return _actor(found.object("user")) if found.has("user") else GHOST
+def _item_at(url: str) -> IssueRef | None:
+    owner, name, _ = ("", "", "", *url.split("/"))[-4:-1]
+    return IssueRef(RepoName(owner, name), number) if (number := number_at(url)) else None
+
+
+def number_at(url: str) -> int:
+    """The number of the item; 0, which none has, if the URL is of another kind."""
+    last = url.rpartition("/")[2]
+    return int(last) if last.isascii() and last.isdigit() and len(last) < 19 else 0
 
 
 def repository_call(installation: InstallationId, name: RepoName) -> Call:
@@ -128,8 +171,8 @@ def repository_call(installation: InstallationId, name: RepoName) -> Call:
 
 
 def read_repository(outcome: Outcome) -> RepositorySnapshot | None:
-    answer = spoken(outcome, "a repository")
-    return None if answer.status in ABSENT else repository_from(_found(answer, "a repository"))
+    repository = if_present(outcome, Repository, "a repository")
+    return None if repository is None else repository.snapshot()
 
 
 def app_call() -> Call:
@@ -137,9 +180,8 @@ def app_call() -> Call:
     return Call(None, "GET", "/app")
 
 
-def read_app(outcome: Outcome) -> AppRead:
-    found = _found(spoken(outcome, "the App"), "the App")
-    return AppRead(found.number("id"), found.text("slug"))
+def read_app(outcome: Outcome) -> App:
+    return parsed(outcome, App, "the App")
 
 
 def bot_user_call(installation: InstallationId, slug: str) -> Call:
@@ -153,7 +195,7 @@ def user_call(installation: InstallationId, login: str) -> Call:
 
 def read_user(outcome: Outcome) -> Actor | None:
     answer = spoken(outcome, "a user")
-    return None if answer.status in (404, 410) else _actor(_found(answer, "a user"))
+    return None if answer.status in (404, 410) else actor(parsed(answer, Account, "a user"))
 
 
 def installations_call() -> Call:
@@ -163,8 +205,7 @@ def installations_call() -> Call:
 
 def read_installations(outcome: Outcome) -> tuple[InstallationRead, ...]:
     """One page; see :func:`next_page`."""
-    answer = good(spoken(outcome, "installations"), "installations")
-    return tuple(_installation(each) for each in objects(answer.body, "installations"))
+    return tuple(map(_installation, parsed(outcome, list[Installation], "installations")))
 
 
 def installation_repositories_call(installation: InstallationId) -> Call:
@@ -174,8 +215,8 @@ def installation_repositories_call(installation: InstallationId) -> Call:
 
 def read_repositories(outcome: Outcome) -> tuple[RepositorySnapshot, ...]:
     """One page; see :func:`next_page`."""
-    found = _found(spoken(outcome, "repositories"), "repositories")
-    return tuple(repository_from(each) for each in found.objects("repositories"))
+    page = parsed(outcome, _Repositories, "repositories")
+    return tuple(repository.snapshot() for repository in page.repositories)
 
 
 def repository_installation_call(name: RepoName) -> Call:
@@ -184,8 +225,8 @@ def repository_installation_call(name: RepoName) -> Call:
 
 
 def read_installation(outcome: Outcome) -> InstallationRead | None:
-    answer = spoken(outcome, "an installation")
-    return None if answer.status in ABSENT else _installation(_found(answer, "an installation"))
+    installation = if_present(outcome, Installation, "an installation")
+    return None if installation is None else _installation(installation)
 
 
 def next_page(call: Call, outcome: Outcome) -> Call | None:
@@ -198,7 +239,7 @@ def next_page(call: Call, outcome: Outcome) -> Call | None:
     if found is None:
         return None
     query = tuple(parse_qsl(urlsplit(found[1]).query))
-    return replace(call, query=query)
+    return dataclasses.replace(call, query=query)
 
 
 def spoken(outcome: Outcome, what: str) -> Answer:
@@ -231,56 +272,25 @@ def good(answer: Answer, what: str) -> Answer:
     raise kind(f"GitHub answered {answer.status} when asked for {what}{right}")
 
 
-def _found(answer: Answer, what: str) -> Fields:
-    return Fields.of(good(answer, what).body, what)
+def parsed(outcome: Outcome, shape: type[T], what: str) -> T:
+    """The body of GitHub's answer about ``what``. Raises Outage: NotOffered if GitHub does not show it."""
+    return parse(good(spoken(outcome, what), what).body, shape, what)
 
 
-def _actor(user: Fields) -> Actor:
-    # An enterprise has a slug where accounts have a login.
-    login = user.text("login") if user.has("login") else user.text("slug")
-    return Actor(UserId(user.number("id")), login, user.value.get("type") == "Bot")
+def if_present(outcome: Outcome, shape: type[T], what: str) -> T | None:
+    """The same, but ``None`` if GitHub does not show it."""
+    return None if spoken(outcome, what).status in ABSENT else parsed(outcome, shape, what)
 
 
-def _installation(found: Fields) -> InstallationRead:
+def _installation(installation: Installation) -> InstallationRead:
+    if installation.account is None:
+        raise unexpected("an installation", "it has no account")
     return InstallationRead(
-        InstallationId(found.number("id")),
-        _actor(found.object("account")),
-        found.has("suspended_at"),
-        found.instant("updated_at") if found.has("updated_at") else Instant(0),
+        InstallationId(installation.id),
+        actor(installation.account),
+        installation.suspended_at is not None,
+        installation.changed_at,
     )
-
-
-def repository_from(found: Fields) -> RepositorySnapshot:
-    owner = found.object("owner")
-    return RepositorySnapshot(
-        id=RepoId(found.number("id")),
-        name=RepoName(owner.text("login"), found.text("name")),
-        owner=UserId(owner.number("id")),
-        visibility=_visibility(found),
-        archived=found.flag("archived"),
-    )
-
-
-def _visibility(found: Fields) -> Visibility:
-    """Old GitHub Enterprise Servers have only ``private``; an unknown visibility counts as private."""
-    if found.has("visibility"):
-        named = found.text("visibility")
-        return Visibility(named) if named in set(Visibility) else Visibility.PRIVATE
-    return Visibility.PRIVATE if found.flag("private") else Visibility.PUBLIC
-
-
-def _state(found: Fields, pull: Fields | None) -> ItemState:
-    if pull is not None and pull.has("merged_at"):
-        return ItemState.MERGED
-    return ItemState.CLOSED if found.text("state") == "closed" else ItemState.OPEN
-
-
-def _repository_of(found: Fields) -> RepoName:
-    """From ``repository_url``, the only field in which an issue names its repository."""
-    owner, name = ("", "", *found.text("repository_url").split("/"))[-2:]
-    if not owner or not name:
-        raise Outage("GitHub answered something unexpected at an item.repository_url")
-    return RepoName(owner, name)
 
 
 # Reads who has which role in a repository, with one request for a hundred people.
@@ -294,9 +304,5 @@ def collaborators_call(installation: InstallationId, repo: RepoName) -> Call:
 
 def read_collaborators(outcome: Outcome) -> dict[UserId, Permission | None]:
     """One page. ``None`` for a role that an organization made itself. Raises Outage: NotOffered if it is refused."""
-    what = "collaborators"
-    listed = objects(good(spoken(outcome, what), what).body, what)
-    return {
-        UserId(one.number("id")): ROLES.get(one.text("role_name")) if one.has("role_name") else None
-        for one in listed
-    }
+    users = parsed(outcome, list[_Collaborator], "collaborators")
+    return {UserId(user.id): ROLES.get(user.role_name or "") for user in users}

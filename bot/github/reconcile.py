@@ -6,18 +6,36 @@ https://docs.github.com/rest/apps/webhooks#list-deliveries-for-an-app-webhook
 import json
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
+from datetime import datetime
 from email.utils import parsedate_to_datetime
 
 from bot.errors import Outage
-from bot.github.fields import Fields, objects
+from bot.github.objects import Shape, instant
 from bot.github.port import Answer, Call, Outcome
-from bot.github.reader import NotOffered, good, next_page, spoken
+from bot.github.reader import NotOffered, next_page, parsed, spoken
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 
 IGNORED = 204
 """The status with which ecos answers a delivery that it does not handle, which is therefore not in the log."""
 PAGE_TRIES = 3
 """For each page after the first, so that one error does not discard a long list."""
+
+
+class _Attempt(Shape):
+    id: AttemptId
+    guid: DeliveryId
+    delivered_at: datetime
+    event: str
+    status_code: int
+    action: str | None = None
+
+
+class _Request(Shape):
+    payload: dict[str, object] | None = None
+
+
+class _Delivery(Shape):
+    request: _Request
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,8 +129,10 @@ def read_attempts(outcome: Outcome) -> tuple[Attempt, ...] | None:
     answer = spoken(outcome, "deliveries")
     if answer.status == 404:
         return None
-    listed = objects(good(answer, "deliveries").body, "deliveries")
-    return tuple(_attempt(each) for each in listed)
+    return tuple(
+        Attempt(a.id, a.guid, instant(a.delivered_at), a.event, a.action, a.status_code)
+        for a in parsed(answer, list[_Attempt], "deliveries")
+    )
 
 
 def delivery_call(attempt: AttemptId) -> Call:
@@ -125,11 +145,10 @@ def read_delivery(outcome: Outcome) -> bytes:
 
     Raises NotOffered if GitHub does not show it, and Outage if it gives no usable answer.
     """
-    found = Fields.of(good(spoken(outcome, "a delivery"), "a delivery").body, "a delivery")
-    request = found.object("request")
-    if not request.has("payload"):
+    payload = parsed(outcome, _Delivery, "a delivery").request.payload
+    if payload is None:
         raise NotOffered("GitHub shows a delivery without its payload")
-    return json.dumps(request.object("payload").value).encode()
+    return json.dumps(payload).encode()
 
 
 def redelivery_call(attempt: AttemptId) -> Call:
@@ -150,14 +169,3 @@ def _date(outcome: Outcome) -> Instant | None:
         return Instant(int(parsedate_to_datetime(told).timestamp()) * 1000)
     except ValueError:
         return None
-
-
-def _attempt(found: Fields) -> Attempt:
-    return Attempt(
-        AttemptId(found.number("id")),
-        DeliveryId(found.text("guid")),
-        found.instant("delivered_at"),
-        found.text("event"),
-        found.text("action") if found.has("action") else None,
-        found.number("status_code"),
-    )

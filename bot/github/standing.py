@@ -2,8 +2,9 @@
 
 from collections.abc import Awaitable, Callable, Mapping
 
+from bot.github.objects import ItemRead
 from bot.github.port import Answer, Call, Outcome
-from bot.github.reader import ItemRead, next_page, read_item, repository_path
+from bot.github.reader import next_page, read_item, repository_path
 from bot.vocabulary import InstallationId, IssueRef, Relation
 
 _ROOMS: Mapping[Relation, tuple[str, tuple[tuple[str, str], ...]]] = {

@@ -4,14 +4,21 @@ https://docs.github.com/rest/reactions/reactions#list-reactions-for-an-issue-com
 """
 
 from dataclasses import dataclass
+from datetime import datetime
 
-from bot.github.fields import Fields, objects
+from bot.github.objects import GHOST, Account, Named, actor, instant
 from bot.github.port import Call, Outcome
-from bot.github.reader import author_of, good, repository_path, spoken
+from bot.github.reader import parsed, repository_path
 from bot.record.inbound import Actor
 from bot.vocabulary import CommentId, InstallationId, Instant, RepoName
 
 _MEANS = {"+1": True, "-1": False}
+
+
+class Reaction(Named):
+    content: str
+    created_at: datetime
+    user: Account | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,14 +39,9 @@ def thumbs_call(installation: InstallationId, repo: RepoName, comment: CommentId
 
 def read_thumbs(outcome: Outcome) -> tuple[Thumb, ...]:
     """The thumbs of people, oldest first. Raises Outage if GitHub gives no usable answer."""
-    answer = good(spoken(outcome, "reactions"), "reactions")
-    found = (_thumb(one) for one in objects(answer.body, "reactions"))
-    return tuple(thumb for thumb in found if thumb is not None and not thumb.by.bot)
-
-
-def _thumb(found: Fields) -> Thumb | None:
-    up = _MEANS.get(found.text("content"))
-    by = author_of(found)
-    if up is None or not by.login:  # a deleted account has no right
-        return None
-    return Thumb(found.number("id"), by, up, found.instant("created_at"))
+    thumbs = (
+        Thumb(given.id, actor(given.user, GHOST), _MEANS[given.content], instant(given.created_at))
+        for given in parsed(outcome, list[Reaction], "reactions")
+        if given.content in _MEANS
+    )
+    return tuple(thumb for thumb in thumbs if thumb.by.login and not thumb.by.bot)

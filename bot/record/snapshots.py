@@ -106,11 +106,11 @@ class Branches:
 
     @classmethod
     def named(cls, base: str | None, head: str | None, merged_at: Instant) -> "Branches":
-        digests = (
-            sha256(one.encode("utf-8", "replace")).hexdigest()[:16] if one else ""
-            for one in (base, head)
-        )
-        return cls(next(digests), next(digests), merged_at)
+        return cls(_digest(base), _digest(head), merged_at)
+
+
+def _digest(branch: str | None) -> str:
+    return sha256(branch.encode("utf-8", "replace")).hexdigest()[:16] if branch else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,7 +37,7 @@ def skill_in(label: str) -> str:
     """``machine-learning`` for ``Area/Machine Learning``."""
     name = _folded(label)
     prefix = _PREFIX.match(name)
-    return re.sub("[ _]", "-", name[prefix.end() if prefix else 0 :])
+    return name[prefix.end() if prefix else 0 :].replace(" ", "-").replace("_", "-")
 
 
 def digest(skill: str) -> str:
@@ -55,19 +55,20 @@ def name_digest(label: str) -> str:
 
 
 def marks_from(logins: Iterable[str], labels: Sequence[str], state_reason: object) -> Marks:
-    skills = [one for one in labels if (found := _PREFIX.match(_folded(one))) and found["skill"]]
-    others = (one for one in labels if one not in skills and one != _OWN)
+    skills: set[str] = set()
+    others: set[str] = set()
+    for label in labels:
+        if (prefix := _PREFIX.match(_folded(label))) and prefix["skill"]:
+            skills.add(label_digest(label))
+        elif label != _OWN:
+            others.add(label_digest(label))
     return Marks(
         tuple(sorted(logins)),
         priority_of(labels),
-        _digests(others),
-        _digests(skills),
+        tuple(sorted(others)),
+        tuple(sorted(skills)),
         not_planned=state_reason in NOT_PLANNED,
     )
-
-
-def _digests(labels: Iterable[str]) -> tuple[str, ...]:
-    return tuple(sorted({*map(label_digest, labels)}))
 
 
 def _folded(label: str) -> str:

@@ -60,6 +60,30 @@ def test_a_veto_is_asked_after_each_wait_for_a_token(call: Call, tokens: int) ->
     assert server.paths(call.method).count(call.path) == tokens - 1
 
 
+def test_a_refusal_is_an_answer_also_if_retry_after_is_a_date() -> None:
+    date = "Thu, 28 May 2026 21:26:40 GMT"
+    [outcome], _ = ask(answers(Say(429, headers={"Retry-After": date})), get())
+    assert isinstance(outcome, Answer)
+    assert (outcome.status, outcome.headers["retry-after"]) == (429, date)
+
+
+def test_a_proxy_of_the_environment_is_used_for_another_host(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    async def scene() -> list[str]:
+        async with TinyServer(answers(Say())) as proxy, TinyServer(answers(Say())) as server:
+            monkeypatch.setenv("http_proxy", proxy.url.removesuffix("/api/v3"))
+            monkeypatch.setenv("no_proxy", "")
+            for host in ("127.0.0.1", "127.1"):  # ecos takes only the first for this machine
+                async with client(server.url.replace("127.0.0.1", host)) as github:
+                    await github.send(Call(None, "GET", "/app"))
+            assert server.paths("GET") == ["/app"]
+            return proxy.paths("GET")
+
+    (asked,) = asyncio.run(scene())
+    assert asked.startswith("http://127.1:")
+
+
 def test_query_and_quoted_path_arrive_as_written() -> None:
     call = Call(INSTALLATION, "GET", "/users/a%2Fb", (("q", "é&=1"), ("page", "2")))
     _, server = ask(answers(Say()), call)
@@ -274,7 +298,7 @@ def test_an_endless_body_is_not_read_to_its_end(monkeypatch: pytest.MonkeyPatch)
 
 
 def test_a_full_page_of_the_longest_comments_is_read() -> None:
-    longest = [COMMENT | {"id": nth, "body": "é" * 65_536} for nth in range(100)]
+    longest = [COMMENT | {"id": nth, "body": "é" * 65_536} for nth in range(1, 101)]
     content = json.dumps(longest).encode()
     assert len(content) > 39_000_000
 

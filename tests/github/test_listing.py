@@ -12,8 +12,9 @@ from bot.github.listing import (
     read_review_comments,
     review_comments_call,
 )
+from bot.github.objects import GHOST
 from bot.github.port import Answer, NoAnswer
-from bot.github.reader import GHOST, next_page
+from bot.github.reader import next_page
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import Actor
 from bot.vocabulary import CommentId, InstallationId, Instant, RepoName, UserId

@@ -1,5 +1,6 @@
 from contextlib import suppress
 from dataclasses import replace
+from datetime import datetime
 from typing import Any
 
 import pytest
@@ -9,13 +10,11 @@ from hypothesis import strategies as st
 from bot.errors import Outage
 from bot.github import comment, reader
 from bot.github.comment import comment_call, read_comment
-from bot.github.fields import instant
+from bot.github.objects import GHOST, ItemRead, instant, parse
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
 from bot.github.reader import (
-    GHOST,
-    AppRead,
+    App,
     InstallationRead,
-    ItemRead,
     app_call,
     bot_user_call,
     installation_repositories_call,
@@ -109,6 +108,7 @@ CALLS = {
     "/repos/acme/WAZAA/pulls/29/reviews/7": comment_call(HERE, WAZAA, at(CommentKind.REVIEW)),
     "/repos/acme/WAZAA/pulls/comments/7": comment_call(HERE, WAZAA, at(CommentKind.REVIEW_COMMENT)),
     "/repos/acme/WAZAA": repository_call(HERE, WAZAA),
+    "/repos/acme/WAZAA/collaborators": reader.collaborators_call(HERE, WAZAA),
     "/app": app_call(),
     "/users/ann": reader.user_call(HERE, "ann"),
     "/users/ecos%5Bbot%5D": bot_user_call(HERE, "ecos"),
@@ -126,6 +126,8 @@ READERS = [
     read_installations,
     read_repositories,
     read_installation,
+    reader.read_collaborators,
+    comment.read_shown,
 ]
 
 
@@ -252,6 +254,8 @@ def test_what_github_does_not_show_is_absent(read: Any, status: int) -> None:
         ({"visibility": "internal", "private": True}, Visibility.INTERNAL),
         ({"visibility": "private", "private": True}, Visibility.PRIVATE),
         ({"visibility": "secret"}, Visibility.PRIVATE),
+        ({"private": True}, Visibility.PRIVATE),
+        ({"visibility": None, "private": None}, Visibility.PRIVATE),
         ({"visibility": None}, Visibility.PUBLIC),
         ({"visibility": None, "private": True}, Visibility.PRIVATE),
     ],
@@ -269,7 +273,7 @@ def test_an_archived_repository_says_so() -> None:
 
 
 def test_the_app_and_its_user_are_read() -> None:
-    assert read_app(ok({"id": 1, "slug": "ecos"})) == AppRead(1, "ecos")
+    assert read_app(ok({"id": 1, "slug": "ecos"})) == App(1, "ecos")
     bot = {"id": 44, "login": "ecos[bot]", "type": "Bot"}
     assert read_user(ok(bot)) == Actor(UserId(44), "ecos[bot]", bot=True)
     assert read_user(Answer(404)) is None
@@ -339,7 +343,7 @@ def test_what_cannot_be_read_now_is_an_outage(read: Any, outcome: Outcome) -> No
 @pytest.mark.parametrize("read", READERS)
 def test_whom_we_may_not_ask_shows_no_item_and_of_all_else_nothing_is_known(read: Any) -> None:
     shut = NoToken(HERE, "no token: GitHub answered 403")
-    if read in (read_item, read_comment, read_repository, read_installation):
+    if read in (read_item, read_comment, comment.read_shown, read_repository, read_installation):
         assert read(shut) is None
     else:
         with pytest.raises(Outage):
@@ -349,11 +353,9 @@ def test_whom_we_may_not_ask_shows_no_item_and_of_all_else_nothing_is_known(read
 WRONG: list[Any] = [None, "", "x", -1, True, [], {}, [{}], 1e300]
 
 
-@pytest.mark.parametrize(
-    "field", ["number", "title", "state", "created_at", "updated_at", "repository_url"]
-)
+@pytest.mark.parametrize("field", ["number", "title", "created_at", "updated_at", "repository_url"])
 def test_a_field_that_is_missing_is_named(field: str) -> None:
-    with pytest.raises(Outage, match=rf"unexpected at an item\.{field}"):
+    with pytest.raises(Outage, match=f"unexpected for an item: .*`{field}`"):
         read_item(ok({name: value for name, value in ISSUE.items() if name != field}))
 
 
@@ -379,12 +381,37 @@ def test_a_field_of_a_wrong_type_never_raises_anything_else(
         ("1970-01-01T00:00:01Z", 1000),
         ("1970-01-01T01:00:01+01:00", 1000),
         ("1970-01-01T00:00:01", 1000),
-        ("yesterday", None),
-        ("", None),
     ],
 )
-def test_dates(text: str, expected: int | None) -> None:
-    assert instant(text) == expected
+def test_dates(text: str, expected: int) -> None:
+    assert instant(parse(text, datetime, "a time")) == expected
+
+
+@pytest.mark.parametrize("text", ["yesterday", "", "\ud800", 1000], ids=ascii)
+def test_what_is_no_date_is_an_outage(text: object) -> None:
+    with pytest.raises(Outage, match="unexpected for an item"):
+        read_item(ok(ISSUE | {"updated_at": text}))
+
+
+def test_a_lone_surrogate_stays_in_what_people_wrote() -> None:
+    item = read_item(ok(ISSUE | {"title": "a\ud800", "body": "\udc00", "labels": ["\ud800"]}))
+    assert item is not None
+    assert (item.title, item.body, item.labels) == ("a\ud800", "\udc00", ("\ud800",))
+
+
+@pytest.mark.parametrize(
+    "odd",
+    [
+        {"labels": 5},
+        {"labels": [5, None, {"name": 5}, {}]},
+        {"state_reason": []},
+        {"user": ANN | {"type": None}},
+        {"assignees": [None]},
+        {"parent_issue_url": "https://api.github.com/repos/acme/WAZAA/issues/" + "9" * 5_000},
+    ],
+)
+def test_an_odd_detail_does_not_lose_the_item(odd: dict[str, Any]) -> None:
+    assert read_item(ok(ISSUE | odd)) == read_item(ok(ISSUE))
 
 
 def test_every_question_of_the_reader_stands_in_the_tables_above() -> None:

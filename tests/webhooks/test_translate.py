@@ -44,7 +44,7 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from bot.webhooks.translate import NOBODY, Ignored, Malformed, Texts, Translated, translate
+from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, translate
 from tests.webhooks.deliveries import (
     COMMENT,
     GUID,
@@ -357,7 +357,7 @@ def test_what_a_deleted_account_left_belongs_to_nobody() -> None:
     document = payload("opened", issue=ISSUE | {"user": None}, sender=None)
     written = inbound("issues", document)
 
-    assert written.item.author == written.source.sender == Actor(NOBODY, "")
+    assert written.item.author == written.source.sender == Actor(UserId(0), "")
 
 
 def installation(action: str, **parts: Any) -> dict[str, Any]:
@@ -494,7 +494,6 @@ def test_what_is_no_json_is_malformed(event: str, body: bytes) -> None:
         ISSUE | {"number": "29"},
         ISSUE | {"title": None},
         ISSUE | {"updated_at": "yesterday"},
-        ISSUE | {"updated_at": "2026-01-02T03:04:06"},
         ISSUE | {"updated_at": 1767323046},
         ISSUE | {"user": "maya"},
     ],

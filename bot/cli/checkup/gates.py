@@ -6,7 +6,7 @@ from urllib.parse import quote
 from bot.cli.checkup.finding import Finding, ok, warn
 from bot.cli.checkup.registration import Ask, answered, message_in
 from bot.errors import Outage
-from bot.github.fields import Fields, objects
+from bot.github.objects import Shape, parse
 from bot.github.writes.check_run import DEPENDENCIES
 from bot.orchestrator.inputs.adoption import adopted
 from bot.state.model import State
@@ -17,6 +17,24 @@ _FREE_PLAN = (
     "on GitHub's free plan a private repository cannot require checks, so a failing check stops nobody: "
     "make the repository public, upgrade its owner's plan, or set `checks: advise`"
 )
+
+
+class _Repository(Shape):
+    default_branch: str
+
+
+class _Check(Shape):
+    context: str
+    integration_id: int | None = None
+
+
+class _Parameters(Shape):
+    required_status_checks: tuple[_Check, ...] = ()
+
+
+class _Rule(Shape):
+    type: str
+    parameters: _Parameters | None = None
 
 
 def gates(ask: Ask, app: int, state: State) -> Iterator[Finding]:
@@ -37,13 +55,13 @@ def gates(ask: Ask, app: int, state: State) -> Iterator[Finding]:
 def _gate(ask: Ask, app: int, name: RepoName, installation: InstallationId) -> Finding:
     about = f"gate {name}"
     try:
-        home = Fields.of(answered(ask(f"/repos/{name}", installation)), "a repository")
-        branch = home.text("default_branch")
+        home = parse(answered(ask(f"/repos/{name}", installation)), _Repository, "a repository")
+        branch = home.default_branch
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"
         told = ask(path, installation)
         if told.get("status") == 403 and message_in(told).startswith("Upgrade to GitHub"):
             return warn(about, _FREE_PLAN)
-        apps = [*_required(objects(answered(told), "rules"))]
+        apps = [*_required(parse(answered(told), list[_Rule], "rules"))]
     except Outage as outage:
         return warn(about, f"cannot be checked: {outage}")
     if not apps:
@@ -66,10 +84,9 @@ def _gate(ask: Ask, app: int, name: RepoName, installation: InstallationId) -> F
     return ok(about, f"{branch} requires {DEPENDENCIES!r}")
 
 
-def _required(rules: tuple[Fields, ...]) -> Iterator[int | None]:
+def _required(rules: list[_Rule]) -> Iterator[int | None]:
     """The App that each rule for the check expects, if it names one."""
     for rule in rules:
-        if rule.text("type") == "required_status_checks":
-            for check in rule.object("parameters").objects("required_status_checks"):
-                if check.text("context") == DEPENDENCIES:
-                    yield check.value.get("integration_id")
+        if rule.type == "required_status_checks" and rule.parameters:
+            checks = rule.parameters.required_status_checks
+            yield from (check.integration_id for check in checks if check.context == DEPENDENCIES)

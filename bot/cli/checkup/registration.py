@@ -9,8 +9,9 @@ from typing import Any
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.errors import Outage
 from bot.github.app_auth import BACK_DATED, SKEW_NOTICED
-from bot.github.fields import Fields, objects
-from bot.github.grant import EVENTS, OPTIONAL, PERMISSIONS, WITHOUT, lacking
+from bot.github.grant import EVENTS, OPTIONAL, PERMISSIONS, WITHOUT, Grant, lacking
+from bot.github.objects import Installation, Shape, actor, parse
+from bot.github.reader import App
 from bot.github.registration import APP, HOOK, INSTALLATIONS, RATE_LIMIT
 from bot.vocabulary import Instant
 
@@ -44,20 +45,18 @@ class Registered:
 def registered(ask: Ask, *, keyless: bool) -> Registered | None:
     """``None`` if GitHub does not show it; :func:`registration` says why."""
     try:
-        app = _body(ask(APP, None))
-        owner, installed = app.object("owner"), None
-        with suppress(Outage):
-            listed = () if keyless else objects(answered(ask(INSTALLATIONS, None)), "installations")
-            working = (one.object("account") for one in listed if not one.has("suspended_at"))
-            installed = None if keyless else frozenset(_login(one).casefold() for one in working)
-        personal = owner.value.get("type") == "User"
-        return Registered(app.number("id"), _login(owner), personal, installed)
+        app = parse(answered(ask(APP, None)), App, "the App")
     except Outage:
         return None
-
-
-def _login(account: Fields) -> str:
-    return account.text("login") if account.has("login") else account.text("slug")
+    if app.owner is None:
+        return None
+    installed = None
+    if not keyless:
+        with suppress(Outage):
+            listed = parse(answered(ask(INSTALLATIONS, None)), list[Installation], "installations")
+            working = (actor(each.account) for each in listed if each.suspended_at is None)
+            installed = frozenset(account.login.casefold() for account in working if account.login)
+    return Registered(app.id, actor(app.owner).login, app.owner.type == "User", installed)
 
 
 def registration(
@@ -70,7 +69,7 @@ def registration(
     told = ask(APP, None)
     at = Instant(told.get("at", now()))  # the bot signs by its own clock
     try:
-        app = _body(told)
+        app = parse(answered(told), App, "the App")
     except Outage as outage:
         where = " at the executor" if keyless else ""
         causes = "the network" if "reason" in told else "ECOS_APP_ID, the private key"
@@ -79,10 +78,10 @@ def registration(
         if "date" in told.get("headers", ()):  # a wrong clock is one cause of a refusal
             yield _clock(told, at)
         return
-    yield ok("GitHub", f"the App is {app.text('slug')}, number {app.number('id')}")
+    yield ok("GitHub", f"the App is {app.slug}, number {app.id}")
     yield _clock(told, at)
-    yield from _permissions(app.object("permissions").value)
-    yield from _events(app.value.get("events") or ())
+    yield from _permissions(app.permissions or {})
+    yield from _events(app.events or ())
     if not keyless:
         yield from _hook(ask(HOOK, None))
         yield from _installations(ask, owners, app)
@@ -122,11 +121,11 @@ def _events(subscribed: Iterable[str]) -> Iterator[Finding]:
 
 def _hook(told: Told) -> Iterator[Finding]:
     try:
-        hook = _body(told)
+        hook = parse(answered(told), dict[str, object], "the webhook")
     except Outage as outage:
         yield warn("webhook", f"cannot be checked: {outage}")
         return
-    url, kind = hook.value.get("url"), hook.value.get("content_type")
+    url, kind = hook.get("url"), hook.get("content_type")
     if not url:
         yield wrong(
             "webhook", "has no address: give https://your.host/webhooks in the App's settings"
@@ -143,29 +142,29 @@ def _hook(told: Told) -> Iterator[Finding]:
         )
     if not str(url).startswith("https:"):
         yield skip("webhook, certificate", "the address has none")
-    elif str(hook.value.get("insecure_ssl")) == "0":
+    elif str(hook.get("insecure_ssl")) == "0":
         yield ok("webhook, certificate", "GitHub checks it")
     else:
         yield warn("webhook, certificate", "GitHub does not check it: enable SSL verification")
 
 
-def _installations(ask: Ask, owners: frozenset[str], app: Fields) -> Iterator[Finding]:
+def _installations(ask: Ask, owners: frozenset[str], app: App) -> Iterator[Finding]:
     told = ask(INSTALLATIONS, None)
     try:
-        found = objects(answered(told), "installations")
+        grants = parse(answered(told), list[Grant], "installations")
     except Outage as outage:
         yield warn("installations", f"cannot be checked: {outage}")
         return
-    if not found:
+    if not grants:
         yield wrong("installations", "none: install the App")
-    for one in found:
-        yield from _installation(one, ask, owners, app)
+    for grant in grants:
+        yield from _installation(grant, ask, owners, app)
 
 
-def _installation(one: Fields, ask: Ask, owners: frozenset[str], app: Fields) -> Iterator[Finding]:
-    login = _login(one.object("account"))
+def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> Iterator[Finding]:
+    login = actor(grant.account).login
     about = f"installation {login}"
-    if one.has("suspended_at"):
+    if grant.suspended_at is not None:
         yield warn(
             about, "suspended: nothing comes from there until somebody unsuspends it on GitHub"
         )
@@ -173,7 +172,7 @@ def _installation(one: Fields, ask: Ask, owners: frozenset[str], app: Fields) ->
     if owners and login.casefold() not in owners:
         yield warn(about, "the policy does not list this owner: its events are ignored")
         return
-    pending = tuple(_not_accepted(one, app))
+    pending = tuple(_not_accepted(grant, app))
     for name in pending:
         say = warn if name.partition(":")[0] in OPTIONAL else wrong
         kind = "permission" if ":" in name else "event"
@@ -183,28 +182,39 @@ def _installation(one: Fields, ask: Ask, owners: frozenset[str], app: Fields) ->
         )
     if not pending:
         yield ok(about, "has accepted all that the App asks for")
-    yield _rate(f"rate limit of {login}", ask(RATE_LIMIT, one.number("id")))
+    yield _rate(f"rate limit of {login}", ask(RATE_LIMIT, grant.id))
 
 
-def _not_accepted(one: Fields, app: Fields) -> Iterator[str]:
-    """What ecos needs and the App asks for, and the installation ``one`` does not give yet."""
-    asked = app.object("permissions").value
-    for name in lacking(one.object("permissions").value):
-        if name not in lacking(asked):
+def _not_accepted(grant: Grant, app: App) -> Iterator[str]:
+    """What ecos needs and the App asks for, and the installation does not give yet."""
+    for name in lacking(grant.permissions):
+        if name not in lacking(app.permissions or {}):
             yield f"{name}: {PERMISSIONS[name]}"
-    heard, subscribed = one.value.get("events"), app.value.get("events") or ()
-    if isinstance(heard, list):
+    heard, subscribed = grant.events, app.events or ()
+    if heard is not None:
         yield from (event for event in EVENTS if event in subscribed and event not in heard)
+
+
+class _Limit(Shape):
+    remaining: int
+    limit: int
+
+
+class _Resources(Shape):
+    core: _Limit
+
+
+class _Limits(Shape):
+    resources: _Resources
 
 
 def _rate(about: str, told: Told) -> Finding:
     try:
-        core = _body(told).object("resources").object("core")
-        left, limit = core.number("remaining"), core.number("limit")
+        core = parse(answered(told), _Limits, "the rate limit").resources.core
     except Outage as outage:
         return warn(about, f"cannot be checked: {outage}")
-    say = ok if left >= limit * FEW else warn
-    return say(about, f"{left} of {limit} requests left this hour")
+    say = ok if core.remaining >= core.limit * FEW else warn
+    return say(about, f"{core.remaining} of {core.limit} requests left this hour")
 
 
 def _clock(told: Told, at: Instant) -> Finding:
@@ -224,10 +234,6 @@ def _clock(told: Told, at: Instant) -> Finding:
         if abs(off) * 1000 >= SKEW_NOTICED
         else ok("clock", words)
     )
-
-
-def _body(told: Told) -> Fields:
-    return Fields.of(answered(told), "the answer")
 
 
 def answered(told: Told) -> Any:

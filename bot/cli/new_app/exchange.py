@@ -6,7 +6,7 @@ from urllib.parse import quote, urlsplit
 import httpx
 
 from bot.errors import Outage, UserMistake
-from bot.github.fields import Fields
+from bot.github.objects import Account, Named, actor, parse
 
 TIMEOUT = 30.0
 """Seconds."""
@@ -32,6 +32,16 @@ class RegisteredApp:
     @property
     def install(self) -> str:
         return f"{self.page}/installations/new"
+
+
+class _NewApp(Named):
+    name: str
+    owner: Account
+    html_url: str
+    pem: str
+    webhook_secret: str | None = None
+    client_id: str | None = None
+    client_secret: str | None = None
 
 
 def visitor(api: str, timeout: float) -> httpx.AsyncClient:
@@ -65,19 +75,8 @@ def _read(answer: httpx.Response) -> RegisteredApp:
         body = answer.json()
     except ValueError:
         body = None
-    app = Fields.of(body, "the new App")
-    owner = app.object("owner")
-    page = app.text("html_url")
-    if urlsplit(page).scheme not in ("http", "https"):
+    app = parse(body, _NewApp, "the new App")
+    if urlsplit(app.html_url).scheme not in ("http", "https"):
         raise Outage("GitHub gave the new App no page")
-    return RegisteredApp(
-        app.number("id"),
-        app.text("name"),
-        owner.text("login") if owner.has("login") else owner.text("slug"),
-        page,
-        app.text("pem"),
-        *(
-            app.text(name) if app.has(name) else ""
-            for name in ("webhook_secret", "client_id", "client_secret")
-        ),
-    )
+    optional = (value or "" for value in (app.webhook_secret, app.client_id, app.client_secret))
+    return RegisteredApp(app.id, app.name, actor(app.owner).login, app.html_url, app.pem, *optional)

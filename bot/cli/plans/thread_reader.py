@@ -13,8 +13,9 @@ from bot.config.repository_file import config_file
 from bot.github import listing, reader
 from bot.github.contents import contents_call, read_contents
 from bot.github.listing import CommentRead
+from bot.github.objects import GHOST, ItemRead
 from bot.github.port import Call, Outcome
-from bot.github.reader import ItemRead, NotOffered
+from bot.github.reader import NotOffered
 from bot.github.standing import read_related, standing_call
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.sync.import_piece import Texts
@@ -186,7 +187,7 @@ class ThreadReader:
                 texts = _texts(Place(there.id, found.number))
                 other = texts.item(replace(found, body=None))
                 link = Link(item.id, relation, other.id)
-                source = _source(home, reader.GHOST)
+                source = _source(home, GHOST)
                 made = RelationChanged(source, link, True, (item, other), there)
                 self.rehearsal.decide(f"{relation.value}:{item.id}/{other.id}", made, texts.all)
 

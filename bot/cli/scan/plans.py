@@ -17,8 +17,9 @@ from bot.cli.scan.scanner import Scanner
 from bot.errors import UserMistake
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
+from bot.github.objects import ItemRead
 from bot.github.port import Call, Outcome
-from bot.github.reader import ItemRead, NotOffered
+from bot.github.reader import NotOffered
 from bot.github.standing import read_related, standing_call
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import reading_of

@@ -1,6 +1,7 @@
 """Finds the repositories of the targets on GitHub."""
 
 from dataclasses import dataclass
+from datetime import datetime
 from itertools import count
 from urllib.parse import urlsplit
 
@@ -8,7 +9,7 @@ from bot.cli.scan.github import SIGN_IN, ReadOnly, message_of
 from bot.cli.scan.targets import Target
 from bot.errors import UserMistake
 from bot.github import reader
-from bot.github.fields import Fields, objects
+from bot.github.objects import Repository, instant, parse
 from bot.github.port import Answer, Call
 from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoName
@@ -17,6 +18,14 @@ NEARBY_PAGES = 3
 """Of an owner who is no target, so many pages of repositories are read, to know what short names mean."""
 _ANY = InstallationId(0)
 _PAGE = (("per_page", "100"),)
+
+
+class _Repository(Repository):
+    html_url: str | None = None
+    pushed_at: datetime | None = None
+    fork: bool | None = None
+    has_issues: object = None
+    open_issues_count: object = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +52,7 @@ class Repositories:
         if target.repo is None:
             return [one for one in await self._of_owner(target.owner, None) if not one.unused]
         outcome = await self._github.send(reader.repository_call(_ANY, target.name))
-        found = _found(Fields.of(self._shown(outcome, f"repository {target.name}"), "a repository"))
+        found = _found(self._shown(outcome, f"repository {target.name}"))
         self._named[found.snapshot.name.folded()] = found
         return [found]
 
@@ -51,7 +60,7 @@ class Repositories:
         if (key := name.folded()) not in self._named:
             answer = await self._github.send(reader.repository_call(_ANY, name))
             shown = answer.status == 200
-            self._named[key] = _found(Fields.of(answer.body, "a repository")) if shown else None
+            self._named[key] = _found(answer.body) if shown else None
         return self._named[key]
 
     async def nearby(self, owner: str) -> list[Found]:
@@ -79,7 +88,8 @@ class Repositories:
             outcome = await send(call)
         found: list[Found] = []
         for page in count(1):
-            found += map(_found, objects(self._shown(outcome, f"account {owner}"), "repositories"))
+            listed = parse(self._shown(outcome, f"account {owner}"), list[object], "repositories")
+            found += map(_found, listed)
             if page == pages or (onward := reader.next_page(call, outcome)) is None:
                 break
             outcome = await send(onward)
@@ -112,11 +122,12 @@ class Repositories:
         return "give the token access to it"
 
 
-def _found(one: Fields) -> Found:
-    closed = one.value.get("has_issues") is False and not one.value.get("open_issues_count")
+def _found(body: object) -> Found:
+    repository = parse(body, _Repository, "a repository")
+    closed = repository.has_issues is False and not repository.open_issues_count
     return Found(
-        reader.repository_from(one),
-        urlsplit(one.text("html_url")).netloc if one.has("html_url") else "",
-        one.instant("pushed_at") if one.has("pushed_at") else FOREVER,
-        one.flag("fork") and closed,
+        repository.snapshot(),
+        urlsplit(repository.html_url or "").netloc,
+        instant(repository.pushed_at) if repository.pushed_at else FOREVER,
+        bool(repository.fork) and closed,
     )

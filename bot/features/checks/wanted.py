@@ -7,7 +7,8 @@ from bot.features.checks.asked import beside, closing, merging, on_commit
 from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, CycleShown, ResultShown
 from bot.features.checks.findings import findings
 from bot.features.checks.report import TEXTS, report
-from bot.github.fields import Fields
+from bot.github.listing import OpenPull
+from bot.github.objects import parse
 from bot.github.port import Call
 from bot.github.writes.check_run import CheckRun, check_run
 from bot.github.writes.classify import Success, ask, failure
@@ -134,7 +135,7 @@ async def check(task: Task) -> Result:
 
 
 def _head(body: object) -> str:
-    return Fields.of(body, "a pull request").object("head").text("sha")
+    return parse(body, OpenPull, "a pull request").head.sha
 
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:

@@ -9,9 +9,8 @@ from typing import Any
 from bot.features.claims.inbounds import WorkCalled
 from bot.frozen import dataclass
 from bot.github import listing
-from bot.github.fields import Fields, objects
+from bot.github.objects import Item, actor, parse
 from bot.github.port import Call
-from bot.github.reader import author_of
 from bot.github.writes.classify import Denied, Later, Success, ask, ask_all, failure
 from bot.github.writes.marker import marker_of, reply_marker, signed
 from bot.github.writes.own_comments import CLOCKS_DIFFER, repository_path
@@ -109,7 +108,7 @@ async def _file(task: Task) -> Result:
             return wait
     body = {"title": task.plan, "body": signed(task.text, reply_marker(task.id))}
     call = Call(task.installation, "POST", f"{repository_path(task)}/issues", body=body)
-    made = await ask(task, call, lambda body: Fields.of(body, "issue").number("number"))
+    made = await ask(task, call, lambda body: parse(body, Item, "an issue").number)
     return _filed(task, made, made.body) if isinstance(made, Success) else slow_retry(task, made)
 
 
@@ -129,9 +128,10 @@ async def _close_twins(task: Task) -> Settlement:
 
 async def _find(task: Task) -> Success | Denied | Later:
     def numbers(body: Any) -> list[int]:
-        own = (one for one in objects(body, "issues") if author_of(one).id == task.me)
-        marked = ((one, marker_of(one.text("body"))) for one in own if one.has("body"))
-        return [one.number("number") for one, marker in marked if marker == reply_marker(task.id)]
+        issues = parse(body, list[Item], "issues")
+        own = (issue for issue in issues if actor(issue.user).id == task.me)
+        marker = reply_marker(task.id)
+        return [issue.number for issue in own if marker_of(issue.body or "") == marker]
 
     call = listing.items_call(task.installation, task.repo)
     if task.tries.first is not None:

@@ -10,7 +10,7 @@ from typing import Any
 from bot.config.repository_file import FileRead, read_file
 from bot.frozen import dataclass
 from bot.github.contents import contents_call, read_body
-from bot.github.fields import objects
+from bot.github.objects import Shape, parse
 from bot.github.port import Call
 from bot.github.writes.check_run import (
     MOST_ANNOTATIONS,
@@ -147,8 +147,12 @@ async def _run(task: Task) -> CheckRun | Denied | Later | None:
     return _report({path: one for path, one in found.items() if path in changed.body}, plan)
 
 
+class _File(Shape):
+    filename: str
+
+
 def _names(body: Any) -> list[str]:
-    return [one.text("filename") for one in objects(body, "files")]
+    return [file.filename for file in parse(body, list[_File], "files")]
 
 
 def _report(found: dict[str, FileRead], plan: ToRead) -> CheckRun | None:

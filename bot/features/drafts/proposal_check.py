@@ -8,8 +8,8 @@ from bot.features.drafts.section import TooLong, placed
 from bot.features.drafts.table import Draft, Section
 from bot.features.drafts.texts import DRAFT
 from bot.github.comment import Shown
-from bot.github.fields import Fields
-from bot.github.reader import ABSENT, good, item_call, spoken
+from bot.github.objects import Item
+from bot.github.reader import if_present, item_call
 from bot.orchestrator.runtime.context import Context
 from bot.record.draft import Purpose
 from bot.record.inbound import CommentSnapshot
@@ -113,11 +113,10 @@ async def standing_text(item: IssueId, purpose: Purpose, section: Section, conte
     if home.installation is None or (approved and not written):
         return approved
     call = item_call(home.installation, IssueRef(home.snapshot.name, item.number))
-    answer = spoken(await context.send(call), "an item")
-    if answer.status in ABSENT:
+    issue = if_present(await context.send(call), Item, "an item")
+    if issue is None:
         return approved
-    issue = Fields.of(good(answer, "an item").body, "an item")
-    standing = section_in(issue.text("body") if issue.has("body") else "", aspect)
+    standing = section_in(issue.body or "", aspect)
     if standing is None:
         return ""
     return approved if flaw_of(standing.content) else standing.content.strip()

@@ -7,10 +7,10 @@ from functools import partial
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.github.fields import Fields
+from bot.github.objects import actor, parse, unexpected
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Success, ask, failure
-from bot.github.writes.own_comments import comment_path, read_comment
+from bot.github.writes.own_comments import ThreadComment, comment_path
 from bot.github.writes.planned import mutate, send_again
 from bot.github.writes.task import Performed, Result, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
@@ -50,9 +50,12 @@ async def minimize(task: Task) -> Result:
 
 def _node(me: UserId, body: Any) -> str | None:
     """The id of the comment in GraphQL; ``None`` if it is somebody else's, pinned, or hidden already."""
-    seen, fields = read_comment(body), Fields.of(body, "comment")
-    stays = seen.author != me or seen.pinned or fields.has("minimized")
-    return None if stays else fields.text("node_id")
+    comment = parse(body, ThreadComment, "a comment")
+    if actor(comment.user).id != me or comment.pin is not None or comment.minimized is not None:
+        return None
+    if comment.node_id is None:
+        raise unexpected("a comment", "it has no node_id")
+    return comment.node_id
 
 
 WRITE = WriteKind(

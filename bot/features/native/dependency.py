@@ -5,8 +5,8 @@ https://docs.github.com/rest/issues/issue-dependencies
 
 from typing import Any
 
-from bot.features.native.relation import Seen, issue_at, read_issue, target_path
-from bot.github.fields import objects
+from bot.features.native.relation import Seen, issue_at, target_path
+from bot.github.objects import Named, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask_all
 from bot.github.writes.own_comments import thread_path
@@ -38,4 +38,4 @@ async def look(task: Task) -> Seen | Denied | Later:
 
 
 def _read_ids(body: Any) -> frozenset[int]:
-    return frozenset(read_issue(each.value).id for each in objects(body, "issues"))
+    return frozenset(issue.id for issue in parse(body, list[Named], "issues"))

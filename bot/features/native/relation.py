@@ -8,9 +8,9 @@ from typing import Any
 from bot.errors import BrokenInvariant
 from bot.features.native.facts import Mirror
 from bot.frozen import dataclass
-from bot.github.fields import Fields
+from bot.github.objects import Named, parse
 from bot.github.port import Call
-from bot.github.reader import repository_path
+from bot.github.reader import Summary, repository_path
 from bot.github.writes.classify import Denied, Later, Success, ask
 from bot.github.writes.task import Task
 from bot.record.link import Link
@@ -32,13 +32,19 @@ class Seen:
     listed: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Issue:
+class Issue(Named):
     """Its database id, and its relations as GitHub counts them; 0 where an older GitHub does not say."""
 
-    id: int
-    sub_issues: int
-    blocking: int
+    sub_issues_summary: Summary | None = None
+    issue_dependencies_summary: Summary | None = None
+
+    @property
+    def sub_issues(self) -> int:
+        return (self.sub_issues_summary or Summary()).total or 0
+
+    @property
+    def blocking(self) -> int:
+        return (self.issue_dependencies_summary or Summary()).total_blocking or 0
 
 
 def link_of(task: Task) -> Link:
@@ -61,13 +67,4 @@ async def issue_at(task: Task, path: str) -> Success | Denied | Later:
 
 def read_issue(body: Any) -> Issue:
     """Raises Outage if ``body`` is no issue."""
-    issue = Fields.of(body, "issue")
-    return Issue(
-        issue.number("id"),
-        _count(issue, "sub_issues_summary", "total"),
-        _count(issue, "issue_dependencies_summary", "total_blocking"),
-    )
-
-
-def _count(issue: Fields, summary: str, name: str) -> int:
-    return issue.object(summary).number(name) if issue.has(summary) else 0
+    return parse(body, Issue, "an issue")

@@ -12,7 +12,7 @@ from enum import StrEnum
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.github.fields import Fields
+from bot.github.objects import Named, Shape, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask
 from bot.github.writes.own_comments import Found, SeenComment, comment_path, thread_path
@@ -99,7 +99,11 @@ async def _place(task: Task, comment: CommentId) -> Pinning | Later:
             return seen
 
 
+class _Issue(Shape):
+    pinned_comment: Named | None = None
+
+
 def _read_pinned(body: Any) -> int | None:
     """The comment that is pinned on an issue. Raises Outage if ``body`` is no issue."""
-    issue = Fields.of(body, "issue")
-    return issue.object("pinned_comment").number("id") if issue.has("pinned_comment") else None
+    pinned = parse(body, _Issue, "an issue").pinned_comment
+    return pinned.id if pinned else None

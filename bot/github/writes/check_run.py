@@ -13,7 +13,7 @@ from hashlib import sha256
 from typing import Any
 
 from bot.errors import BrokenInvariant
-from bot.github.fields import Fields
+from bot.github.objects import Named, Shape, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
 from bot.github.writes.own_comments import repository_path
@@ -156,13 +156,21 @@ async def settle_check_run(task: Task) -> Settlement:
     return Settled(rewritten=True, text=_run(task).digest(), as_of=task.as_of)
 
 
+class _Run(Named):
+    external_id: object = None
+
+
+class _Runs(Shape):
+    check_runs: list[_Run]
+
+
 async def _newest(task: Task) -> Success | Denied | Later:
     """The number of the newest run of this name, if it says what is wanted."""
     run = _run(task)
 
     def read(body: Any) -> int | None:
-        found = Fields.of(body, "check runs").objects("check_runs")
-        ids = [one.number("id") for one in found if one.value.get("external_id") == run.digest()]
+        listed = parse(body, _Runs, "check runs").check_runs
+        ids = [other.id for other in listed if other.external_id == run.digest()]
         return max(ids, default=None)
 
     path = f"{repository_path(task)}/commits/{run.commit}/check-runs"
@@ -224,7 +232,7 @@ def _annotation(note: Annotation) -> dict[str, Any]:
 
 
 def _read(body: Any) -> int:
-    return Fields.of(body, "check run").number("id")
+    return parse(body, Named, "a check run").id
 
 
 def _done(task: Task, run: int, heard: Success, *, already: bool) -> Performed:

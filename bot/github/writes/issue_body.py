@@ -9,8 +9,9 @@ from functools import partial
 from typing import Any
 
 from bot.errors import Outage
-from bot.github.fields import Fields
+from bot.github.objects import parse
 from bot.github.port import Call
+from bot.github.reader import Issue
 from bot.github.writes.classify import Denied, Later, Success, ask
 from bot.github.writes.own_comments import thread_path
 from bot.github.writes.task import Task
@@ -31,9 +32,9 @@ async def write_body(task: Task, body: str) -> Success | Denied | Later:
 
 def _body_of(task: Task, answer: Any) -> str:
     """Raises Outage for another issue: GitHub redirects reads of a transferred issue, but not writes."""
-    issue = Fields.of(answer, "issue")
-    home = issue.text("repository_url").casefold()
+    issue = parse(answer, Issue, "an issue")
+    home = issue.repository_url.casefold()
     there = home.endswith(f"/{task.repo.owner}/{task.repo.name}".casefold())
-    if not there or issue.number("number") != task.action.item.number:
+    if not there or issue.number != task.action.item.number:
         raise Outage("the issue is elsewhere now")
-    return issue.text("body") if issue.has("body") else ""
+    return issue.body or ""

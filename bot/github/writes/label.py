@@ -7,7 +7,7 @@ from typing import Any
 from urllib.parse import quote
 
 from bot.frozen import dataclass
-from bot.github.fields import Fields
+from bot.github.objects import Shape, label_names, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
 from bot.github.writes.own_comments import thread_path
@@ -98,10 +98,14 @@ async def _look(task: Task) -> Success | Denied | Later:
     return await ask(task, call, _read_labels)
 
 
+class _Issue(Shape):
+    labels: list[object]
+
+
 def _read_labels(body: Any) -> frozenset[str]:
     """Names without case, as GitHub compares them. Raises Outage if ``body`` is no issue."""
-    labels = Fields.of(body, "issue").objects("labels")
-    return frozenset(label.text("name").casefold() for label in labels)
+    labels = parse(body, _Issue, "an issue").labels
+    return frozenset(name.casefold() for name in label_names(labels))
 
 
 def _carries(label: str, seen: Success) -> bool:

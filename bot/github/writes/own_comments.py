@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import quote
 
 from bot.github.comment import comment_path as path_of
-from bot.github.fields import Fields, objects
+from bot.github.objects import Comment, instant, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, ask_all
 from bot.github.writes.marker import marker_of
@@ -20,6 +20,13 @@ from bot.vocabulary import CommentId, Instant, UserId
 
 CLOCKS_DIFFER = 10 * 60_000
 """Milliseconds that GitHub's clock may be behind ours."""
+
+
+class ThreadComment(Comment):
+    updated_at: datetime | None = None  # type: ignore[assignment]  # only `edited` needs it here
+    node_id: str | None = None
+    pin: object = None
+    minimized: object = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +74,7 @@ async def find(
     call = Call(task.installation, "GET", f"{thread_path(task)}/comments", query)
 
     def read(body: Any) -> list[SeenComment]:
-        listed = (read_comment(each.value) for each in objects(body, "comments"))
+        listed = map(_seen, parse(body, list[ThreadComment], "comments"))
         return [one for one in listed if one.author == task.me and wanted(marker_of(one.body))]
 
     meaning = await ask_all(task, call, read)
@@ -100,12 +107,14 @@ async def remove(task: Task, comments: Sequence[SeenComment]) -> Removed | Denie
 
 def read_comment(body: Any) -> SeenComment:
     """Raises Outage if ``body`` is no comment."""
-    seen = Fields.of(body, "comment")
-    author = UserId(seen.object("user").number("id")) if seen.has("user") else None
-    text = seen.text("body") if seen.has("body") else ""
-    at = seen.instant("created_at")
-    edited = seen.has("updated_at") and seen.instant("updated_at") != at
-    return SeenComment(CommentId(seen.number("id")), at, author, text, seen.has("pin"), edited)
+    return _seen(parse(body, ThreadComment, "a comment"))
+
+
+def _seen(comment: ThreadComment) -> SeenComment:
+    author = comment.user.id if comment.user else None
+    at, pinned = instant(comment.created_at), comment.pin is not None
+    edited = comment.updated_at not in (None, comment.created_at)
+    return SeenComment(CommentId(comment.id), at, author, comment.body or "", pinned, edited)
 
 
 def _iso(at: Instant) -> str:

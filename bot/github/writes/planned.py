@@ -3,7 +3,7 @@
 from typing import Any
 
 from bot.errors import Outage
-from bot.github.fields import Fields, objects
+from bot.github.objects import Shape, parse
 from bot.github.port import GRAPHQL, Call
 from bot.github.writes.classify import Denied, Meaning, Success, ask, failure
 from bot.github.writes.own_comments import thread_path
@@ -46,6 +46,14 @@ _REFUSALS = {"FORBIDDEN": 403, "INSUFFICIENT_SCOPES": 403, "NOT_FOUND": 404, "UN
 """The types of errors that GitHub would repeat, with their status in REST."""
 
 
+class _Error(Shape):
+    type: str | None = None
+
+
+class _Mutation(Shape):
+    errors: list[_Error] | None = None
+
+
 async def mutate(task: Task, query: str, **variables: str) -> Meaning:
     """Any other error, such as a rate limit, is an outage."""
     call = Call(task.installation, "POST", GRAPHQL, body={"query": query, "variables": variables})
@@ -57,9 +65,10 @@ async def mutate(task: Task, query: str, **variables: str) -> Meaning:
 
 
 def _refusal(body: Any) -> str | None:
-    if not Fields.of(body, "mutation").has("errors"):
+    errors = parse(body, _Mutation, "a mutation").errors
+    if errors is None:
         return None
-    for error in objects(body["errors"], "errors"):
-        if error.has("type") and error.text("type") in _REFUSALS:
-            return error.text("type")
+    for error in errors:
+        if error.type in _REFUSALS:
+            return error.type
     raise Outage("GraphQL answered with an error")

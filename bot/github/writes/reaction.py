@@ -8,9 +8,9 @@ https://docs.github.com/rest/reactions/reactions
 from typing import Any
 
 from bot.errors import BrokenInvariant
-from bot.github.fields import objects
+from bot.github.objects import parse
 from bot.github.port import Call
-from bot.github.reader import author_of
+from bot.github.thumbs import Reaction
 from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.own_comments import comment_path, thread_path
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
@@ -37,8 +37,8 @@ async def unreaction(task: Task) -> Result:
         raise BrokenInvariant(f"{task.id} takes back no reaction")
 
     def ours(body: Any) -> list[int]:
-        found = objects(body, "reactions")
-        return [one.number("id") for one in found if author_of(one).id == task.me]
+        reactions = parse(body, list[Reaction], "reactions")
+        return [given.id for given in reactions if given.user and given.user.id == task.me]
 
     path = _path(task, action.comment)
     query = (("content", action.reaction.value), ("per_page", "100"))

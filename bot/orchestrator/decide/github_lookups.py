@@ -10,6 +10,7 @@ from bot.commands.parser import parse_line
 from bot.frozen import dataclass, replace
 from bot.github import reader
 from bot.github.comment import comment_call, read_comment
+from bot.github.objects import ItemRead
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs import name_lookup, upstream
@@ -365,23 +366,14 @@ class Questions:
             return own
         return self._installation or upstream.reader_of(self._state, scans=self._scans)
 
-    def _snapshot(self, id_: IssueId, found: reader.ItemRead) -> ItemSnapshot:
+    def _snapshot(self, id_: IssueId, found: ItemRead) -> ItemSnapshot:
         """What was fetched, as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
         title = salted(found.title, self._inputs.salt(), Place(id_.repo, id_.number))
         self.texts.append(title)
         body = self._body_of_own(found) if self._own and self._own.id == id_ else None
-        return ItemSnapshot(
-            id_,
-            found.kind,
-            found.state,
-            title.id,
-            body,
-            found.author,
-            found.created_at,
-            found.updated_at,
-        )
+        return found.snapshot(id_.repo, title.id, body)
 
-    def _body_of_own(self, found: reader.ItemRead) -> TextId | None:
+    def _body_of_own(self, found: ItemRead) -> TextId | None:
         """Which of the two known texts is on GitHub. A third one will come with its own webhook."""
         assert self._own is not None
         before = self._state.items.get(self._own.id)

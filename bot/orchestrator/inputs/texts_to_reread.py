@@ -7,6 +7,7 @@ the entry that brought it says who wrote it.
 import re
 from collections.abc import Iterator
 
+from bot.github.objects import NOBODY
 from bot.github.port import Call
 from bot.github.standing import standing_call
 from bot.log.history import Reading
@@ -18,7 +19,7 @@ from bot.record.payload import Received
 from bot.state.model import State
 from bot.state.repo_settings import all_aliases
 from bot.state.visibility import may_know
-from bot.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId, UserId
+from bot.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId
 
 WINDOW = 1_000
 """Entries whose texts are searched at once."""
@@ -26,7 +27,6 @@ CHUNK = 100
 """Links of one entry, so that its decision stays far below the limit of an entry."""
 AGAIN = DeliveryId("again")
 """The delivery id for what no webhook brought."""
-NOBODY = Actor(UserId(0), "")
 
 
 def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterator[TextDue | None]:

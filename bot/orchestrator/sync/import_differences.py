@@ -8,10 +8,9 @@ from collections.abc import Mapping
 from bot.errors import Outage
 from bot.github import listing
 from bot.github.comment import comment_call
+from bot.github.objects import GHOST, ItemRead
 from bot.github.port import Outcome
 from bot.github.reader import (
-    GHOST,
-    ItemRead,
     NotOffered,
     item_call,
     read_item,

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from bot.frozen import dataclass, replace
 from bot.github.listing import CommentRead, HeadRead
-from bot.github.reader import ItemRead
+from bot.github.objects import ItemRead
 from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
 from bot.orchestrator.decide.writer_rights import Rights, rights_in
 from bot.orchestrator.inputs.name_lookup import grammar_of

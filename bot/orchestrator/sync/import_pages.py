@@ -18,8 +18,9 @@ from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github import listing, reader
 from bot.github.limits import MINUTE
+from bot.github.objects import ItemRead
 from bot.github.port import Answer, Call, Outcome
-from bot.github.reader import ItemRead, NotOffered
+from bot.github.reader import NotOffered
 from bot.github.standing import stands
 from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs import texts_to_reread

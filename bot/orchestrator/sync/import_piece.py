@@ -6,8 +6,8 @@ from typing import Protocol
 
 from bot.errors import Outage
 from bot.frozen import dataclass, field
+from bot.github.objects import NOBODY, ItemRead
 from bot.github.port import Call, NoToken, Outcome
-from bot.github.reader import ItemRead
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.page_parts import is_overtaken, parts, removed_after
 from bot.orchestrator.runtime.context import Context
@@ -27,12 +27,10 @@ from bot.vocabulary import (
     IssueRef,
     RepoId,
     TextId,
-    UserId,
 )
 
 IMPORTED = "import:"
 """Begins the cause of each piece."""
-NOBODY = Actor(UserId(0), "")
 LARGE = 200_000
 """Characters of new texts after which a batch takes no more: a PBFT group refuses an entry with 4 MiB."""
 Job = Callable[[], Awaitable[None]]
@@ -80,16 +78,9 @@ class Texts:
 
     def item(self, found: ItemRead) -> ItemSnapshot:
         """``found``, which is at ``place``."""
-        return ItemSnapshot(
-            IssueId(self.place.repo, found.number),
-            found.kind,
-            found.state,
-            self.lay_aside(found.title),
-            self.lay_aside(found.body) if found.body else None,
-            found.author,
-            found.created_at,
-            found.updated_at,
-        )
+        title = self.lay_aside(found.title)
+        body = self.lay_aside(found.body) if found.body else None
+        return found.snapshot(self.place.repo, title, body)
 
 
 @dataclass(slots=True)

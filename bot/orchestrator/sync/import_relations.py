@@ -8,7 +8,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from bot.github import listing
-from bot.github.reader import GHOST, ItemRead, item_call, read_item
+from bot.github.objects import GHOST, ItemRead
+from bot.github.reader import item_call, read_item
 from bot.github.standing import read_related, standing_call, stands
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.sync.import_differences import is_at, repository_named

@@ -10,6 +10,7 @@ from typing import TypeVar
 
 from bot.frozen import dataclass
 from bot.github import reader
+from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import InstallationRead, NotOffered
 from bot.orchestrator.inputs.admission import of_the_ecosystem
@@ -22,12 +23,10 @@ from bot.record.inbound import (
 )
 from bot.state.imports import is_scan
 from bot.state.model import Repository, State
-from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, UserId, Visibility
+from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, Visibility
 
 CHUNK = 200
 """Repositories of one entry, so that it stays far below the limit of an entry."""
-
-NOBODY = Actor(UserId(0), "")
 
 
 @dataclass(frozen=True, slots=True)

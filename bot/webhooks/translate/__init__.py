@@ -4,7 +4,6 @@ Pure: no clock, no random numbers. It never raises anything but ``Malformed``, w
 """
 
 from bot.frozen import dataclass
-from bot.github.objects import NOBODY
 from bot.record.inbound import Inbound
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId
@@ -13,7 +12,7 @@ from bot.webhooks.translate.nouns import TextCollector, Texts
 from bot.webhooks.translate.shapes import Malformed
 from bot.webhooks.translate.table import EVENTS, row
 
-__all__ = ["EVENTS", "NOBODY", "Ignored", "Malformed", "Texts", "Translated", "translate"]
+__all__ = ["EVENTS", "Ignored", "Malformed", "Texts", "Translated", "translate"]
 
 
 @dataclass(frozen=True, slots=True)

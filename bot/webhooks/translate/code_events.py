@@ -4,12 +4,10 @@ import re
 from functools import partial
 from typing import Any
 
-import msgspec
-
-from bot.github.objects import Sha
+from bot.github.objects import Sha, Shape
 from bot.record.inbound import CheckAsked, Inbound, MergeGroupChanged, Pushed
 from bot.record.policy import PATHS
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import IssueId
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
 from bot.webhooks.translate.workflow_run import workflow_ran
@@ -21,14 +19,14 @@ _ISSUE = re.compile(r"(?<![0-9.])[1-9][0-9]{0,8}(?![0-9a-z.])")
 _QUEUED = re.compile(r"/pr-([1-9][0-9]{0,15})-[0-9a-f]+$", re.ASCII)
 
 
-class Checked(msgspec.Struct):
+class Checked(Shape):
     """A check run or a check suite. GitHub does not list pull requests from forks."""
 
     head_sha: Sha
     pull_requests: tuple[ListedPull, ...] = ()
 
 
-class Button(msgspec.Struct):
+class Button(Shape):
     identifier: str
 
 
@@ -41,7 +39,7 @@ class CheckSuiteEvent(InRepository, kw_only=True):
     check_suite: Checked
 
 
-class MergeGroup(msgspec.Struct):
+class MergeGroup(Shape):
     head_sha: Sha
     head_ref: str
     base_sha: Sha
@@ -51,7 +49,7 @@ class MergeGroupEvent(InRepository, kw_only=True):
     merge_group: MergeGroup
 
 
-class PushedCommit(msgspec.Struct):
+class PushedCommit(Shape):
     added: tuple[str, ...] = ()
     removed: tuple[str, ...] = ()
     modified: tuple[str, ...] = ()
@@ -87,7 +85,7 @@ def _queued(collector: TextCollector, event: MergeGroupEvent, *, present: bool) 
     named = _QUEUED.search(group.head_ref)
     if named is None:
         return None
-    pull = IssueId(RepoId(event.repository.id), int(named[1]))
+    pull = IssueId(event.repository.id, int(named[1]))
     return MergeGroupChanged(collector.source(event), pull, group.head_sha, group.base_sha, present)
 
 

@@ -6,7 +6,7 @@ from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import CommentDeleted, CommentSnapshot, CommentWritten, Inbound
 from bot.record.text import Place
 from bot.text.skills import NOT_PLANNED
-from bot.vocabulary import CommentId, ItemKind, RepoId
+from bot.vocabulary import CommentId, ItemKind
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, ReviewEvent
 
@@ -29,7 +29,7 @@ def comment_written(
 
 def comment_deleted(collector: TextCollector, event: CommentEvent | ReviewCommentEvent) -> Inbound:
     said = _said(event)
-    item = collector.item(said.item, event.repository.id, said.kind)
+    item = collector.item(said.item, event.repository, said.kind)
     return CommentDeleted(collector.source(event), item, said.id)
 
 
@@ -65,14 +65,14 @@ def _written(
     edited: bool,
 ) -> Inbound:
     comment = said.comment
-    place = Place(RepoId(event.repository.id), said.item.number, said.id)
+    place = Place(event.repository.id, said.item.number, said.id)
     before = event.changes.body.from_ if event.changes and event.changes.body else None
-    author, sender = actor(comment.user), actor(event.sender)
+    author, source = actor(comment.user), collector.source(event)
     # the text of an ignored bot's own comment, such as one by ecos, is never used, so it is not kept
-    kept = not (collector.ignores(author, place.repo) and author.id == sender.id)
+    kept = not (collector.ignores(author, place.repo) and author.id == source.sender.id)
     return CommentWritten(
-        collector.source(event),
-        collector.item(said.item, event.repository.id, said.kind),
+        source,
+        collector.item(said.item, event.repository, said.kind),
         CommentSnapshot(
             said.id,
             author,

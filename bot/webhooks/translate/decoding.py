@@ -5,6 +5,7 @@ from typing import Any
 
 import msgspec
 
+from bot.github.objects import Shape
 from bot.webhooks.translate.code_events import (
     CheckRunEvent,
     CheckSuiteEvent,
@@ -27,7 +28,7 @@ from bot.webhooks.translate.shapes import (
 from bot.webhooks.translate.workflow_run import WorkflowRunEvent
 
 
-class Head(msgspec.Struct):
+class Head(Shape):
     action: str | None = None
 
 

@@ -1,6 +1,6 @@
 """What happens to issues and pull requests themselves."""
 
-from bot.github.objects import Item, Repository, actor, instant, marks, repository
+from bot.github.objects import Home, Item, MarkedIssue, Repository, actor
 from bot.record.inbound import (
     Inbound,
     ItemChange,
@@ -9,15 +9,13 @@ from bot.record.inbound import (
     ItemWritten,
     RepositorySnapshot,
 )
-from bot.record.snapshots import Branches
+from bot.record.snapshots import Marks
 from bot.record.text import Place
 from bot.text.section import without_sections
 from bot.text.skills import name_digest
 from bot.vocabulary import (
-    Instant,
     IssueId,
     ItemKind,
-    RepoId,
     TextId,
 )
 from bot.webhooks.translate.nouns import TextCollector
@@ -25,7 +23,7 @@ from bot.webhooks.translate.shapes import Changes, IssueEvent, PullRequestEvent
 
 
 def issue_written(collector: TextCollector, event: IssueEvent, *, change: ItemChange) -> Inbound:
-    item = collector.item(event.issue, event.repository.id)
+    item = collector.item(event.issue, event.repository)
     return ItemWritten(
         collector.source(event),
         item,
@@ -33,10 +31,15 @@ def issue_written(collector: TextCollector, event: IssueEvent, *, change: ItemCh
         _rewritten(event),
         replaced=_replaced(collector, event, item.id),
         moved_from=_moved_from(event),
-        marks=marks(event.issue),
+        marks=_marks(event.issue),
         assignee=event.assignee.login if event.assignee else None,
         label=_added(event),
     )
+
+
+def _marks(issue: MarkedIssue) -> Marks | None:
+    """Some recorded events have neither list."""
+    return None if issue.assignees is None or issue.labels is None else issue.marks()
 
 
 def _moved_from(event: IssueEvent) -> RepositorySnapshot | None:
@@ -46,24 +49,22 @@ def _moved_from(event: IssueEvent) -> RepositorySnapshot | None:
     """
     if event.changes is None or event.changes.old_repository is None:
         return None
-    return repository(event.changes.old_repository, event.enterprise)
+    return event.changes.old_repository.snapshot(event.enterprise)
 
 
 def issue_deleted(collector: TextCollector, event: IssueEvent) -> Inbound:
-    return ItemDeleted(
-        collector.source(event), IssueId(RepoId(event.repository.id), event.issue.number)
-    )
+    return ItemDeleted(collector.source(event), IssueId(event.repository.id, event.issue.number))
 
 
 def issue_transferred(collector: TextCollector, event: IssueEvent) -> Inbound:
-    old = IssueId(RepoId(event.repository.id), event.issue.number)
+    old = IssueId(event.repository.id, event.issue.number)
     match event.changes:
         case Changes(new_issue=Item() as issue, new_repository=Repository() as home):
             return ItemTransferred(
                 collector.source(event),
                 old,
-                collector.item(issue, home.id),
-                repository(home, event.enterprise),
+                collector.item(issue, home),
+                home.snapshot(event.enterprise),
             )
         case _:
             return ItemTransferred(collector.source(event), old, None, None)
@@ -73,7 +74,7 @@ def pull_request_written(
     collector: TextCollector, event: PullRequestEvent, *, change: ItemChange
 ) -> Inbound:
     pull = event.pull_request
-    item = collector.item(pull, event.repository.id, ItemKind.PULL_REQUEST)
+    item = collector.item(pull, event.repository, ItemKind.PULL_REQUEST)
     return ItemWritten(
         collector.source(event),
         item,
@@ -81,7 +82,7 @@ def pull_request_written(
         _rewritten(event),
         replaced=_replaced(collector, event, item.id),
         head=pull.head.sha if pull.head else None,
-        branches=_branches(event),
+        branches=pull.branches(Home(event.repository.id, event.repository.default_branch)),
         merged_by=actor(pull.merged_by) if pull.merged_by else None,
         label=_added(event),
     )
@@ -89,18 +90,6 @@ def pull_request_written(
 
 def _added(event: IssueEvent | PullRequestEvent) -> str | None:
     return name_digest(event.label.name) if event.label and event.action == "labeled" else None
-
-
-def _branches(event: PullRequestEvent) -> Branches | None:
-    pull, home = event.pull_request, event.repository
-    if pull.base is None or pull.head is None or not home.default_branch:
-        return None
-    own = pull.head.repo is not None and pull.head.repo.id == home.id
-    return Branches.named(
-        None if pull.base.ref == home.default_branch else pull.base.ref,
-        pull.head.ref if own else None,
-        instant(pull.merged_at) if pull.merged_at else Instant(0),
-    )
 
 
 def _rewritten(event: IssueEvent | PullRequestEvent) -> bool:

@@ -1,27 +1,14 @@
-"""Converts accounts, repositories, items and times from GitHub's types to those of the log.
-
-Texts are collected separately, so that the types contain only their ids; the salts come from a callable. A repository
-must never be shown as more public than it is.
-"""
+"""Collects the texts of a delivery, so that the types of the log contain only their ids. Salts come from a callable."""
 
 from collections.abc import Callable
 
 from bot.frozen import dataclass
-from bot.github.objects import (
-    Item,
-    actor,
-    instant,
-    repository,
-    state,
-    visibility,
-)
+from bot.github.objects import NOBODY, Item, Repository, actor, visibility
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.text import Place, Text, salted
-from bot.text.section import without_sections
 from bot.vocabulary import (
     DeliveryId,
     InstallationId,
-    IssueId,
     ItemKind,
     RepoId,
     RepoName,
@@ -70,31 +57,23 @@ class TextCollector:
     def ignores(self, author: Actor, repo: RepoId) -> bool:
         return author.bot and not self._ids.is_agent(author, repo)
 
-    def _of_item(self, content: str, place: Place) -> TextId:
-        return self._ids.standing(place, content) or self.lay_aside(content, place)
-
     def source(self, event: InRepository) -> Source:
         return Source(
             self.delivery,
             InstallationId(event.installation.id) if event.installation else None,
-            repository(event.repository, event.enterprise),
+            event.repository.snapshot(event.enterprise),
             actor(event.sender),
         )
 
-    def item(self, item: Item, repo: int, kind: ItemKind | None = None) -> ItemSnapshot:
+    def item(self, item: Item, home: Repository, kind: ItemKind | None = None) -> ItemSnapshot:
         """The item with what people wrote: sections by ecos are left out."""
-        place = Place(RepoId(repo), item.number)
-        body = without_sections(item.body)
-        return ItemSnapshot(
-            IssueId(place.repo, place.number),
-            kind or (ItemKind.PULL_REQUEST if item.pull_request else ItemKind.ISSUE),
-            state(item),
-            self._of_item(item.title, place),
-            self._of_item(body, place) if body else None,
-            actor(item.user),
-            instant(item.created_at),
-            instant(item.updated_at),
-        )
+        read = item.read(RepoName(home.owner.login, home.name), NOBODY, kind)
+        place = Place(home.id, item.number)
+        standing, body = self._ids.standing, None
+        title = standing(place, read.title) or self.lay_aside(read.title, place)
+        if read.body:
+            body = standing(place, read.body) or self.lay_aside(read.body, place)
+        return read.snapshot(place.repo, title, body)
 
 
 def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:

@@ -1,7 +1,9 @@
-"""The fields that are read of GitHub's JSON. Those with a default may be missing in old recordings.
+"""The fields that are read of webhooks, around the objects of :mod:`bot.github.objects`.
 
 https://docs.github.com/webhooks/webhook-events-and-payloads.
 """
+
+from datetime import datetime
 
 import msgspec
 
@@ -15,12 +17,12 @@ from bot.github.objects import (
     Id,
     Installation,
     Item,
-    Label,
     MarkedIssue,
     Named,
+    Owner,
     Pull,
     Repository,
-    Time,
+    Shape,
 )
 
 
@@ -34,7 +36,7 @@ class HomeRepository(Repository, kw_only=True):
     default_branch: str = ""
 
 
-class ListedRepository(msgspec.Struct):
+class ListedRepository(Shape):
     """How an installation lists its repositories."""
 
     id: Id
@@ -42,11 +44,11 @@ class ListedRepository(msgspec.Struct):
     private: bool | None = None
 
 
-class Base(msgspec.Struct):
+class Base(Shape):
     repo: Home
 
 
-class ListedPull(msgspec.Struct):
+class ListedPull(Shape):
     """One of the pull requests with a commit. A fork also gets those to the original repository."""
 
     number: Id
@@ -57,17 +59,17 @@ class ListedPull(msgspec.Struct):
         return self.base is None or self.base.repo.id == repository.id
 
 
-class Review(msgspec.Struct):
+class Review(Shape):
     """Old recordings do not say when it was last changed."""
 
     id: CommentNumber
-    submitted_at: Time | None = None
-    updated_at: Time | None = None
+    submitted_at: datetime | None = None
+    updated_at: datetime | None = None
     body: str | None = None
     user: Account | None = None
 
 
-class Envelope(msgspec.Struct):
+class Envelope(Shape):
     sender: Account | None = None
     action: str | None = None
     enterprise: Named | None = None
@@ -78,43 +80,47 @@ class InRepository(Envelope, kw_only=True):
     repository: Repository
 
 
-class Before(msgspec.Struct):
+class Before(Shape):
     """The value before a change; for an empty body an empty text, or nothing."""
 
     from_: str | None = msgspec.field(name="from", default=None)
 
 
-class Renamed(msgspec.Struct):
+class Renamed(Shape):
     """The change of a repository's name."""
 
     name: Before
 
 
-class Giver(msgspec.Struct):
+class Giver(Shape):
     """Who owned a repository before it was transferred."""
 
-    user: Account | None = None
-    organization: Account | None = None
+    user: Owner | None = None
+    organization: Owner | None = None
 
 
-class Given(msgspec.Struct):
+class Given(Shape):
     from_: Giver = msgspec.field(name="from")
 
 
-class Changes(msgspec.Struct):
+class Changes(Shape):
     body: Before | None = None
     new_issue: Item | None = None
     new_repository: Repository | None = None
     old_repository: Repository | None = None
 
 
-class RepositoryChanges(msgspec.Struct):
+class RepositoryChanges(Shape):
     repository: Renamed | None = None
     owner: Given | None = None
 
 
 class RepositoryEvent(InRepository, kw_only=True):
     changes: RepositoryChanges | None = None
+
+
+class Label(Shape):
+    name: str = ""
 
 
 class IssueEvent(InRepository, kw_only=True):
@@ -165,7 +171,7 @@ class DependencyEvent(InRepository, kw_only=True):
     blocking_issue_repo: Repository | None = None
 
 
-class InstallationEvent(msgspec.Struct, kw_only=True):
+class InstallationEvent(Shape, kw_only=True):
     installation: Installation
     sender: Account | None = None
     action: str | None = None
@@ -174,7 +180,7 @@ class InstallationEvent(msgspec.Struct, kw_only=True):
     repositories_removed: tuple[ListedRepository, ...] | None = None
 
 
-class TargetEvent(msgspec.Struct, kw_only=True):
+class TargetEvent(Shape, kw_only=True):
     """The account of an installation was renamed."""
 
     installation: Named

@@ -1,13 +1,12 @@
 """Which event and action becomes which ``Inbound``. Those without a row are ignored."""
 
 from collections.abc import Callable, Mapping
-from datetime import datetime
 from functools import partial
 from typing import Any
 
 import msgspec
 
-from bot.github.objects import Installation, Item, Repository, actor, instant, repository
+from bot.github.objects import Item, Repository, actor
 from bot.record.inbound import (
     Inbound,
     InstallationChange,
@@ -21,7 +20,6 @@ from bot.record.inbound import (
 from bot.record.link import Link
 from bot.vocabulary import (
     InstallationId,
-    Instant,
     Relation,
     RepoId,
 )
@@ -73,7 +71,7 @@ def _relation(
     if first is None or second is None:
         return None
     ends = tuple(
-        collector.item(msgspec.structs.replace(item, body=None), (home or event.repository).id)
+        collector.item(msgspec.structs.replace(item, body=None), home or event.repository)
         for item, home in ((first, here), (second, there))
     )
     return RelationChanged(
@@ -81,7 +79,7 @@ def _relation(
         Link(ends[0].id, relation, ends[1].id),
         present,
         (ends[0], ends[1]),
-        repository(here or there or event.repository, event.enterprise),
+        (here or there or event.repository).snapshot(event.enterprise),
     )
 
 
@@ -109,7 +107,7 @@ def _installation_changed(
         tuple(listed(one, account.id) for one in added),
         tuple(RepoId(one.id) for one in removed),
         event.installation.suspended_at is not None,
-        _last_changed(event.installation),
+        event.installation.changed_at,
     )
 
 
@@ -119,16 +117,6 @@ def _account_renamed(collector: TextCollector, event: TargetEvent) -> Inbound:
     return InstallationChanged(
         source, installation, actor(event.account), InstallationChange.CHANGED
     )
-
-
-def _last_changed(installation: Installation) -> Instant:
-    match installation.updated_at:
-        case datetime() as at:
-            return instant(at)
-        case int(seconds):
-            return Instant(seconds * 1000)
-        case None:
-            return Instant(0)
 
 
 _ANY = ""

@@ -1,11 +1,10 @@
 """Runs of GitHub Actions workflows that ended: their shape, and what becomes of them."""
 
-import msgspec
+from datetime import datetime
 
-from bot.github.objects import Commit, Id, Sha, Time, instant
+from bot.github.objects import Commit, Id, Sha, Shape, instant
 from bot.record.inbound import Inbound, RunSnapshot, WorkflowRan
 from bot.record.text import Place
-from bot.vocabulary import RepoId
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
 
@@ -15,14 +14,14 @@ DYNAMIC = "dynamic"
 """The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""
 
 
-class Run(msgspec.Struct):
+class Run(Shape):
     """``pull_requests`` are those with the same branch today. GitHub does not list those from forks."""
 
     id: Id
     workflow_id: Id
     run_number: Id
     head_sha: Sha
-    updated_at: Time
+    updated_at: datetime
     run_attempt: Id = 1
     event: str = ""
     conclusion: str | None = None
@@ -57,7 +56,7 @@ def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound |
             of_pull,
             failed,
             instant(run.updated_at),
-            collector.lay_aside(name, Place(RepoId(repository.id))) if failed and name else None,
+            collector.lay_aside(name, Place(repository.id)) if failed and name else None,
         ),
         tuple(
             one.number

@@ -29,7 +29,7 @@ Bodies = dict[str, Any]
 def bodies() -> Bodies:
     """A GitHub where all is well."""
     permissions = dict(PERMISSIONS)
-    account = {"login": "gerivdb"}
+    account = {"id": 9, "login": "gerivdb"}
     return {
         APP: {"id": 42, "slug": "ecos", "permissions": permissions, "events": list(EVENTS)},
         HOOK: {"url": "https://ecos.example/webhooks", "content_type": "json", "insecure_ssl": "0"},

@@ -167,7 +167,7 @@ def test_an_upgrade_reads_the_labels(monkeypatch: pytest.MonkeyPatch) -> None:
     before = AgentHarness()
     before.does(acts.AddLabel, "anna", CHORE, "docs")
     with monkeypatch.context() as older:
-        older.setattr("bot.github.reader.marks_of", lambda issue: Marks())
+        older.setattr("bot.github.objects.MarkedIssue.marks", lambda issue: Marks())
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 5)
         harness = AgentHarness(TEAM, store=before.world.store)
     assert harness.staff(FormTeam())["covered"] == []
