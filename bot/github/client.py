@@ -1,8 +1,8 @@
 """The only file that knows githubkit: sends a call to GitHub over HTTP, once, and returns its outcome.
 
-githubkit's own retries, cache and endless time-out are off, and one connection pool serves all tasks: by default it
-repeats POSTs, and builds a client per call for tasks that did not open it. No secret may reach an outcome, so the
-message of an exception is never quoted: it may contain a header.
+githubkit builds the HTTP client, which all tasks share. Its ``arequest`` is not used: that reads the body of an error
+without a limit, and fails on a ``Retry-After`` that is a date. No secret may reach an outcome, so the message of an
+exception is never quoted: it may contain a header.
 """
 
 import asyncio
@@ -10,44 +10,17 @@ import json
 import ssl
 from collections.abc import AsyncGenerator, Callable, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
-from contextvars import ContextVar
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Any, Self, TypeGuard
+from urllib.request import getproxies
 
 import httpx
-from githubkit.auth import UnauthAuthStrategy
-from githubkit.core import GitHubCore
-from githubkit.exception import RequestError
+from githubkit import GitHubCore
 
 from bot.github.app_auth import ANONYMOUS, AppAuth, Token, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
 from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, NoToken, Outcome
-
-# Asks `Call.veto` when token and connection are there, right before the last part of the request is sent.
-#
-# githubkit passes no extensions to httpx, so the call reaches the hook in a context variable.
-
-SENDING = ContextVar[Call]("sending")
-
-
-class Vetoed(Exception):
-    """GitHub got no complete request."""
-
-
-async def watch(request: httpx.Request) -> None:
-    """A request hook of httpx."""
-    veto = SENDING.get().veto
-    if veto is None:
-        return
-    last = f"send_request_{'body' if request.content else 'headers'}.started"
-
-    async def trace(step: str, _: object) -> None:
-        if step.endswith(last) and (why := await veto()) is not None:
-            raise Vetoed(why)
-
-    request.extensions["trace"] = trace
-
 
 API_VERSION = "2022-11-28"
 NOT_MODIFIED = "x-ecos-not-modified"
@@ -73,22 +46,8 @@ _NOT_SENT = (
 )
 
 
-class _Kit(GitHubCore[UnauthAuthStrategy]):
-    """githubkit with one client for all tasks, and statuses as answers instead of exceptions."""
-
-    def __init__(self, client: httpx.AsyncClient, base_url: str) -> None:
-        super().__init__(base_url=base_url, http_cache=False, auto_retry=False)
-        self._client = client
-
-    @asynccontextmanager
-    async def get_async_client(self) -> AsyncGenerator[httpx.AsyncClient, None]:
-        yield self._client
-
-    def _check_is_error(self, response: httpx.Response) -> bool:
-        return False
-
-    def _check_rate_limit(self, response: object) -> None:
-        return None
+class Vetoed(Exception):
+    """GitHub got no complete request."""
 
 
 @dataclass(slots=True)
@@ -137,23 +96,31 @@ class GithubkitClient:
         self.dated: Callable[[str | None], None] = lambda _: None
         self._etags = Etags()
         self._large = asyncio.Lock()
-        self._kit: _Kit | None = None
+        self._opened = AsyncExitStack()
         self._pool: httpx.AsyncClient | None = None
 
     async def __aenter__(self) -> Self:
         # Shorter than the whole, so that a connection that failed is reported as such.
         brief = min(CONNECT_SECONDS, self._timeout / 2)
-        self._pool = httpx.AsyncClient(
+        # Loading the authorities is slow, and calls never leave the origin.
+        verify = self._origin[0] != "http" or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        # A proxy from the environment is for the internet, not for a sandbox on this machine.
+        remote = self._origin[1] not in ("localhost", "127.0.0.1", "::1")
+        transport = None
+        if not (remote and getproxies()):  # httpx uses those proxies only with its own transport
+            limits = httpx.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS)
+            transport = httpx.AsyncHTTPTransport(verify, trust_env=remote, limits=limits)
+        kit = GitHubCore(
+            user_agent=self._user_agent,
             timeout=httpx.Timeout(self._timeout, connect=brief, pool=brief),
-            limits=httpx.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS),
             follow_redirects=False,
-            # Loading the authorities is slow, and calls never leave the origin.
-            verify=self._origin[0] != "http" or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT),
-            event_hooks={"request": [watch]},
-            # A proxy from the environment is for the internet, not for a sandbox on this machine.
-            trust_env=self._origin[1] not in ("localhost", "127.0.0.1", "::1"),
+            ssl_verify=verify,
+            trust_env=remote,
+            async_transport=transport,
+            http_cache=False,
         )
-        self._kit = _Kit(self._pool, self._base)
+        self._pool = await self._opened.enter_async_context(kit.get_async_client())
+        self._pool.headers.pop("Cache-Control", None)  # it is meant for githubkit's cache
         return self
 
     async def __aexit__(
@@ -164,8 +131,7 @@ class GithubkitClient:
     ) -> None:
         if isinstance(self._auth, AppAuth):
             await self._auth.cancel_requests()
-        if self._pool is not None:
-            await self._pool.aclose()
+        await self._opened.aclose()
 
     async def send(self, call: Call) -> Outcome:
         """Send ``call`` once; again only with a new token if the old one was refused, which had no effect."""
@@ -265,23 +231,21 @@ class GithubkitClient:
     async def _exchange(
         self, call: Call, url: httpx.URL, headers: dict[str, str], progress: _Progress
     ) -> _Raw | NoAnswer:
-        assert self._kit is not None, "open the client first: async with client"
-        headers |= {"Accept": "application/vnd.github+json", "User-Agent": self._user_agent}
+        assert self._pool is not None, "open the client first: async with client"
         content = None
         if call.body is not None:
             # ASCII escapes can contain even a lone surrogate, for which UTF-8 would raise.
             content = json.dumps(dict(call.body)).encode()
             headers["Content-Type"] = "application/json"
-        SENDING.set(call)
+        request = self._pool.build_request(call.method, url, content=content, headers=headers)
+        _ask_veto(request, call)
         try:
-            response = await self._kit.arequest(
-                call.method, url, content=content, headers=headers, stream=True
-            )
-            return await self._read(response.raw_response, progress)
-        except RequestError as wrapped:
-            return _no_answer(wrapped.exc)
-        except httpx.RequestError as broken:
-            return _no_answer(broken)
+            return await self._read(await self._pool.send(request, stream=True), progress)
+        except Vetoed as veto:
+            return NoAnswer(str(veto), sent=False)
+        # InvalidURL: httpx parses the address of a redirect even if it does not follow it.
+        except (httpx.RequestError, httpx.InvalidURL, OSError) as error:
+            return NoAnswer(type(error).__name__, sent=not isinstance(error, _NOT_SENT))
 
     async def _read(self, response: httpx.Response, progress: _Progress) -> _Raw:
         """Read the whole body, or none of it if it is longer than any answer that ecos asks for."""
@@ -300,13 +264,17 @@ class GithubkitClient:
         return _Raw(response.status_code, headers, bytes(content))
 
 
-def _no_answer(error: Exception) -> NoAnswer:
-    if isinstance(error, Vetoed):
-        return NoAnswer(str(error), sent=False)
-    # InvalidURL: httpx parses the address of a redirect even if it does not follow it.
-    if not isinstance(error, httpx.RequestError | httpx.InvalidURL | OSError):
-        raise error
-    return NoAnswer(type(error).__name__, sent=not isinstance(error, _NOT_SENT))
+def _ask_veto(request: httpx.Request, call: Call) -> None:
+    """Have ``call.veto`` asked when the connection is there, right before the last part of the request is sent."""
+    if (veto := call.veto) is None:
+        return
+    last = f"send_request_{'body' if request.content else 'headers'}.started"
+
+    async def trace(step: str, _: object) -> None:
+        if step.endswith(last) and (why := await veto()) is not None:
+            raise Vetoed(why)
+
+    request.extensions["trace"] = trace
 
 
 def _decoded(content: bytes | None) -> Any:
