@@ -288,7 +288,7 @@ def test_relations_from_before_the_installation_are_imported() -> None:
 
 def test_a_ledger_from_before_that_gets_them_once(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as older:
-        older.setattr(reader, "relatives_of", lambda item: Relatives(item.number("number")))
+        older.setattr(reader, "Relatives", lambda number, *_: Relatives(number))
         older.setattr(decision_worker, "RULES_VERSION", 7)
         harness = ReplicaHarness(store=related())
         harness.flow()
@@ -393,7 +393,7 @@ def test_a_text_that_breaks_the_parser_is_parked_and_the_rest_of_its_page_is_rea
 
 def test_an_item_that_cannot_be_read_is_parked_and_a_retry_brings_it() -> None:
     with pytest.MonkeyPatch.context() as patch:
-        plant(patch, reader, "marks_of", lambda item: item.value["title"] == "Work 2")
+        plant(patch, reader, "item_from", lambda issue: issue.title == "Work 2")
         harness = came(4)
 
     assert reasons(harness) == ["ZeroDivisionError while reading a page of issues"]
