@@ -8,11 +8,11 @@ from bot.record.inbound import Inbound
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId
 from bot.webhooks.translate.decoding import read, read_action
-from bot.webhooks.translate.nouns import NOBODY, TextCollector, Texts
+from bot.webhooks.translate.nouns import TextCollector, Texts
 from bot.webhooks.translate.shapes import Malformed
 from bot.webhooks.translate.table import EVENTS, row
 
-__all__ = ["EVENTS", "NOBODY", "Ignored", "Malformed", "Texts", "Translated", "translate"]
+__all__ = ["EVENTS", "Ignored", "Malformed", "Texts", "Translated", "translate"]
 
 
 @dataclass(frozen=True, slots=True)

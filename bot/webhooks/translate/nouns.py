@@ -1,49 +1,30 @@
-"""Converts accounts, repositories, items and times from GitHub's types to those of the log.
-
-Texts are collected separately, so that the types contain only their ids; the salts come from a callable. A repository
-must never be shown as more public than it is.
-"""
+"""Collects the texts of a delivery, so that the types of the log contain only their ids. Salts come from a callable."""
 
 from collections.abc import Callable
-from datetime import UTC, datetime
 
 from bot.frozen import dataclass
+from bot.github.objects import NOBODY, Item, Repository, actor, visibility
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.snapshots import Marks
 from bot.record.text import Place, Text, salted
-from bot.text.section import without_sections
-from bot.text.skills import marks_from
 from bot.vocabulary import (
     DeliveryId,
     InstallationId,
-    Instant,
-    IssueId,
     ItemKind,
-    ItemState,
     RepoId,
     RepoName,
     TextId,
     UserId,
-    Visibility,
 )
 from bot.webhooks.translate.shapes import (
-    Account,
     Before,
     Given,
     InRepository,
-    Item,
     ListedRepository,
     Malformed,
-    MarkedIssue,
-    Named,
     Renamed,
-    Repository,
     RepositoryChanges,
     RepositoryEvent,
 )
-
-NOBODY = UserId(0)
-"""The author of what a deleted account left: GitHub sends ``null``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,55 +57,23 @@ class TextCollector:
     def ignores(self, author: Actor, repo: RepoId) -> bool:
         return author.bot and not self._ids.is_agent(author, repo)
 
-    def _of_item(self, content: str, place: Place) -> TextId:
-        return self._ids.standing(place, content) or self.lay_aside(content, place)
-
     def source(self, event: InRepository) -> Source:
         return Source(
             self.delivery,
             InstallationId(event.installation.id) if event.installation else None,
-            repository(event.repository, event.enterprise),
+            event.repository.snapshot(event.enterprise),
             actor(event.sender),
         )
 
-    def item(self, item: Item, repo: int, kind: ItemKind | None = None) -> ItemSnapshot:
+    def item(self, item: Item, home: Repository, kind: ItemKind | None = None) -> ItemSnapshot:
         """The item with what people wrote: sections by ecos are left out."""
-        place = Place(RepoId(repo), item.number)
-        body = without_sections(item.body)
-        return ItemSnapshot(
-            IssueId(place.repo, place.number),
-            kind or (ItemKind.PULL_REQUEST if item.pull_request else ItemKind.ISSUE),
-            state(item),
-            self._of_item(item.title, place),
-            self._of_item(body, place) if body else None,
-            actor(item.user),
-            instant(item.created_at),
-            instant(item.updated_at),
-        )
-
-
-def marks(issue: MarkedIssue) -> Marks | None:
-    if issue.assignees is None or issue.labels is None:
-        return None
-    logins = (one.login for one in issue.assignees if one)
-    return marks_from(logins, [one.name for one in issue.labels if one], issue.state_reason)
-
-
-def actor(account: Account | None) -> Actor:
-    if account is None:
-        return Actor(NOBODY, "")
-    return Actor(UserId(account.id), account.login, account.type == "Bot")
-
-
-def repository(repository: Repository, enterprise: Named | None) -> RepositorySnapshot:
-    return RepositorySnapshot(
-        RepoId(repository.id),
-        RepoName(repository.owner.login, repository.name),
-        UserId(repository.owner.id),
-        visibility(repository.visibility, repository.private),
-        repository.archived,
-        enterprise.id if enterprise else None,
-    )
+        read = item.read(RepoName(home.owner.login, home.name), NOBODY, kind)
+        place = Place(home.id, item.number)
+        standing, body = self._ids.standing, None
+        title = standing(place, read.title) or self.lay_aside(read.title, place)
+        if read.body:
+            body = standing(place, read.body) or self.lay_aside(read.body, place)
+        return read.snapshot(place.repo, title, body)
 
 
 def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
@@ -134,33 +83,6 @@ def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
     return RepositorySnapshot(
         RepoId(repository.id), RepoName(login, name), owner, visibility(None, repository.private)
     )
-
-
-def visibility(said: str | None, private: bool | None) -> Visibility:
-    """The stricter of the two fields: recorded ``privatized`` events still say ``visibility: public``."""
-    match said, private:
-        case "internal", _:
-            return Visibility.INTERNAL
-        case ("public", False | None) | (None, False):
-            return Visibility.PUBLIC
-        case _:
-            return Visibility.PRIVATE
-
-
-def state(item: Item) -> ItemState:
-    """Recorded ``pinned`` events have no ``state``; the time of closing says the same."""
-    if item.merged_at or (item.pull_request and item.pull_request.merged_at):
-        return ItemState.MERGED
-    closed = item.state == "closed" if item.state else item.closed_at is not None
-    return ItemState.CLOSED if closed else ItemState.OPEN
-
-
-_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-
-
-def instant(at: datetime) -> Instant:
-    since = at - _EPOCH  # adding its fields is faster than dividing by a timedelta
-    return Instant(since.days * 86_400_000 + since.seconds * 1000 + since.microseconds // 1000)
 
 
 def former_name(event: RepositoryEvent) -> RepoName | None:

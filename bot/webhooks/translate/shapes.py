@@ -1,42 +1,33 @@
-"""The fields that are read of GitHub's JSON. Those with a default may be missing in old recordings.
+"""The fields that are read of webhooks, around the objects of :mod:`bot.github.objects`.
 
 https://docs.github.com/webhooks/webhook-events-and-payloads.
 """
 
 from datetime import datetime
-from typing import Annotated
 
 import msgspec
 
 from bot.errors import UserMistake
-from bot.record.comment import LARGEST
+from bot.github.objects import (
+    Account,
+    Comment,
+    CommentNumber,
+    Commit,
+    Home,
+    Id,
+    Installation,
+    Item,
+    MarkedIssue,
+    Named,
+    Owner,
+    Pull,
+    Repository,
+    Shape,
+)
 
 
 class Malformed(UserMistake):
     """The body is not JSON, or not in the format that GitHub documents. The message repeats nothing of it."""
-
-
-Id = Annotated[int, msgspec.Meta(ge=1, le=2**63 - 1)]
-Time = Annotated[datetime, msgspec.Meta(tz=True)]
-
-
-class Account(msgspec.Struct):
-    id: Id
-    login: str = ""
-    type: str = ""
-
-
-class Named(msgspec.Struct):
-    id: Id
-
-
-class Repository(msgspec.Struct):
-    id: Id
-    name: str
-    owner: Account
-    private: bool | None = None
-    visibility: str | None = None
-    archived: bool = False
 
 
 class HomeRepository(Repository, kw_only=True):
@@ -45,7 +36,7 @@ class HomeRepository(Repository, kw_only=True):
     default_branch: str = ""
 
 
-class ListedRepository(msgspec.Struct):
+class ListedRepository(Shape):
     """How an installation lists its repositories."""
 
     id: Id
@@ -53,26 +44,11 @@ class ListedRepository(msgspec.Struct):
     private: bool | None = None
 
 
-class Merge(msgspec.Struct):
-    merged_at: str | None = None
-
-
-Sha = Annotated[str, msgspec.Meta(pattern="^[0-9a-f]{40,64}$")]
-
-
-class Commit(msgspec.Struct):
-    sha: Sha
-
-
-class Home(msgspec.Struct):
-    id: Id
-
-
-class Base(msgspec.Struct):
+class Base(Shape):
     repo: Home
 
 
-class ListedPull(msgspec.Struct):
+class ListedPull(Shape):
     """One of the pull requests with a commit. A fork also gets those to the original repository."""
 
     number: Id
@@ -83,57 +59,17 @@ class ListedPull(msgspec.Struct):
         return self.base is None or self.base.repo.id == repository.id
 
 
-class Item(msgspec.Struct):
-    """An issue, or a pull request: as itself (``merged_at``) or shown as an issue (``pull_request``)."""
-
-    number: Id
-    title: str
-    created_at: Time
-    updated_at: Time
-    body: str | None = None
-    state: str | None = None
-    state_reason: str | None = None
-    closed_at: str | None = None
-    merged_at: Time | None = None
-    user: Account | None = None
-    pull_request: Merge | None = None
-
-
-class Branch(Commit):
-    """``repo`` is null once a fork is deleted."""
-
-    ref: str = ""
-    repo: Home | None = None
-
-
-class Pull(Item):
-    head: Branch | None = None
-    base: Branch | None = None
-    merged_by: Account | None = None
-
-
-CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=LARGEST)]
-
-
-class Comment(msgspec.Struct):
-    id: CommentNumber
-    created_at: Time
-    updated_at: Time
-    body: str | None = None
-    user: Account | None = None
-
-
-class Review(msgspec.Struct):
+class Review(Shape):
     """Old recordings do not say when it was last changed."""
 
     id: CommentNumber
-    submitted_at: Time | None = None
-    updated_at: Time | None = None
+    submitted_at: datetime | None = None
+    updated_at: datetime | None = None
     body: str | None = None
     user: Account | None = None
 
 
-class Envelope(msgspec.Struct):
+class Envelope(Shape):
     sender: Account | None = None
     action: str | None = None
     enterprise: Named | None = None
@@ -144,37 +80,37 @@ class InRepository(Envelope, kw_only=True):
     repository: Repository
 
 
-class Before(msgspec.Struct):
+class Before(Shape):
     """The value before a change; for an empty body an empty text, or nothing."""
 
     from_: str | None = msgspec.field(name="from", default=None)
 
 
-class Renamed(msgspec.Struct):
+class Renamed(Shape):
     """The change of a repository's name."""
 
     name: Before
 
 
-class Giver(msgspec.Struct):
+class Giver(Shape):
     """Who owned a repository before it was transferred."""
 
-    user: Account | None = None
-    organization: Account | None = None
+    user: Owner | None = None
+    organization: Owner | None = None
 
 
-class Given(msgspec.Struct):
+class Given(Shape):
     from_: Giver = msgspec.field(name="from")
 
 
-class Changes(msgspec.Struct):
+class Changes(Shape):
     body: Before | None = None
     new_issue: Item | None = None
     new_repository: Repository | None = None
     old_repository: Repository | None = None
 
 
-class RepositoryChanges(msgspec.Struct):
+class RepositoryChanges(Shape):
     repository: Renamed | None = None
     owner: Given | None = None
 
@@ -183,15 +119,8 @@ class RepositoryEvent(InRepository, kw_only=True):
     changes: RepositoryChanges | None = None
 
 
-class Label(msgspec.Struct):
+class Label(Shape):
     name: str = ""
-
-
-class MarkedIssue(Item):
-    """Some recorded events have neither list."""
-
-    assignees: tuple[Account | None, ...] | None = None
-    labels: tuple[Label | None, ...] | None = None
 
 
 class IssueEvent(InRepository, kw_only=True):
@@ -242,16 +171,7 @@ class DependencyEvent(InRepository, kw_only=True):
     blocking_issue_repo: Repository | None = None
 
 
-class Installation(msgspec.Struct):
-    """Old recordings contain times in seconds."""
-
-    id: Id
-    account: Account | None = None
-    updated_at: Time | int | None = None
-    suspended_at: str | int | None = None
-
-
-class InstallationEvent(msgspec.Struct, kw_only=True):
+class InstallationEvent(Shape, kw_only=True):
     installation: Installation
     sender: Account | None = None
     action: str | None = None
@@ -260,7 +180,7 @@ class InstallationEvent(msgspec.Struct, kw_only=True):
     repositories_removed: tuple[ListedRepository, ...] | None = None
 
 
-class TargetEvent(msgspec.Struct, kw_only=True):
+class TargetEvent(Shape, kw_only=True):
     """The account of an installation was renamed."""
 
     installation: Named

@@ -1,20 +1,12 @@
 """Runs of GitHub Actions workflows that ended: their shape, and what becomes of them."""
 
-import msgspec
+from datetime import datetime
 
+from bot.github.objects import Commit, Id, Sha, Shape, instant
 from bot.record.inbound import Inbound, RunSnapshot, WorkflowRan
 from bot.record.text import Place
-from bot.vocabulary import RepoId
-from bot.webhooks.translate.nouns import TextCollector, instant
-from bot.webhooks.translate.shapes import (
-    Commit,
-    HomeRepository,
-    Id,
-    InRepository,
-    ListedPull,
-    Sha,
-    Time,
-)
+from bot.webhooks.translate.nouns import TextCollector
+from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
 
 FAILED = {"success": False, "failure": True, "timed_out": True, "startup_failure": True}
 """Other ends, such as ``cancelled`` or ``skipped``, say nothing about the code: the run before them still counts."""
@@ -22,14 +14,14 @@ DYNAMIC = "dynamic"
 """The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""
 
 
-class Run(msgspec.Struct):
+class Run(Shape):
     """``pull_requests`` are those with the same branch today. GitHub does not list those from forks."""
 
     id: Id
     workflow_id: Id
     run_number: Id
     head_sha: Sha
-    updated_at: Time
+    updated_at: datetime
     run_attempt: Id = 1
     event: str = ""
     conclusion: str | None = None
@@ -64,7 +56,7 @@ def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound |
             of_pull,
             failed,
             instant(run.updated_at),
-            collector.lay_aside(name, Place(RepoId(repository.id))) if failed and name else None,
+            collector.lay_aside(name, Place(repository.id)) if failed and name else None,
         ),
         tuple(
             one.number
