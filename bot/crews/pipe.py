@@ -6,11 +6,9 @@ processes can read an environment in ``/proc``.
 """
 
 import asyncio
-import contextlib
-import os
 import shutil
-import signal
 import tempfile
+from asyncio.subprocess import DEVNULL
 from pathlib import Path
 
 import bot
@@ -32,6 +30,7 @@ from bot.crews.wire import (
     order_line,
     read_news,
 )
+from bot.system.child_process import ChildProcess
 
 GRACE = 60.0
 """Seconds for the supervisor to end a run that it was told to kill. After that it is killed with all its runs."""
@@ -64,7 +63,7 @@ class Pipe:
         self._folder = Path(tempfile.mkdtemp(prefix="ecos-crews-"))
         self._runs: dict[Run, asyncio.Queue[Line | Ended | Gone]] = {}
         self._last = 0
-        self._process: asyncio.subprocess.Process | None = None
+        self._process: ChildProcess | None = None
         self._ready: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._life = asyncio.create_task(self._live())
         self.gone: Gone | None = None
@@ -124,42 +123,35 @@ class Pipe:
                 Absent(f"no interpreter for crews at {self._settings.python}: {error.strerror}")
             )
         else:
-            self._write(model_line(self._settings.model))
-            self._die(Gone(await self._listen(self._process)))
-            await self._process.wait()
+            if not self.gone:  # else it was closed during the start
+                self._write(model_line(self._settings.model))
+                self._die(Gone(await self._listen(self._process)))
+            await self._process.stop()
         shutil.rmtree(self._folder, ignore_errors=True)
 
-    async def _spawned(self) -> asyncio.subprocess.Process:
+    async def _spawned(self) -> ChildProcess:
         for name in ("lib", "home", "work"):
             (self._folder / name).mkdir()
         (self._folder / "lib/bot").symlink_to(Path(bot.__file__).parent.absolute())
         home = str(self._folder / "home")
         options = () if self._settings.background else (FOREGROUND,)
-        process = await asyncio.create_subprocess_exec(
-            *(self._settings.python, "-P", "-m", "bot.crews.supervisor", *options),
-            stdin=asyncio.subprocess.PIPE,
-            stdout=asyncio.subprocess.PIPE,
-            stderr=asyncio.subprocess.DEVNULL,
-            env={
-                **dict(self._settings.environment),
-                **SWITCHES,
-                "PYTHONPATH": str(self._folder / "lib"),
-                **dict.fromkeys(("HOME", "TMPDIR", "CREWAI_STORAGE_DIR"), home),
-            },
-            cwd=self._folder / "work",
-            limit=2 * LINE_LIMIT,
-        )
-        if self.gone:  # closed during the start
-            _kill(process)
-        return process
+        environment = {
+            **dict(self._settings.environment),
+            **SWITCHES,
+            "PYTHONPATH": str(self._folder / "lib"),
+            **dict.fromkeys(("HOME", "TMPDIR", "CREWAI_STORAGE_DIR"), home),
+        }
+        command = self._settings.python, "-P", "-m", "bot.crews.supervisor", *options
+        return await ChildProcess(
+            command, environment, self._folder / "work", errors=DEVNULL, line_limit=2 * LINE_LIMIT
+        ).start()
 
     def _write(self, line: bytes) -> None:
-        if self._process is not None and self._process.stdin is not None and not self.gone:
-            self._process.stdin.write(line)
+        if self._process is not None and not self.gone:
+            self._process.write(line)
 
-    async def _listen(self, process: asyncio.subprocess.Process) -> str:
+    async def _listen(self, process: ChildProcess) -> str:
         """Pass on the supervisor's messages until it ends or sends something invalid; returns the reason."""
-        assert process.stdout is not None
         why = "the crews' supervisor ended"
         try:
             while line := await process.stdout.readline():
@@ -187,12 +179,4 @@ class Pipe:
             self._ready.set_exception(self.gone)
             self._ready.exception()  # mark it as retrieved: perhaps nothing waits for it
         if self._process is not None:
-            _kill(self._process)
-
-
-def _kill(process: asyncio.subprocess.Process) -> None:
-    """Kill it with all its children: it starts its own process group before it forks any."""
-    if process.returncode is None:
-        for kill in (os.killpg, os.kill):
-            with contextlib.suppress(ProcessLookupError):
-                kill(process.pid, signal.SIGKILL)
+            self._process.kill()

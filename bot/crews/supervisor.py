@@ -176,7 +176,6 @@ def main() -> int:
     for standard in (0, 1, 2):
         os.dup2(nowhere, standard)
     os.close(nowhere)
-    os.setpgid(0, 0)
     if FOREGROUND not in sys.argv:
         stand_back()
     try:

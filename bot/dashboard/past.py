@@ -5,7 +5,6 @@ A long one runs in a process of its own: in a thread, collecting and freeing a s
 
 import asyncio
 import sys
-from asyncio.subprocess import DEVNULL, PIPE
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -20,7 +19,7 @@ from bot.orchestrator.scan_view import counting_unknown
 from bot.state import snapshot
 from bot.state.imports import scanned
 from bot.state.model import State
-from bot.system.tasks import wait_for
+from bot.system.child_process import ChildProcess
 from bot.vocabulary import Index, Instant, IssueId
 
 SHORT = 2_000
@@ -61,18 +60,14 @@ class Past:
         if upto <= SHORT or not isinstance(self._ledger, LedgerReader):
             return await in_thread(replay.replayed, self._ledger, upto, master)
         arguments = self._ledger.path.absolute(), upto, master.repo, master.number
-        process = await asyncio.create_subprocess_exec(
-            *(sys.executable, "-m", replay.__name__, *map(str, arguments)),
-            stdin=DEVNULL,
-            stdout=PIPE,
-            cwd=Path(__file__).parents[2],
-        )
+        command = sys.executable, "-m", replay.__name__, *arguments
+        process = await ChildProcess(command, folder=Path(__file__).parents[2]).start()
         try:
-            saved, _ = await wait_for(process.communicate(), SECONDS)
-        finally:
-            if process.returncode is None:
-                process.kill()
+            async with asyncio.timeout(SECONDS):
+                saved = await process.stdout.read()
                 await process.wait()
+        finally:
+            await process.stop()
         if process.returncode:
             raise Outage("a replay failed: run `ecos log verify`")
         return await in_thread(snapshot.load, saved)

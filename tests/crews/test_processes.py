@@ -174,7 +174,7 @@ def test_at_most_two_run_at_once_and_the_others_wait(asking: Home, provider: Pro
 def test_a_supervisor_that_is_killed_takes_its_runs_along_and_is_replaced(
     asking: Home, provider: Provider, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.crews.pipe._kill", lambda process: None)
+    monkeypatch.setattr("bot.crews.pipe.ChildProcess.kill", lambda *_: None)
     asking.run(job())
     before = supervisor(asking)
     victims: list[int] = []
@@ -239,7 +239,6 @@ def test_a_supervisor_ends_when_its_bot_is_gone(asking: Home, provider: Provider
     assert isinstance(pipe, Pipe)
     process = pipe._process
     assert process is not None
-    assert process.stdin is not None
 
     process.stdin.close()
 
@@ -346,7 +345,7 @@ def test_what_no_supervisor_explains_is_told_at_once(
     def broken(*_: object, **__: object) -> None:
         raise ValueError("unexpected")
 
-    monkeypatch.setattr("bot.crews.pipe.asyncio.create_subprocess_exec", broken)
+    monkeypatch.setattr("bot.crews.pipe.ChildProcess.start", broken)
 
     async def hopeless() -> None:
         await CrewPool(CrewSettings(tmp_path / "python")).run(job(), lambda step: None)

@@ -3,7 +3,6 @@
 import asyncio
 import os
 import shutil
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Mapping
@@ -20,6 +19,7 @@ from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 from bot.record.plain import from_plain
+from bot.system.child_process import ChildProcess
 from bot.system.private_files import make_private
 
 LOOK_S = 0.25
@@ -62,11 +62,11 @@ class Child:
         self.environment = {**environment, **own}
         self._log = logs_in(data) / f"{name}.log"
         self._shared, self._say, self._command = shared, say, command
-        self._process: subprocess.Popen[bytes] | None = None
+        self._process: ChildProcess | None = None
 
     @property
     def runs(self) -> bool:
-        return self._process is not None and self._process.poll() is None
+        return self._process is not None and self._process.returncode is None
 
     @property
     def up(self) -> bool:
@@ -79,7 +79,7 @@ class Child:
         while True:
             began = time.monotonic()
             try:
-                code = await self._watch(self._start(), client)
+                code = await self._watch(await self._start(), client)
             except OSError as error:
                 how = f"cannot start ({error})"
             else:
@@ -105,19 +105,14 @@ class Child:
 
     async def stop(self) -> None:
         if self._process is not None:
-            self._process.terminate()
-            with suppress(subprocess.TimeoutExpired):
-                await asyncio.to_thread(self._process.wait, STOP_S)
-            self.kill()
-            await asyncio.to_thread(self._process.wait)
-            self._ended()
+            await self._process.stop(STOP_S)
+            self.status = None
 
     def kill(self) -> None:
         if self._process is not None:
             self._process.kill()
 
-    def _start(self) -> "subprocess.Popen[bytes]":
-        """In its own process group: Ctrl-C does not reach it, and it gets SIGHUP if it is frozen and an orphan."""
+    async def _start(self) -> ChildProcess:
         for path in (self._folder, self._log.parent):
             path.mkdir(mode=0o700, exist_ok=True)
         address_in(self._folder).unlink(missing_ok=True)
@@ -127,27 +122,17 @@ class Child:
         sockets = [one.fileno() for one in given if one]
         safe = () if Path.cwd() == _HERE else ("-P",)  # another `bot` may be in this folder
         options = [f"--shared={one}" for one in sockets] or ["--child"]
-        words = (self._command, f"--group={self._file}", *options)
+        words = sys.executable, *safe, "-m", "bot", self._command, f"--group={self._file}", *options
         with self._log.open("ab") as log:
-            self._process = subprocess.Popen(  # noqa: S603 this same program
-                (sys.executable, *safe, "-m", "bot", *words),
-                bufsize=0,
-                stdin=subprocess.PIPE,
-                stdout=log,
-                stderr=log,
-                env=self.environment,
-                pass_fds=sockets,
-                process_group=0,
-            )
-        assert self._process.stdin is not None
-        with suppress(BrokenPipeError):  # its exit code says why
-            self._process.stdin.write(shared.token.encode() if shared else b"")
+            process = ChildProcess(words, self.environment, None, log, log, descriptors=sockets)
+            self._process = await process.start()
+        process.write(shared.token.encode() if shared else b"")
         return self._process
 
-    async def _watch(self, process: "subprocess.Popen[bytes]", client: httpx.AsyncClient) -> int:
+    async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
         """Returns its exit code. A start may take any time: the ledger may be large."""
         silent, told = 0, False
-        while (code := process.poll()) is None:
+        while (code := process.returncode) is None:
             began = time.monotonic()
             self.status = await self.ask(client, "status")
             timed_out = self.status is None and time.monotonic() - began >= ANSWER_S
@@ -163,13 +148,8 @@ class Child:
                 process.kill()
             self._rotate()
             await asyncio.sleep(LOOK_S)
-        self._ended()
+        await self.stop()
         return code
-
-    def _ended(self) -> None:
-        self.status = None
-        if self._process is not None and self._process.stdin is not None:
-            self._process.stdin.close()
 
     def _rotate(self) -> None:
         with suppress(OSError):  # the next look tries again

@@ -3,7 +3,7 @@
 import asyncio
 import sys
 from contextlib import AsyncExitStack
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import cycle
 from pathlib import Path
 
@@ -25,6 +25,7 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.inputs.incoming_text import source_of
 from bot.record.payload import cause_of
 from bot.running import Running
+from bot.system.child_process import ChildProcess
 from bot.vocabulary import DeliveryId, Instant
 
 NAMES = "abcd"
@@ -32,12 +33,6 @@ FIRST, LIAR = "a", "b"
 """The primaries of views 0 and 1."""
 LOOK_S = 0.02
 _PACKAGES = Path(__file__).parents[3]
-
-
-@dataclass(frozen=True, slots=True)
-class _Replica:
-    process: asyncio.subprocess.Process
-    url: str
 
 
 class PbftGroup:
@@ -50,7 +45,8 @@ class PbftGroup:
         self.settings, self._clock, self._box = settings, adapters.now, box
         self._local = LocalGroup(settings.data_dir.absolute() / "replicas")
         self._executor = CrashableBot(settings, timeouts, adapters)
-        self._replicas: dict[str, _Replica] = {}
+        self._replicas: dict[str, ChildProcess] = {}
+        self._urls: dict[str, str] = {}
         self._logged: set[DeliveryId] = set()
         self._told: set[str] = set()
         self._stack = AsyncExitStack()
@@ -97,9 +93,8 @@ class PbftGroup:
         """Replace a replica with a liar that has its keys and its ledger, and make it the primary."""
         click.echo(f"Replica {LIAR} is replaced by one that lies, and {FIRST} is killed.", err=True)
         for name, character in ((LIAR, "lying"), (FIRST, "honest")):
-            process = self._replicas.pop(name).process
-            process.kill()
-            await process.wait()
+            del self._urls[name]
+            await self._replicas.pop(name).stop()
             await self._start(name, character)
         await self._settle()
 
@@ -128,7 +123,7 @@ class PbftGroup:
         """Raise the error that ended a member, unless it was killed."""
         await self._executor.mind()
         for name, replica in self._replicas.items():
-            if replica.process.returncode is not None:
+            if replica.returncode is not None:
                 raise self._ended(name)
         if self._watching.done():
             self._watching.result()
@@ -144,31 +139,20 @@ class PbftGroup:
             await self._stack.aclose()
         finally:
             for replica in self._replicas.values():
-                assert replica.process.stdin is not None
-                replica.process.stdin.close()
-            await asyncio.gather(*(one.process.wait() for one in self._replicas.values()))
+                replica.stdin.close()
+            for replica in [*self._replicas.values()]:
+                await replica.wait()
+                await replica.stop()
 
     async def _start(self, name: str, character: str) -> None:
-        local, pipe = self._local, asyncio.subprocess.PIPE
-        where = (
-            local.files.file(name),
-            local.folder(name),
-            self._box.api_url,
-            local.path / "clock",
-        )
+        local, clock = self._local, self._local.path / "clock"
+        arguments = local.files.file(name), local.folder(name), self._box.api_url, clock, character
+        command = sys.executable, "-m", "bot.lab.demo.pbft_replica", *arguments
         with self._log(name).open("ab") as log:
-            process = await asyncio.create_subprocess_exec(
-                *(sys.executable, "-m", "bot.lab.demo.pbft_replica", *map(str, where), character),
-                stdin=pipe,
-                stdout=pipe,
-                stderr=log,
-                cwd=_PACKAGES,
-                start_new_session=True,  # Ctrl-C is for the demo
-            )
-        assert process.stdout is not None
-        if not (url := (await process.stdout.readline()).decode().strip()):
+            self._replicas[name] = await ChildProcess(command, folder=_PACKAGES, errors=log).start()
+        self._urls[name] = (await self._replicas[name].stdout.readline()).decode().strip()
+        if not self._urls[name]:
             raise self._ended(name)
-        self._replicas[name] = _Replica(process, url)
 
     async def _settle(self) -> None:
         """Wait until all are up and have the same entries."""
@@ -184,8 +168,8 @@ class PbftGroup:
         """The story's clock stands still, but a primary that pauses before its next try needs time to pass."""
         names, applied = cycle(NAMES), 0
         while True:
-            if (replica := self._replicas.get(next(names))) is not None:
-                self._box.webhook_url = f"{replica.url}/webhooks"
+            if url := self._urls.get(next(names)):
+                self._box.webhook_url = f"{url}/webhooks"
             if self._executor.up:
                 before, applied = applied, self.run.bot.state.applied
                 if applied == before and self._undecided():

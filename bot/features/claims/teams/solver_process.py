@@ -3,12 +3,13 @@
 import asyncio
 import contextlib
 import json
-from asyncio.subprocess import PIPE, Process
+from asyncio.subprocess import PIPE
 from collections.abc import Callable
 from pathlib import Path
 
 from bot.crews.settings import CrewSettings
 from bot.errors import Outage
+from bot.system.child_process import ChildProcess
 
 Check = Callable[[dict[int, int]], bool]
 
@@ -20,12 +21,12 @@ class SolverProcess:
     def __init__(self, settings: CrewSettings, deadline: float = DEADLINE) -> None:
         self._settings, self._deadline = settings, deadline
         self._turn = asyncio.Lock()
-        self._process: Process | None = None
+        self._process: ChildProcess | None = None
         self._closed = False
 
     async def ask(self, line: bytes, valid: Check) -> dict[int, int]:
         """The worker of each task. Raises Outage. If the call is cancelled, the process is killed."""
-        python = self._settings.python
+        python, idle = self._settings.python, self._settings.idle
         try:
             async with self._turn, asyncio.timeout(self._deadline):
                 if self._process is not None:
@@ -33,14 +34,9 @@ class SolverProcess:
                         return await self._answer(self._process, line, valid)
                 if self._closed:
                     raise Outage("ecos is stopping")
-                self._process = await asyncio.create_subprocess_exec(
-                    *(python, "-I", Path(__file__).with_name("solver.py")),
-                    str(self._settings.idle / 1000),
-                    stdin=PIPE,
-                    stdout=PIPE,
-                    stderr=PIPE,
-                    env={**dict(self._settings.environment), "OPENBLAS_NUM_THREADS": "1"},
-                )
+                command = python, "-I", Path(__file__).with_name("solver.py"), idle / 1000
+                environment = {**dict(self._settings.environment), "OPENBLAS_NUM_THREADS": "1"}
+                self._process = await ChildProcess(command, environment, errors=PIPE).start()
                 return await self._answer(self._process, line, valid)
         except TimeoutError:
             raise Outage(f"scipy took more than {self._deadline:g} s") from None
@@ -51,16 +47,14 @@ class SolverProcess:
 
     async def close(self) -> None:
         self._closed = True
-        self._kill()
+        if self._process is not None:
+            self._process.kill()
         async with self._turn:
             await self._stop()
 
-    async def _answer(self, process: Process, line: bytes, valid: Check) -> dict[int, int]:
-        assert process.stdin is not None
-        assert process.stdout is not None
+    async def _answer(self, process: ChildProcess, line: bytes, valid: Check) -> dict[int, int]:
         try:
-            if not process.stdin.is_closing():
-                process.stdin.write(line + b"\n")
+            process.write(line + b"\n")
             answer = await process.stdout.readuntil()
         except (asyncio.IncompleteReadError, asyncio.LimitOverrunError):
             why = await self._stop() or "it ended without an answer"
@@ -75,19 +69,14 @@ class SolverProcess:
         await self._stop()  # its next line might answer this question
         raise Outage("the solver's answer is invalid: check ECOS_CREW_PYTHON")
 
-    def _kill(self) -> None:
-        if self._process is not None and self._process.returncode is None:
-            with contextlib.suppress(ProcessLookupError):
-                self._process.kill()
-
     async def _stop(self) -> str:
         """Returns the last line of its errors."""
-        self._kill()
         process, self._process = self._process, None
         if process is None:
             return ""
-        assert process.stdin is not None
-        process.stdin.close()
-        process.stdin = None  # else communicate() may write to it
-        _, errors = await process.communicate()
+        try:
+            process.kill()
+            errors = await process.stderr.read()
+        finally:
+            await process.stop()
         return errors.decode(errors="replace").strip().rpartition("\n")[2][:200]

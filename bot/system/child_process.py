@@ -1,0 +1,99 @@
+"""Starts a program, and ends it together with the processes that it started. Only this file knows how POSIX does that."""
+
+import asyncio
+import os
+import signal
+from asyncio.subprocess import PIPE
+from collections.abc import Mapping, Sequence
+from contextlib import closing, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, Any, Self
+
+from bot.system.tasks import wait_for
+
+
+@dataclass(eq=False)
+class ChildProcess(asyncio.SubprocessProtocol):
+    """A program in its own process group, which Ctrl-C does not reach. When it exits, the rest of the group is killed.
+
+    ``output`` and ``errors``: ``PIPE`` to read them from ``stdout`` and ``stderr``, ``DEVNULL``, a file, or ``None``
+    for those of this process. ``descriptors``: open files that it inherits.
+    """
+
+    command: Sequence[object]
+    environment: Mapping[str, str] | None = None
+    folder: Path | None = None
+    output: int | IO[bytes] | None = PIPE
+    errors: int | IO[bytes] | None = None
+    descriptors: Sequence[int] = ()
+    line_limit: int = 2**16
+    returncode: int | None = None
+
+    async def start(self) -> Self:
+        """Raises OSError. If the call is cancelled, no process is left."""
+        self.stdout, self.stderr = (asyncio.StreamReader(self.line_limit) for _ in range(2))
+        self._readers, self._exited = {1: self.stdout, 2: self.stderr}, asyncio.Event()
+        spawn = asyncio.get_running_loop().subprocess_exec(
+            lambda: self,
+            *map(str, self.command),
+            stdout=self.output,
+            stderr=self.errors,
+            env=self.environment,
+            cwd=self.folder,
+            pass_fds=self.descriptors,
+            preexec_fn=os.setpgrp,  # uvloop lacks process_group; a new session would get its own share of the cores
+        )
+        starting = asyncio.ensure_future(spawn)
+        try:
+            await asyncio.shield(starting)  # uvloop would not wait for the process
+        except asyncio.CancelledError:
+            with suppress(OSError):
+                await starting
+                await self.stop()
+            raise
+        return self
+
+    def write(self, data: bytes) -> None:
+        """To its standard input. Does nothing once that is closed."""
+        if not self.stdin.is_closing():
+            self.stdin.write(data)
+
+    def kill(self, sign: int = signal.SIGKILL) -> None:
+        if self.returncode is None:  # later, its id may be that of another process
+            with suppress(ProcessLookupError, PermissionError):  # macOS refuses to signal zombies
+                os.killpg(self.pid, sign)
+
+    async def wait(self) -> int | None:
+        """Its exit code, or minus the signal that ended it."""
+        await self._exited.wait()
+        return self.returncode
+
+    async def stop(self, grace: float = 0) -> None:
+        """Ask it to end, kill it after ``grace`` seconds or if the call is cancelled, and close its pipes."""
+        try:
+            self.kill(signal.SIGTERM if grace else signal.SIGKILL)
+            with suppress(TimeoutError):
+                await wait_for(self.wait(), grace or None)
+        finally:
+            self.kill()
+            with closing(self._transport):
+                await self.wait()
+
+    def connection_made(self, transport: Any) -> None:
+        self._transport, self.pid = transport, int(transport.get_pid())
+        self.stdin: asyncio.WriteTransport = transport.get_pipe_transport(0)
+        for descriptor, reader in self._readers.items():
+            reader.set_transport(transport.get_pipe_transport(descriptor))
+
+    def pipe_data_received(self, fd: int, data: bytes) -> None:
+        self._readers[fd].feed_data(data)
+
+    def pipe_connection_lost(self, fd: int, exc: Exception | None) -> None:
+        if fd in self._readers:
+            self._readers[fd].feed_eof()
+
+    def process_exited(self) -> None:
+        self.kill()
+        self.returncode = self._transport.get_returncode()
+        self._exited.set()
