@@ -8,6 +8,7 @@ from click.shell_completion import get_completion_class
 
 from bot import __version__
 from bot.cli.index import COMPLETING, ENTRIES, starting
+from bot.cli.terminal import json_option
 from bot.errors import UserMistake
 
 
@@ -47,10 +48,14 @@ def completion_command(context: click.Context, shell: str) -> None:
 
 
 @click.command("version")
+@json_option()
 def version_command() -> None:
     """Print the versions of ecos, its fold and its rules."""
-    from bot.orchestrator.rules.ruleset import RULES_VERSION  # noqa: PLC0415 `ecos help` is quicker without them
+    from bot.cli.output.formatting import show_result  # noqa: PLC0415 `ecos help` is quicker without them
+    from bot.orchestrator.rules.ruleset import RULES_VERSION  # noqa: PLC0415
     from bot.state.fold.evolve import FOLD_VERSION  # noqa: PLC0415
 
     python = platform.python_version()
-    click.echo(f"ecos {__version__}, fold {FOLD_VERSION}, rules {RULES_VERSION}, Python {python}")
+    versions = {"ecos": __version__, "fold": FOLD_VERSION, "rules": RULES_VERSION, "python": python}
+    line = "ecos {ecos}, fold {fold}, rules {rules}, Python {python}".format_map(versions)
+    show_result(versions, [line])

@@ -1,7 +1,6 @@
 """``ecos``: the group of all commands, and the only place that turns an error into a sentence and an exit code.
 
-0: success. 1: a check failed, something was not found, or the bot did not answer. 2: wrong usage or settings.
-70: a bug in ecos, or its log failed. 130: interrupted.
+docs/reference/scripts.md lists the exit codes.
 """
 
 import os

@@ -1,4 +1,4 @@
-"""Gives commands the environment, the settings file of the data folder, and the answer to a question."""
+"""Gives commands the environment, the settings file of the data folder, ``--json``, and the answer to a question."""
 
 import sys
 from collections.abc import Callable, Mapping
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
 Given = ParamSpec("Given")
 Result = TypeVar("Result")
+Decorated = TypeVar("Decorated", bound=Callable[..., object])
 
 
 class Terminal:
@@ -64,14 +65,29 @@ def pass_settings(
     return _passing(Terminal.settings, command)
 
 
+def json_option(help_text: str = "One JSON object.") -> Callable[[Decorated], Decorated]:
+    """``--json``. The command gets no argument: ``show_result`` and ``wants_json`` know whether it was given."""
+    return click.option(
+        "--json",
+        is_flag=True,
+        expose_value=False,
+        callback=lambda context, _, given: context.meta.update(json=given),
+        help=help_text,
+    )
+
+
 def confirm_erasure() -> None:
-    """Return if the answer is yes. Raises UserMistake."""
+    confirm("Erase them permanently?", "erased")
+
+
+def confirm(question: str, done: str) -> None:
+    """Return if the answer is yes. Raises UserMistake, which says that nothing was ``done``."""
     if sys.stdin is None or not sys.stdin.isatty():
         raise UserMistake(
-            "Nothing was erased: there is no terminal to ask on. Check what is listed above, then add --yes."
+            f"Nothing was {done}: there is no terminal to ask on. Check what is listed above, then add --yes."
         )
-    if not click.confirm("Erase them permanently?", err=True):
-        raise UserMistake("Nothing was erased.")
+    if not click.confirm(question, err=True):
+        raise UserMistake(f"Nothing was {done}.")
 
 
 def _passing(

@@ -36,7 +36,7 @@ ledger also work while it is stopped. [Agents](../agents.md#add-an-agent) on oth
 `ECOS_URL` and `ECOS_TOKEN`.
 
 On a terminal, output has tables, colour and links; `NO_COLOR` turns colour off. A pipe gets plain lines,
-and scripts should use `--json` where a command has it. For shell completion, add
+and scripts should use [`--json`](scripts.md). For shell completion, add
 `eval "$(ecos completion bash)"` to `~/.bashrc`;
 `ecos help completion` has the lines for zsh, fish and PowerShell.
 

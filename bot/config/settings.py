@@ -12,7 +12,15 @@ from bot.config.folder import ledger_in
 from bot.config.given import SECRET, webhook_secrets
 from bot.config.group import GroupFile
 from bot.config.host import host_address
-from bot.config.messaging import QUEUES, McpSettings, local_queues, read_mcp, redis_url
+from bot.config.messaging import (
+    LOOPBACK,
+    QUEUES,
+    McpSettings,
+    host_in,
+    local_queues,
+    read_mcp,
+    redis_url,
+)
 from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
 from bot.config.research import ResearchSettings, read_research
@@ -70,11 +78,23 @@ class Settings:
         return host if plain else f"{host}:{parts.port}"
 
     @property
+    def github_url(self) -> str:
+        return pages_url(self.github_host, self.github_api_url)
+
+    @property
     def pages(self) -> str:
         """The base of links to items. GitHub's redirect host leaves no mark in the timeline of the linked item."""
-        if self.github_host == "github.com":
-            return "https://redirect.github.com"
-        return f"{urlsplit(self.github_api_url).scheme}://{self.github_host}"
+        return (
+            "https://redirect.github.com" if self.github_host == "github.com" else self.github_url
+        )
+
+
+def pages_url(host: str, api_url: str) -> str:
+    """The address of GitHub's pages on ``host``. It has the scheme of ``api_url`` if that is on the same host."""
+    scheme, _, rest = api_url.partition("://")
+    if not rest or host_in(rest.partition("/")[0]) != host_in(host):
+        scheme = "http" if host_in(host) in LOOPBACK else "https"
+    return f"{scheme.lower()}://{host}"
 
 
 def read_settings(

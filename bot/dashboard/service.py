@@ -6,7 +6,6 @@ from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from socket import socket
-from urllib.parse import urlsplit
 
 from bot.api.connection import Limits, usual_limits
 from bot.api.server import Server, listen, url_of
@@ -31,7 +30,7 @@ async def serving(
     """Yields its address. ``count`` gets the reason of each refused connection. Raises Misconfigured."""
     own, api = settings.dashboard, settings.github_api_url
     assert own is not None
-    pages = f"{urlsplit(api).scheme}://{settings.github_host}"
+    pages = settings.github_url
     key = cookie_key(settings)
     dashboard = Dashboard(own, replace(parts, pages=pages), key, Provider(pages, api))
     share = usual_limits().connections  # webhooks must still find files to open

@@ -1,4 +1,4 @@
-"""Starts a program, and ends it together with the processes that it started. Only this file knows how POSIX does that."""
+"""Starts a program, and ends it with the processes that it started. The POSIX calls for that are all here."""
 
 import asyncio
 import os

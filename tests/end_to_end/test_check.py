@@ -1,5 +1,6 @@
 """``ecos check``: the same as the App's check, from a token alone."""
 
+import json
 from pathlib import Path
 from typing import Any
 
@@ -243,3 +244,14 @@ async def test_what_it_cannot_check_is_an_error_that_says_what_to_do(
     assert [code for code, _, _ in told] == [1, 2, 2, 2, 2, 2]
     for (_, _, err), part in zip(told, ERRORS, strict=True):
         assert part in err
+
+
+async def test_with_json_annotations_go_to_standard_error(tmp_path: Path) -> None:
+    async with sandbox(tmp_path, story=STORY) as life:
+        variables = token(life) | {"GITHUB_ACTIONS": "true"}
+        code, out, err = await ecos(variables, "check", "gerivdb/KIVA#12", "--level=gate", "--json")
+
+    document = json.loads(out)
+    assert (code, document["passed"], document["item"]) == (1, False, "gerivdb/KIVA#12")
+    assert [check["conclusion"] for check in document["checks"]] == ["failure"]
+    assert "::error title=" in err

@@ -5,7 +5,8 @@ from pathlib import Path
 
 import click
 
-from bot.cli.output.formatting import show, show_json
+from bot.cli.output.formatting import show_result
+from bot.cli.terminal import json_option
 from bot.config.document import Mistake, Mistakes, contents, read_document
 from bot.config.file_keys import NOWHERE
 from bot.config.policy import doubts, policy_in
@@ -28,6 +29,9 @@ class Remark:
     level: str
     message: str
 
+    def text(self, file: Path) -> str:
+        return f"{file}{f':{self.line}' if self.line else ''}: {self.level}: {self.message}"
+
 
 @click.group("config")
 def config_command() -> None:
@@ -44,20 +48,15 @@ def config_command() -> None:
 @click.option(
     "--repository", metavar="OWNER/NAME", help="The repository that it is in, to check names, too."
 )
-@click.option("--json", "as_json", is_flag=True, help="One JSON object.")
-def check_command(file: Path, kind: str | None, repository: str | None, as_json: bool) -> int:
+@json_option()
+def check_command(file: Path, kind: str | None, repository: str | None) -> int:
     """Say what is wrong in FILE, with the line and what to write instead. The exit code is 1 if there are errors."""
     meant = FileKind(kind) if kind else kind_of(file)
     found = remarks(file, meant, _home(repository))
     wrong = any(one.level == "error" for one in found)
-    if as_json:
-        show_json({"file": str(file), "kind": meant, "valid": not wrong, "remarks": found})
-        return int(wrong)
-    for one in found:
-        place = f"{file}:{one.line}" if one.line else str(file)
-        show(f"{place}: {one.level}: {one.message}")
-    if not wrong:
-        show(f"{file}: no errors, read as {_ABOUT[meant]}")
+    lines = [remark.text(file) for remark in found]
+    lines += [] if wrong else [f"{file}: no errors, read as {_ABOUT[meant]}"]
+    show_result({"file": file, "kind": meant, "valid": not wrong, "remarks": found}, lines)
     return int(wrong)
 
 

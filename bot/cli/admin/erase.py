@@ -11,8 +11,8 @@ from bot.cli.agents.session_text import LISTS, contents
 from bot.cli.client.ledger import Opened, opened_ledger
 from bot.cli.client.local_bot import address
 from bot.cli.client.loopback import speak
-from bot.cli.output.formatting import show
-from bot.cli.terminal import confirm_erasure, pass_environment
+from bot.cli.output.formatting import show, show_result
+from bot.cli.terminal import confirm_erasure, json_option, pass_environment
 from bot.errors import Outage, UserMistake
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
@@ -82,6 +82,7 @@ class Selection:
 @click.argument("subject")
 @click.option("--why", default="asked for", help="Stored in the log with your name.")
 @click.option("--yes", is_flag=True, help="Erase without a question, as a script has to.")
+@json_option()
 @pass_environment
 def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: bool) -> None:
     """Erase the texts of an item and its comments (WAZAA#29), of one comment or review (its address), of a delivery
@@ -92,8 +93,9 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
     """
     with opened_ledger(environment) as history:
         meant = _meant(subject, history)
+        result = {"texts": len(meant.texts), "sessions": meant.sessions}
         if not (meant.texts or meant.sessions):
-            show(f"Nothing was erased: ecos keeps no text of {meant.name}.")
+            show_result(result, [f"Nothing was erased: ecos keeps no text of {meant.name}."])
             return
         show("\n".join(_preview(meant, history)))
     address(environment)  # fail before the question if no bot runs
@@ -104,6 +106,7 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
         speak(environment, {"erase": meant.texts[start : start + AT_ONCE], "why": why})
     show(f"{len(meant.texts)} texts erased.")
     erase(environment, meant.sessions)
+    show_result(result)
 
 
 def texts_at(place: Place, state: State, history: Reading) -> tuple[TextId, ...]:

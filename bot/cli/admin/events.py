@@ -10,8 +10,8 @@ import click
 from bot.api.event_client import Follower
 from bot.cli.client import remote
 from bot.cli.client.service import bot_report
-from bot.cli.output.formatting import show
-from bot.cli.terminal import pass_settings
+from bot.cli.output.formatting import visible, wants_json
+from bot.cli.terminal import json_option, pass_settings
 from bot.config.folder import bus_in, local_group_in
 from bot.config.messaging import redis_url
 from bot.config.variables import data_dir, texts_of
@@ -28,7 +28,7 @@ from bot.record import codec
 @click.option("--after", metavar="CURSOR", help="An event's id, an index of the log, or 'now'.")
 @click.option("--type", "types", multiple=True, help=f"Only these: {', '.join(all_types())}.")
 @click.option("--repository", "names", multiple=True, help="Only those with an item there.")
-@click.option("--json", "as_json", is_flag=True, help="One CloudEvent on each line.")
+@json_option("One CloudEvent on each line.")
 @click.option("--format", "form", type=click.Choice([*FORMATS]), help="JSON lines of this kind.")
 @click.option("--group", metavar="NAME", help="Go on where this consumer group stopped.")
 @pass_settings
@@ -41,12 +41,12 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
         [one.strip() for listed in options[name] for one in listed.split(",")]
         for name in ("types", "names")
     )
-    form = options["form"] or ("cloudevents" if options["as_json"] else None)
+    form = options["form"] or ("cloudevents" if wants_json() else None)
     wanted, group = types_named(types), options["group"]
 
     def handle(event: Event) -> None:
         if not wanted or event.type in wanted:
-            show(FORMATS[form].write(event).decode() if form else line(event))
+            click.echo(visible(FORMATS[form].write(event).decode() if form else line(event)))
 
     follower = Follower(handle, partial(click.echo, err=True), options["follow"])
     if group is None:

@@ -18,8 +18,8 @@ from bot.cli.admin.group_init import (
 from bot.cli.checkup.group import proof
 from bot.cli.client.ledger import pbft_member
 from bot.cli.client.loopback import speak
-from bot.cli.output.formatting import columns, show, show_json
-from bot.cli.terminal import pass_environment
+from bot.cli.output.formatting import columns, show, show_result
+from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.status import GroupStatus, summary
 from bot.cluster.untrusted.advice import after_lies
@@ -41,51 +41,52 @@ def group_command() -> None:
 
 
 @group_command.command("status")
-@click.option("--json", "as_json", is_flag=True, help="One JSON object.")
+@json_option()
 @pass_environment
-def status_command(environment: Mapping[str, str], as_json: bool) -> int:
+def status_command(environment: Mapping[str, str]) -> int:
     """Show who leads, who is up, and who has lied. The exit code is 1 unless all is well."""
     status = ask(environment, "status")
-    if as_json:
-        show_json(status)
-    else:
-        lies = ("\n" + "\n  ".join(proof(one)) for one in status.lies)
-        lines = (summary(status), "", *table(status), *lies, "", after_lies(status))
-        show("\n".join(lines).rstrip())
+    lies = ("\n" + "\n  ".join(proof(lie)) for lie in status.lies)
+    lines = (summary(status), "", *table(status), *lies, "", after_lies(status))
+    show_result(status, ["\n".join(lines).rstrip()])
     return 0 if status.healthy else 1
 
 
 @group_command.command("add")
 @click.argument("member", metavar=SEAT)
 @folder_option
+@json_option()
 @pass_environment
 def add_command(environment: Mapping[str, str], member: str, folder: Path) -> None:
     """Make the files for a new member. It votes once it runs and has copied the log."""
     refuse_pbft(environment)
     seat, files = seat_of(member), GroupFolder(folder)
-    show(f"{seat.name} is added. {_tolerance(add(environment, files, seat))}")
+    status = add(environment, files, seat)
+    show_result(status, [f"{seat.name} is added. {_tolerance(status)}"])
     show(how_to_start(files, seat))
 
 
 @group_command.command("remove")
 @click.argument("name")
+@json_option()
 @pass_environment
 def remove_command(environment: Mapping[str, str], name: str) -> None:
     """Remove a member and revoke its certificate. If it runs, it stops."""
     refuse_pbft(environment)
     status = ask(environment, "remove", name=name)
-    show(f"{name} is removed. {_tolerance(status)}")
+    show_result(status, [f"{name} is removed. {_tolerance(status)}"])
     show("Its machine still has the ledger and the App's key: delete them if it leaves for good.")
 
 
 @group_command.command("transfer")
 @click.argument("name")
+@json_option()
 @pass_environment
 def transfer_command(environment: Mapping[str, str], name: str) -> None:
     """Make this member the leader."""
     refuse_pbft(environment, _NO_TRANSFER)
     status = ask(environment, "transfer", name=name)
-    show(f"{status.leader} leads.")
+    show_result(status, [f"{status.leader} leads."])
 
 
 def refuse_pbft(environment: Mapping[str, str], why: str = FIXED) -> None:

@@ -14,8 +14,8 @@ import click
 
 from bot.app import open_ledger
 from bot.cli.admin.log import copy_ledger, copy_sessions, sessions_beside
-from bot.cli.output.formatting import show
-from bot.cli.terminal import pass_environment
+from bot.cli.output.formatting import show, show_result
+from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.etcd.founding import check
 from bot.cluster.group.changes import check_seats
 from bot.cluster.group.founding import GroupFolder, found
@@ -73,6 +73,7 @@ def etcd_options(command: Callable[..., None]) -> Callable[..., None]:
 @algorithm_option
 @click.option("--executor", metavar="HOST:PORT", help="With pbft: where the replicas reach it.")
 @etcd_options
+@json_option()
 @pass_environment
 def init_command(
     environment: Mapping[str, str], /, members: tuple[str, ...], folder: Path, **options: Any
@@ -94,6 +95,8 @@ def init_command(
         entries = init_pbft(data, files, [executor, *seats], options["backup"])
     else:
         entries = init(data, files, seats, etcd, options["backup"])
+    names = [EXECUTOR_NAME] * pbft + [seat.name for seat in seats]
+    show_result({"entries": entries, "files": {name: files.file(name) for name in names}})
     if entries:
         show(
             f"The group begins with the {entries} entries of {options['backup'] or ledger_in(data)}."

@@ -4,7 +4,6 @@ Ending the adoption removes what ecos keeps up to date. One ``ThreadLeft`` for e
 the log, so the bot goes on if this command is interrupted.
 """
 
-import sys
 import time
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -17,8 +16,8 @@ from bot.cli.admin.footprint import EDITED, Footprint, Thing
 from bot.cli.client.ledger import opened_ledger
 from bot.cli.client.local_bot import address
 from bot.cli.client.loopback import ready, speak
-from bot.cli.output.formatting import show, show_json
-from bot.cli.terminal import pass_environment
+from bot.cli.output.formatting import show, show_result
+from bot.cli.terminal import confirm, json_option, pass_environment
 from bot.errors import UserMistake
 from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
@@ -94,11 +93,9 @@ class Ledger:
 
 @click.command("leave")
 @click.option("--yes", is_flag=True, help="Remove without a question, as a script has to.")
-@click.option(
-    "--json", "as_json", is_flag=True, help="Print one JSON object that lists everything."
-)
+@json_option("Print one JSON object that lists everything.")
 @pass_environment
-def leave_command(environment: Mapping[str, str], yes: bool, as_json: bool) -> int:
+def leave_command(environment: Mapping[str, str], yes: bool) -> int:
     """Show what ecos put on GitHub, and remove it after confirmation.
 
     It removes roll-ups, comments, reactions, labels, sections, sub-issues, dependencies and assignments in all
@@ -109,31 +106,21 @@ def leave_command(environment: Mapping[str, str], yes: bool, as_json: bool) -> i
     ledger.look()
     found, done = ledger.removable, False
     try:
-        show("\n".join(_preview(ledger)), err=as_json)
+        show("\n".join(_preview(ledger)))
         if found or not ledger.stopped:
             address(environment)  # fail before the question if no bot runs
             if not yes:
-                _confirm()
+                confirm("Remove this, and stop ecos from writing by itself?", "removed")
             _remove(ledger)
         done = ledger.stopped and not ledger.removable
     finally:
-        if as_json:
-            lists = {"found": found, "remaining": ledger.removable, "stays": ledger.staying}
-            named = {key: [_json(one, ledger) for one in things] for key, things in lists.items()}
-            show_json({"done": done, **named, "note": NOT_REMOVABLE})
+        lists = {"found": found, "remaining": ledger.removable, "stays": ledger.staying}
+        named = {key: [_json(thing, ledger) for thing in things] for key, things in lists.items()}
+        show_result({"done": done, **named, "note": NOT_REMOVABLE})
     if found:
-        show("\n".join(_result(ledger)), err=as_json)
-    show(NEXT if ledger.stopped else "Somebody has adopted ecos again.", err=as_json)
+        show("\n".join(_result(ledger)))
+    show(NEXT if ledger.stopped else "Somebody has adopted ecos again.")
     return 0 if done else 1
-
-
-def _confirm() -> None:
-    if sys.stdin is None or not sys.stdin.isatty():
-        raise UserMistake(
-            "Nothing was removed: there is no terminal to ask on. Check what is listed above, then add --yes."
-        )
-    if not click.confirm("Remove this, and stop ecos from writing by itself?", err=True):
-        raise UserMistake("Nothing was removed.")
 
 
 def _remove(ledger: Ledger) -> None:

@@ -6,14 +6,14 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, suppress
 from pathlib import Path
-from typing import BinaryIO
+from typing import Any, BinaryIO
 
 import apsw
 import click
 
 from bot.cli.client.ledger import opened_ledger
-from bot.cli.output.formatting import counted, show
-from bot.cli.terminal import pass_environment
+from bot.cli.output.formatting import counted, show, show_result
+from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.roster import has_joined
 from bot.config.folder import ledger_to_read, sessions_in
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
@@ -40,18 +40,23 @@ def log_command() -> None:
 
 @log_command.command("verify")
 @click.option("--export", metavar="FILE", help="Check an exported log instead of the ledger.")
+@json_option()
 @pass_environment
 def verify_command(environment: Mapping[str, str], export: str | None) -> int:
     """Check order, gaps, times and hashes; in a ledger also every text."""
     if export is not None:
         with _opened(export, "rb") as lines:
-            return _tell(verify_export(lines))
-    with opened_ledger(environment) as history:
-        return _tell(history.verify())
+            check = verify_export(lines)
+    else:
+        with opened_ledger(environment) as history:
+            check = history.verify()
+    show_result(_integrity(check), [_sentence(check)])
+    return 0 if check.holds else 1
 
 
 @log_command.command("export")
 @click.option("--to", metavar="FILE", help="Where to write it; standard output otherwise.")
+@json_option("With --to, one JSON object that says what was written.")
 @pass_environment
 def export_command(environment: Mapping[str, str], to: str | None) -> None:
     """Write the log as JSON lines: without texts, and the same bytes each time."""
@@ -62,11 +67,12 @@ def export_command(environment: Mapping[str, str], to: str | None) -> None:
             return
         with _opened(to, "wb") as file:
             lines = history.export(file.write)
-    show(f"{lines} entries written to {to}")
+    show_result({"file": to, "entries": lines}, [f"{lines} entries written to {to}"])
 
 
 @log_command.command("backup")
 @click.argument("file")
+@json_option()
 @pass_environment
 def backup_command(environment: Mapping[str, str], file: str) -> int:
     """Copy the ledger into a new FILE, also while the bot runs, and check the copy.
@@ -96,18 +102,19 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
                 beside.unlink()
             raise
     with LedgerReader(target) as copy:
-        if owner is not None:
-            show(
-                f"The log of {owner} ends in term {copy.tip().term} with entry {copy.tip().index}."
-            )
-        code = _tell(copy.verify())
+        tip, check = copy.tip(), copy.verify()
+    if owner is not None:
+        show(f"The log of {owner} ends in term {tip.term} with entry {tip.index}.")
+    show(_sentence(check))
     if member not in (None, EXECUTOR_NAME):
         show("A replica has no documents of eventual sessions: back up the executor for those.")
     if lost is not None:
         raise Outage(f"the ledger is saved, but not the sessions: {lost}")
     if beside.exists():
         show(f"The sessions are in {beside}: keep both files together.")
-    return code
+    files = {"file": target, "sessions": beside if beside.exists() else None}
+    show_result(files | {"term": tip.term, "index": tip.index} | _integrity(check))
+    return 0 if check.holds else 1
 
 
 def sessions_beside(backup: Path) -> Path:
@@ -150,6 +157,7 @@ def _write_whole(write: Callable[[Path], None], target: Path) -> None:
 
 @click.command("rebuild")
 @click.option("--check", is_flag=True, required=True, help="Only compare; nothing is written.")
+@json_option()
 @pass_environment
 def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
     """Verify the log, rebuild the state and all decisions from it, and compare them with what is stored.
@@ -159,7 +167,8 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
     """
     assert check
     with opened_ledger(environment) as history:
-        damaged = _tell(history.verify())
+        integrity = history.verify()
+        show(_sentence(integrity))
         same_state = _compare_states(history)
         counts = Counter(one.outcome for one in _told(history))
         stored = history.newest_fold() or counts.total()
@@ -170,7 +179,11 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
         show(f"not compared: the state, which has no snapshot of this version; {_SAVE_ONE}")
     if earlier := counts[Outcome.OTHER_RULES]:
         show(f"not compared: {counted(earlier, 'decision')} by the rules of an earlier version")
-    return 1 if damaged or same_state is False or counts[Outcome.DIFFERS] else 0
+    passed = integrity.holds and same_state is not False and not counts[Outcome.DIFFERS]
+    decisions = {outcome.name.lower(): counts[outcome] for outcome in Outcome}
+    compared = {"passed": passed, "same_state": same_state, "decisions": decisions}
+    show_result(compared | _integrity(integrity))
+    return 0 if passed else 1
 
 
 def _compare_states(history: LedgerReader) -> bool | None:
@@ -202,14 +215,15 @@ def _told(history: LedgerReader) -> Iterator[Replayed]:
         yield one
 
 
-def _tell(verdict: LogCheck) -> int:
-    if verdict.holds:
-        show(f"{verdict.checked} entries, all intact")
-        return 0
-    show(
-        f"entry {verdict.bad} is damaged: {verdict.reason} ({verdict.checked} before it are intact)"
-    )
-    return 1
+def _integrity(check: LogCheck) -> dict[str, Any]:
+    damage = None if check.holds else {"entry": check.bad, "reason": check.reason}
+    return {"intact": check.checked, "damage": damage}
+
+
+def _sentence(check: LogCheck) -> str:
+    if check.holds:
+        return f"{check.checked} entries, all intact"
+    return f"entry {check.bad} is damaged: {check.reason} ({check.checked} before it are intact)"
 
 
 def _opened(path: str, mode: str) -> BinaryIO:

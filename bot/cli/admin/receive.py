@@ -16,8 +16,8 @@ import click
 from bot.cli.client import local_bot, loopback
 from bot.cli.client.dry_run import Ask, DryRun, OfflineGitHub, asking, says
 from bot.cli.client.ledger import Opened, app_of, opened_or_empty
-from bot.cli.output.formatting import show, show_json
-from bot.cli.terminal import pass_settings
+from bot.cli.output.formatting import show_result
+from bot.cli.terminal import json_option, pass_settings
 from bot.config.given import webhook_secrets
 from bot.config.plain_text import NotText, decoded
 from bot.config.policy import policy_hash
@@ -50,7 +50,6 @@ class Options:
     delivery: str | None
     dry_run: bool
     offline: bool
-    as_json: bool
 
 
 @click.command("receive")
@@ -59,7 +58,7 @@ class Options:
 @click.option("--delivery", metavar="GUID", help="Its X-GitHub-Delivery; a new one otherwise.")
 @click.option("--dry-run", is_flag=True, help="Only show what would be decided; write nothing.")
 @click.option("--offline", is_flag=True, help="With --dry-run: ask GitHub nothing either.")
-@click.option("--json", "as_json", is_flag=True, help="One JSON object.")
+@json_option()
 @pass_settings
 def receive_command(environment: Environment, /, **given: Any) -> int:
     """Sign one payload and send it to the running bot; or with --dry-run print the decision.
@@ -100,19 +99,19 @@ def _hand_over(environment: Environment, options: Options, delivery: str, body: 
     }
     answer = loopback.post(f"{local_bot.address(environment)}/webhooks", body, headers)
     key = f"{environment.get('ECOS_APP_ID', '').strip() or 'ECOS_APP_ID'}:{delivery}"
-    if options.as_json:
-        show_json({"status": answer.status_code, "cause": key})
-    elif answer.status_code == 202:
-        show(f"202 committed: {key}\n`ecos why {delivery}` shows what came of it.")
+    if answer.status_code == 202:
+        text = f"202 committed: {key}\n`ecos why {delivery}` shows what came of it."
     else:
-        show(f"{answer.status_code} {answer.text.strip() or 'not handled: nothing follows'}")
+        text = f"{answer.status_code} {answer.text.strip() or 'not handled: nothing follows'}"
+    show_result({"status": answer.status_code, "cause": key}, [text])
     return 0 if answer.status_code in (202, 204) else 1
 
 
 def _rehearse(environment: Environment, options: Options, delivery: DeliveryId, body: bytes) -> int:
     meaning = _translated(options.event, delivery, body)
     if meaning is None:
-        show("ecos does not handle this event and action: 204, and nothing happens.")
+        notes = ["ecos does not handle this event and action: 204, and nothing happens."]
+        show_result({"decided": None, "says": {}, "not_asked": [], "notes": notes}, notes)
         return 0
     settings = _settings(environment, options.offline)
     with opened_or_empty(environment) as found, _asking(settings) as ask:
@@ -123,10 +122,8 @@ def _rehearse(environment: Environment, options: Options, delivery: DeliveryId, 
             rehearsal.survey(meaning.inbound)
         decided = rehearsal.decide(cause, meaning.inbound, meaning.texts)
         audience = Audience(rehearsal.state, rehearsal.text, settings.pages)
-        if options.as_json:
-            show_json(_document(decided, audience, notes, ask))
-        else:
-            show("\n".join((*_lines(meaning.inbound, decided, audience, ask), *notes)))
+        lines = (*_lines(meaning.inbound, decided, audience, ask), *notes)
+        show_result(_document(decided, audience, notes, ask), lines)
     return 0
 
 

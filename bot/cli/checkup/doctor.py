@@ -22,8 +22,8 @@ from bot.cli.checkup.runtime import runtime
 from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
 from bot.cli.client.loopback import speak
 from bot.cli.client.service import bot_report, served, unserved
-from bot.cli.output.formatting import counted, show
-from bot.cli.terminal import Terminal
+from bot.cli.output.formatting import counted, show_result
+from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import ledger_in
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import data_dir
@@ -51,6 +51,7 @@ STALLED = Duration(15 * 60_000)
     help="Also check this member's file. A PBFT replica needs it before its first start.",
 )
 @click.option("--all", "everything", is_flag=True, help="Also show each check that passed.")
+@json_option()
 @click.pass_obj
 def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> int:
     """Check the settings, the ledger, the disk, the running bot, the App on GitHub, the policy and the crews.
@@ -69,8 +70,12 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
     if isinstance(own, PbftFile) and not pbft_member(environment):  # it has never run here
         found = [one for one in found if one.about not in _NEED_A_START]
         found += first_start(own, Path(str(file)), ledger_in(data_dir(environment)))
-    show(terminal.redaction("\n".join(_lines(found, everything=everything))))
-    return 1 if any(one.verdict is Status.WRONG for one in found) else 0
+    passed = all(finding.verdict is not Status.WRONG for finding in found)
+    hide = terminal.redaction
+    rows = [{"level": row.verdict, "check": row.about, "message": hide(row.words)} for row in found]
+    text = hide("\n".join(_lines(found, everything=everything)))
+    show_result({"passed": passed, "findings": rows}, [text])
+    return 0 if passed else 1
 
 
 def _lines(found: Sequence[Finding], *, everything: bool) -> Iterator[str]:

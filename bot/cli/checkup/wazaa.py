@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import chain
 from pathlib import Path
 from textwrap import fill
 from typing import Any
@@ -11,8 +12,8 @@ import click
 from bot.cli.checkup.architecture import Described, describe
 from bot.cli.checkup.design import plans, replicas, work
 from bot.cli.checkup.design.model import SOURCES, Finding, Level, Setup
-from bot.cli.output.formatting import counted, show, show_json
-from bot.cli.terminal import pass_settings
+from bot.cli.output.formatting import counted, show_result
+from bot.cli.terminal import json_option, pass_settings
 from bot.state.feature_tables.agents import all_agents
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.repo_settings import masters
@@ -91,7 +92,7 @@ _NOTHING = (
     help="A known finding, or all of a rule. Repeat it for more.",
 )
 @click.option("--strict", is_flag=True, help="Also fail for a warning, and for what is unchecked.")
-@click.option("--json", "as_json", is_flag=True, help="One JSON object.")
+@json_option()
 @pass_settings
 def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
     """Check the design of this set-up: replicas, trust, deadlines, cycles, queues and sessions.
@@ -108,12 +109,9 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
             )
     described = describe(environment, options["group"], options["parties"])
     report = _report(described, options["accept"], strict=options["strict"])
-    if options["as_json"]:
-        show_json(report)
-    else:
-        show("\n".join(_lines(report, sources=options["theory_mode"])))
-        if report["checked"]:
-            show("\n".join(_background(report, theory=options["theory_mode"])))
+    theory = options["theory_mode"]
+    background = _background(report, theory=theory) if report["checked"] else ()
+    show_result(report, chain(_lines(report, sources=theory), background))
     return 0 if report["passed"] else 1
 
 

@@ -10,9 +10,9 @@ import apsw
 from bot.cli.index import FIRST_STEPS
 from bot.cli.output.formatting import bare, show
 from bot.config.folder import ledger_to_read
-from bot.config.messaging import LOOPBACK, host_in
 from bot.config.pbft import pbft_name
 from bot.config.programs import refuse_tracked
+from bot.config.settings import pages_url
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.file_guard import refuse_lost
@@ -42,12 +42,15 @@ class Opened:
 
     history: Reading
     state: State
+    api_url: str = ""
+
+    @property
+    def pages(self) -> str:
+        return pages_url(app_of(self.state).host, self.api_url)
 
     def audience(self) -> Audience:
         """The terminal: its users may read everything."""
-        host = app_of(self.state).host
-        scheme = "http" if host_in(host) in LOOPBACK else "https"
-        return Audience(self.state, self.history.text, f"{scheme}://{host}")
+        return Audience(self.state, self.history.text, self.pages)
 
     def meant(self, words: str) -> IssueId:
         """The item that ``words`` name: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or its URL. Raises UserMistake."""
@@ -130,7 +133,8 @@ def opened(
                 f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.",
                 err=True,
             )
-        yield Opened(history, scan_view(with_entries(state, history)))
+        api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
+        yield Opened(history, scan_view(with_entries(state, history)), api_url)
 
 
 def _beginning(history: Reading) -> str:

@@ -21,6 +21,8 @@ import structlog
 
 from bot.cli.client.running_demo import Demo, announced
 from bot.cli.lab.stories import AUDITED, SHOWCASE, TEAM, read_story, story_path, wrong_story
+from bot.cli.output.formatting import wants_json
+from bot.cli.terminal import json_option
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.lab.audit.projection import Projection
 from bot.lab.demo import showcase
@@ -48,7 +50,6 @@ class DemoOptions:
 
     story: Path
     once: bool
-    as_json: bool
     sabotage: str | None
     chaos: int | None
     port: int
@@ -68,7 +69,7 @@ class DemoOptions:
 
 @click.command("demo")
 @click.option("--once", is_flag=True, help="Play, check the result, and end.")
-@click.option("--json", "as_json", is_flag=True, help="Print the audit as one JSON object.")
+@json_option("Print the audit as one JSON object.")
 @click.option("--story", metavar="FILE", help="Play `ecosystem`, `agents`, `first` or a file.")
 @click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
@@ -88,7 +89,7 @@ def demo_command(**chosen: Any) -> int:
     level = logging.WARNING if calm else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
-    plain = calm and not (chosen["once"] or chosen["as_json"] or chosen["sabotage"])
+    plain = calm and not (chosen["once"] or wants_json() or chosen["sabotage"])
     story = story_path(chosen["story"] or (SHOWCASE if plain else AUDITED))
     programme = DemoOptions(**(chosen | {"story": story}))
     if programme.has_team and programme.chaos is not None:
@@ -154,7 +155,7 @@ async def _give(programme: DemoOptions) -> int:
                 failures = (*failures, f"{sabotage.name} found nothing to break in this story")
             report = reckon(audience, story, folder, failures, calm)
             seconds = time.monotonic() - began
-            show = report.as_json if programme.as_json else report.as_table
+            show = report.as_json if wants_json() else report.as_table
             click.echo(show(seconds))
             if not programme.once:
                 with _announced(programme, folder, audience) as ready:

@@ -7,6 +7,8 @@ from typing import Any
 import click
 import structlog
 
+from bot.cli.output.formatting import show_result
+from bot.cli.terminal import json_option
 from bot.consensus.pbft import committee
 from bot.lab.simulation.ecos.run import EcosSimulation
 from bot.lab.simulation.gossip.run import GossipRun
@@ -55,13 +57,9 @@ ABOVE: dict[str, type[EcosSimulation | Run | GossipRun]] = {
     "--above", type=click.Choice([*ABOVE, PBFT]), default="ecos", show_default=True, is_eager=True
 )
 @click.option("--trace", is_flag=True, help="Show the whole run, not only the end of a failed one.")
+@json_option()
 def simulate_command(
-    seed: int,
-    minutes: float,
-    replicas: int | None,
-    above: str,
-    *,
-    trace: bool,
+    seed: int, minutes: float, replicas: int | None, above: str, trace: bool
 ) -> int:
     """Simulate a group of replicas while network, disks, clocks, processes and GitHub fail.
 
@@ -82,8 +80,9 @@ def simulate_command(
         else ABOVE[above](drawn(seed, replicas, seconds), whole=trace)
     )
     verdict = run.verdict()
-    for line in verdict.story if trace or not verdict.holds else ():
-        click.echo(line)
-    for line in verdict.lines(above):
-        click.echo(line)
+    events = verdict.story if trace or not verdict.holds else ()
+    broken = [{"check": each.check, "message": each.found} for each in verdict.violations]
+    figures = {"seed": seed, "counts": dict(verdict.counts), "digest": verdict.digest}
+    result = {"passed": verdict.holds, **figures, "violations": broken, "trace": events}
+    show_result(result, (*events, *verdict.lines(above)))
     return 0 if verdict.holds else 1

@@ -7,7 +7,7 @@ import re
 import socket
 import sys
 import webbrowser
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
@@ -24,8 +24,8 @@ from bot.cli.new_app.account import Account, account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.manifest import LONGEST_NAME, NewApp, api_at, hook_at, why_public
 from bot.cli.new_app.site import Site
-from bot.cli.output.formatting import show
-from bot.cli.terminal import Terminal
+from bot.cli.output.formatting import show, show_result, wants_json
+from bot.cli.terminal import Terminal, json_option
 from bot.config import dashboard
 from bot.config.folder import key_in, settings_in
 from bot.config.saved import read_saved
@@ -78,6 +78,7 @@ class Options:
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, show_default=True,
               help="Port of the page on this machine.")  # fmt: skip
 @click.option("--replace", is_flag=True, help="Replace the key and the settings of an earlier App.")
+@json_option()
 @click.pass_obj
 def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     """Make a GitHub App for ecos in the browser, and write its key and the settings.
@@ -108,7 +109,6 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
 
 def _planned(options: Options, settings: Settings) -> NewApp:
     owners = settings.policy.owners if settings.policy else ()
-    pages = f"{urlsplit(settings.github_api_url).scheme}://{settings.github_host}"
     if len(options.name) > LONGEST_NAME:
         raise Misconfigured(
             f"--name has {len(options.name)} characters: GitHub takes {LONGEST_NAME} at most"
@@ -116,8 +116,8 @@ def _planned(options: Options, settings: Settings) -> NewApp:
     owner = options.org or next(iter(owners), "")
     return NewApp(
         settings.github_api_url,
-        pages,
-        hook_at(options.url or _ask_url(), pages),
+        settings.github_url,
+        hook_at(options.url or _ask_url(), settings.github_url),
         options.org,
         options.name or f"ecos-{owner}"[:LONGEST_NAME].rstrip("-"),
         options.public or bool(why_public(owners, options.org)),
@@ -151,7 +151,9 @@ def _dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, d
 def _ask_url() -> str:
     if not sys.stdin.isatty():
         raise click.UsageError("--url is missing: the address at which the internet reaches ecos")
-    answer: str = click.prompt("Where will the internet reach ecos (https://ecos.example.org)")
+    answer: str = click.prompt(
+        "Where will the internet reach ecos (https://ecos.example.org)", err=wants_json()
+    )
     return answer.strip()
 
 
@@ -303,7 +305,10 @@ def _tell_next(
         f"\n{made.name} is registered for {made.owner}. Only you can read these files:\n"
         f"    {key_in(folder)}   its private key\n    {settings_in(folder)}  the settings\n\nNext:"
     )
-    show("\n".join(_numbered(steps)))
+    app = {"app_id": made.number, "name": made.name, "owner": made.owner, "install": made.install}
+    paths = {"key_file": key_in(folder), "settings_file": settings_in(folder)}
+    numbered = (f" {number}. {step}" for number, step in enumerate(steps, start=1))
+    show_result({**app, **paths, "next": steps}, numbered)
 
 
 def _exported_otherwise(exported: Mapping[str, str], folder: Path) -> list[str]:
@@ -313,7 +318,3 @@ def _exported_otherwise(exported: Mapping[str, str], folder: Path) -> list[str]:
     if given[KEY_PATH]:
         given[KEY_PATH] = str(Path(given[KEY_PATH]).absolute())
     return [name for name, value in given.items() if value and value != saved.get(name)]
-
-
-def _numbered(steps: Iterable[str]) -> Iterable[str]:
-    return (f" {number}. {step}" for number, step in enumerate(steps, start=1))

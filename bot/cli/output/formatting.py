@@ -2,10 +2,11 @@
 
 import json
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields, is_dataclass
 from datetime import UTC, datetime
 from enum import Enum
+from pathlib import PurePath
 from typing import Any
 
 import click
@@ -52,8 +53,26 @@ def read_since(words: str, now: Instant | None = None) -> Instant:
 
 
 def show(text: str, *, err: bool = False) -> None:
-    """Print ``text`` without hidden characters, so that no text from GitHub can control the terminal."""
-    click.echo(visible(text), err=err)
+    """Print ``text`` without hidden characters, so that no text from GitHub can control the terminal.
+
+    With ``--json`` it goes to standard error.
+    """
+    click.echo(visible(text), err=err or wants_json())
+
+
+def wants_json() -> bool:
+    """Whether the command has ``json_option``, and it was given."""
+    context = click.get_current_context(silent=True)
+    return bool(context and context.meta.get("json"))
+
+
+def show_result(result: object, lines: Iterable[str] = ()) -> None:
+    """Print a command's result: as JSON with ``--json``, and else as ``lines``."""
+    if wants_json():
+        show_json(result)
+    else:
+        for line in lines:
+            show(line)
 
 
 def visible(text: str) -> str:
@@ -98,7 +117,7 @@ def show_json(value: Any) -> None:
 def plain(value: Any) -> Any:
     """Convert ``value`` to the types of JSON."""
     match value:
-        case IssueRef() | RepoName():
+        case IssueRef() | RepoName() | PurePath():
             return str(value)
         case Permission():
             return value.name.lower()

@@ -5,9 +5,9 @@ from collections.abc import Mapping
 import click
 
 from bot.cli.client.ledger import opened
-from bot.cli.output.formatting import read_since, show, show_json
+from bot.cli.output.formatting import read_since, show, show_result, wants_json
 from bot.cli.output.markdown import show_table
-from bot.cli.terminal import pass_environment
+from bot.cli.terminal import json_option, pass_environment
 from bot.features.awareness.ranking import brief, sentence, signals, silenced, silencing
 from bot.features.awareness.signal import FIGURES, Line
 from bot.orchestrator.say.audience import Audience
@@ -26,11 +26,9 @@ from bot.vocabulary import DAY, Instant
     help="Only what began since then, such as 2026-11-05 or 7d. Alone: 1d.",
 )
 @click.option("--all", "everything", is_flag=True, help="A line for each signal.")
-@click.option("--json", "as_json", is_flag=True, help="Print JSON, with all evidence.")
+@json_option("Print JSON, with all evidence.")
 @pass_environment
-def brief_command(
-    environment: Mapping[str, str], since: str | None, everything: bool, as_json: bool
-) -> None:
+def brief_command(environment: Mapping[str, str], since: str | None, everything: bool) -> None:
     """Say in at most seven lines what needs a person, the most urgent first.
 
     Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it. docs/plans.md explains the rules.
@@ -43,16 +41,16 @@ def brief_command(
         found = [one for one in signals(audience) if one.since >= start]
         lines = [*map(Line, found)] if everything else brief(found)
         quiet = len(silenced(audience))
-        if as_json:
+        if wants_json():
             data = [_data(one, audience) for one in lines]
-            show_json({"as_of": now, "signals": len(found), "silences": quiet, "lines": data})
+            show_result({"as_of": now, "signals": len(found), "silences": quiet, "lines": data})
         elif lines:
             rows = [_row(one, audience) for one in lines]
             piped = "\n".join(f"{rule:13}  since {since}  {text}" for rule, since, text in rows)
             show_table(("rule", "since", "what"), rows, piped)
         else:
             show("Nothing new needs a person." if since else "Nothing needs a person.")
-        if quiet and not as_json:
+        if quiet and not wants_json():
             show(f"Silences in force: {quiet}. `ecos silenced` lists them.", err=True)
 
 

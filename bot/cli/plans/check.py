@@ -8,10 +8,10 @@ from time import sleep
 import click
 
 from bot.cli.client.dry_run import Ask, DryRun, asking
-from bot.cli.output.formatting import bare, show, unmarked
+from bot.cli.output.formatting import bare, show_result, unmarked
 from bot.cli.plans.thread_reader import ThreadReader
 from bot.cli.plans.workflow import annotate, pull_of, summarize
-from bot.cli.terminal import pass_settings
+from bot.cli.terminal import json_option, pass_settings
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
@@ -43,6 +43,7 @@ from bot.vocabulary import (
 )
 
 Environment = Mapping[str, str]
+_IN_JSON = ("name", "conclusion", "title", "summary")
 PAUSES = (1, 5)
 """Seconds before a call that failed is made again."""
 UNREAD = "What is named and not found may be hidden from this token: docs/checks.md says which one can read it"
@@ -57,6 +58,7 @@ UNREAD = "What is named and not found may be hidden from this token: docs/checks
     help="Take this level, whatever the settings say.",
 )
 @click.option("--github", is_flag=True, help="Write annotations and a summary for GitHub Actions.")
+@json_option()
 @pass_settings
 def check_command(
     environment: Environment, /, pull: str | None, level: CheckLevel | None, github: bool
@@ -74,11 +76,14 @@ def check_command(
         runs, notes = _checked(ref, level, settings, _retrying(ask))
     if github or environment.get("GITHUB_ACTIONS") == "true":
         _tell_workflow(runs, notes, environment)
+        lines = []
     else:
-        _tell(runs, notes)
-    if not runs:
-        show(f"{ref} waits for nothing.")
-    return 1 if any(run.conclusion is Conclusion.FAILURE for run in runs) else 0
+        lines = [*map(_text, runs), *(f"{note}." for note in notes)]
+    passed = all(run.conclusion is not Conclusion.FAILURE for run in runs)
+    checks = [{name: getattr(run, name) for name in _IN_JSON} for run in runs]
+    result = {"item": ref, "passed": passed, "checks": checks, "notes": notes}
+    show_result(result, lines if runs else [*lines, f"{ref} waits for nothing."])
+    return 0 if passed else 1
 
 
 def _settings(environment: Environment) -> Settings:
@@ -170,11 +175,8 @@ def _wanted(item: IssueId, home: RepositorySnapshot, audience: Audience) -> Iter
                 yield plan
 
 
-def _tell(runs: list[CheckRun], notes: list[str]) -> None:
-    for run in runs:
-        show(f"{run.name}: {run.title} ({run.conclusion.value})\n\n{unmarked(run.summary)}\n")
-    for note in notes:
-        show(f"{note}.")
+def _text(run: CheckRun) -> str:
+    return f"{run.name}: {run.title} ({run.conclusion.value})\n\n{unmarked(run.summary)}\n"
 
 
 def _tell_workflow(runs: list[CheckRun], notes: list[str], environment: Environment) -> None:

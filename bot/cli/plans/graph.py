@@ -6,12 +6,14 @@ from pathlib import Path
 import click
 
 from bot.cli.client.ledger import Opened, opened
-from bot.cli.output.formatting import read_time, show
-from bot.cli.terminal import pass_environment
+from bot.cli.output.formatting import read_time, show_result
+from bot.cli.terminal import json_option, pass_environment
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.mermaid import draw
 from bot.orchestrator.say import mermaid, replies, wording
+from bot.orchestrator.say.audience import Audience
 from bot.record.message import GraphShown
+from bot.state.views import ref_of
 from bot.system.private_files import make_private
 from bot.vocabulary import IssueId
 
@@ -32,6 +34,7 @@ text { text-anchor: middle; dominant-baseline: central }
 @click.argument("item")
 @click.option("--at", metavar="TIME", help="What ecos knew then, e.g. 2026-11-05T20:00:00Z.")
 @click.option("--out", metavar="FILE", help="Write a picture there, as SVG.")
+@json_option()
 @pass_environment
 def graph_command(
     environment: Mapping[str, str], item: str, at: str | None, out: str | None
@@ -41,11 +44,29 @@ def graph_command(
     Without --out it prints a Mermaid flowchart, as it can be pasted into a comment.
     """
     with opened(environment, read_time(at) if at else None) as found:
+        center, audience = found.meant(item), found.audience()
         if out is None:
-            show(replies.reply((GraphShown(found.meant(item)),), found.audience()))
+            text = replies.reply((GraphShown(center),), audience)
         else:
-            _write(Path(out), _picture(found.meant(item), found))
-            show(f"drawn in {out}")
+            _write(Path(out), _picture(center, found))
+            text = f"drawn in {out}"
+        show_result(_graph(center, audience) | {"file": out}, [text])
+
+
+def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
+    """All of it, also where the picture is cut short."""
+    items = (center, *mermaid.neighbourhood(center, audience))
+    names = {item: ref_of(audience.state, item) for item in items}
+    nodes = [
+        {"item": name, "title": audience.title_words(item), "status": audience.work.status(item)}
+        for item, name in names.items()
+    ]
+    links = [
+        {"source": names[link.source], "relation": link.relation, "target": names[link.target]}
+        for link in mermaid.edges(items, audience)
+        if link.target in names
+    ]
+    return {"item": names[center], "items": nodes, "links": links}
 
 
 def _picture(item: IssueId, found: Opened) -> str:

@@ -8,11 +8,11 @@ import click
 from bot.cli.checkup.policy import mistaken_files
 from bot.cli.client.ledger import Opened, opened
 from bot.cli.client.service import bot_report, served, unserved
-from bot.cli.output.formatting import plain, read_time, show, show_json
+from bot.cli.output.formatting import plain, read_time, show, show_result, wants_json
 from bot.cli.output.markdown import on_terminal, show_markdown
 from bot.cli.scan.report import Report
 from bot.cli.scan.screen import show_plans, show_roll_up
-from bot.cli.terminal import pass_environment
+from bot.cli.terminal import json_option, pass_environment
 from bot.orchestrator.inputs.incoming_text import lane_of
 from bot.orchestrator.runtime.recovery import received
 from bot.orchestrator.say import replies
@@ -37,14 +37,10 @@ Line = tuple[str, bool]
 @click.option(
     "--all", "everything", is_flag=True, help="All work and links; without ITEM, the bot's figures."
 )
-@click.option("--json", "as_json", is_flag=True, help="One JSON object.")
+@json_option()
 @pass_environment
 def status_command(
-    environment: Mapping[str, str],
-    item: str | None,
-    at: str | None,
-    everything: bool,
-    as_json: bool,
+    environment: Mapping[str, str], item: str | None, at: str | None, everything: bool
 ) -> None:
     """Show all plans with their progress, or one ITEM: api#12, acme/api#12, or its URL.
 
@@ -54,14 +50,14 @@ def status_command(
     whole = everything or not on_terminal()
     with opened(environment, read_time(at) if at else None) as found:
         if item is not None:
-            if as_json:
-                show_json(_item_document(found, found.meant(item)))
+            if wants_json():
+                show_result(_item_document(found, found.meant(item)))
             else:
                 _show_item(found, found.meant(item), whole)
             return
         told = None if at else bot_report(environment)
-        if as_json:
-            show_json(_document(found, told) | {"plans": plain(_report(found).plans())})
+        if wants_json():
+            show_result(_document(found, told) | {"plans": plain(_report(found).plans())})
             return
         first, *rows = _overview(overview(found.state), found, told)
         shown = (line for line, notable in rows if whole or notable)

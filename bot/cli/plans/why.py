@@ -7,9 +7,9 @@ from typing import Any
 import click
 
 from bot.cli.client.ledger import Opened, opened
-from bot.cli.output.formatting import bare, plain, show, show_json
+from bot.cli.output.formatting import bare, show, show_result, wants_json
 from bot.cli.output.markdown import show_markdown
-from bot.cli.terminal import pass_environment
+from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import Trace, when
@@ -28,17 +28,16 @@ from bot.vocabulary import IssueId
 
 @click.command("why")
 @click.argument("subject")
-@click.option("--json", "as_json", is_flag=True, help="The entries as the log spells them.")
+@json_option("The entries as the log spells them.")
 @pass_environment
-def why_command(environment: Mapping[str, str], subject: str, as_json: bool) -> None:
+def why_command(environment: Mapping[str, str], subject: str) -> None:
     """Explain a delivery (its GUID), an action (its id), a draft (its name), or an item (WAZAA#29) from the log."""
     subject = bare(subject)
     with opened(environment) as found:
         if "#" in subject or "://" in subject:
-            item = found.meant(subject)
-            _explain_item(item, subject, found, as_json)
+            _explain_item(found.meant(subject), subject, found)
             return
-        if _explain_named(subject, found, as_json):
+        if _explain_named(subject, found):
             return
         cause = find_cause(subject, found.history)
         if cause is None:
@@ -49,10 +48,7 @@ def why_command(environment: Mapping[str, str], subject: str, as_json: bool) -> 
                 "written as REPO#12."
             )
         life = life_of(cause, found.history)
-        if as_json:
-            show_json([_document(event) for event in life])
-        else:
-            show("\n".join(_told(cause, life, found)))
+        show_result([_document(event) for event in life], _told(cause, life, found))
 
 
 def _told(cause: str, life: tuple[Event, ...], found: Opened) -> Iterator[str]:
@@ -64,19 +60,14 @@ def _told(cause: str, life: tuple[Event, ...], found: Opened) -> Iterator[str]:
     yield from (f"\n{line}" for line in story.outlook(cause))
 
 
-def _explain_item(item: IssueId, subject: str, found: Opened, as_json: bool) -> None:
+def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
     causes = list(touching(item, found.history))
     if not causes and item not in found.state.items:
         raise UserMistake(f"ecos does not know {subject}; check the number")
-    if as_json:
-        show_json(
-            {"item": ref_of(found.state, item), "causes": [cause for cause, _, _ in causes]}
-            | {
-                "links": plain(
-                    [(link, found.state.links[link]) for link in found.state.links_at(item)]
-                )
-            }
-        )
+    if wants_json():
+        links = [(link, found.state.links[link]) for link in found.state.links_at(item)]
+        keys = [cause for cause, _, _ in causes]
+        show_result({"item": ref_of(found.state, item), "causes": keys, "links": links})
         return
     show_markdown(replies.reply((StatusShown(item), WhyShown(item)), found.audience()))
     say = Sentences(found.audience())
@@ -108,16 +99,13 @@ def _touches(item: IssueId, decided: Decided, say: Sentences) -> list[str]:
     ]
 
 
-def _explain_named(subject: str, found: Opened, as_json: bool) -> bool:
+def _explain_named(subject: str, found: Opened) -> bool:
     """If ``subject`` names something of a feature, describe it and return True."""
     say = Sentences(found.audience())
     for trace in _traces():
         if (life := trace.named(subject, found.history, say)) is not None:
-            if as_json:
-                documents = (_document(Event(entry, None)) for entry in life.entries)
-                show_json([document | {"repeated": False} for document in documents])
-            else:
-                show("\n".join(life.lines))
+            documents = (_document(Event(entry, None)) for entry in life.entries)
+            show_result([document | {"repeated": False} for document in documents], life.lines)
             return True
     return False
 

@@ -3,19 +3,18 @@
 import asyncio
 from collections.abc import Sequence
 from contextlib import suppress
-from urllib.parse import urlsplit
 
 import click
 
 from bot.cli.client.ledger import Opened, opened
-from bot.cli.output.formatting import counted, show, show_json
+from bot.cli.output.formatting import counted, show, show_result, wants_json
 from bot.cli.scan.github import RateLimited, ReadOnly, token_for
 from bot.cli.scan.replica import check_folder
 from bot.cli.scan.report import Data, Report
 from bot.cli.scan.screen import NEXT, UNKNOWN, progress_bar, show_note, show_roll_up, show_screen
 from bot.cli.scan.session import Session
 from bot.cli.scan.targets import Target, of_checkout, target_of
-from bot.cli.terminal import Terminal
+from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT
 from bot.config.settings import Settings, read_settings
 from bot.config.values import whole_number
@@ -33,15 +32,14 @@ from bot.vocabulary import IssueId
 
 TIMEOUT = 30.0
 """Seconds for one request: a page of 100 comments may take GitHub ten."""
-INTERRUPTED = 130
 
 
 @click.command("scan")
 @click.argument("targets", nargs=-1, metavar="[TARGET]...")
-@click.option("--json", "as_json", is_flag=True, help="One JSON object, with all items and links.")
+@json_option("One JSON object, with all items and links.")
 @click.option("--web", is_flag=True, help="Then open the dashboard, on this machine only.")
 @click.pass_obj
-def scan_command(terminal: Terminal, targets: Sequence[str], as_json: bool, web: bool) -> int:
+def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     """Read repositories on GitHub, and show their plans, what needs a person, and what can start.
 
     A TARGET is OWNER, OWNER/REPO, or an issue as 'OWNER/REPO#12' or its address. Without one, it is the remote of this
@@ -64,18 +62,16 @@ def scan_command(terminal: Terminal, targets: Sequence[str], as_json: bool, web:
             session = runner.run(_scan(settings, token or ANONYMOUS, source, wanted))
     except KeyboardInterrupt:
         show("Stopped. The next scan goes on from here.", err=True)
-        return INTERRUPTED
+        raise click.Abort from None
     problem = _problem(session)
     if problem and not (session.state.items and _worth_showing(session)):
         raise UserMistake(problem)
     with opened(environment, quiet=True) as found:
-        pages = _pages(settings, found)
-        _show(session, found, pages, as_json)
+        _show(session, found)
         if problem:
             raise UserMistake(problem)
         if web:
-            _open(found, pages, port, session.plans)
-    return 0
+            _open(found, port, session.plans)
 
 
 async def _scan(settings: Settings, token: Token, source: str, targets: list[Target]) -> Session:
@@ -118,19 +114,13 @@ def _problem(session: Session) -> str | None:
     )
 
 
-def _pages(settings: Settings, found: Opened) -> str:
-    host = found.state.app.host if found.state.app else settings.github_host
-    own = host == settings.github_host
-    return f"{urlsplit(settings.github_api_url).scheme if own else 'https'}://{host}"
-
-
-def _show(session: Session, found: Opened, pages: str, as_json: bool) -> None:
-    audience = Audience(found.state, found.history.text, pages, now=wall_clock())
+def _show(session: Session, found: Opened) -> None:
+    audience = Audience(found.state, found.history.text, found.pages, now=wall_clock())
     report = Report(audience, session.repos or found.state.repositories)
     data = report.summary()
     roll_ups = [report.roll_up(one) for one in session.plans]
-    if as_json:
-        show_json({**report.everything(), **data, "roll_ups": roll_ups})
+    if as_json := wants_json():
+        show_result({**report.everything(), **data, "roll_ups": roll_ups})
     elif session.repos:
         show_screen(data)
     for nth, plan in enumerate(() if as_json else roll_ups):
@@ -158,7 +148,7 @@ def _notes(data: Data, session: Session) -> list[str]:
     return notes
 
 
-def _open(found: Opened, pages: str, port: int, plans: Sequence[IssueId]) -> None:
+def _open(found: Opened, port: int, plans: Sequence[IssueId]) -> None:
     from bot.cli.scan import web  # noqa: PLC0415 only --web needs the server
 
     ref = (
@@ -167,6 +157,4 @@ def _open(found: Opened, pages: str, port: int, plans: Sequence[IssueId]) -> Non
         else None
     )
     with suppress(KeyboardInterrupt), asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(
-            web.serve(found, pages, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/")
-        )
+        runner.run(web.serve(found, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/"))

@@ -40,10 +40,10 @@ class _Stored(Parts):
         return wall_clock()
 
 
-async def serve(found: Opened, pages: str, port: int, path: str) -> None:
+async def serve(found: Opened, port: int, path: str) -> None:
     """Open ``path`` in the browser, and answer until Ctrl-C. Raises Misconfigured."""
     absent: Any = None
-    parts = _Stored(absent, absent, absent, pages, found=found)
+    parts = _Stored(absent, absent, absent, found.pages, found=found)
     settings = DashboardSettings(port, LOOPBACK, open=Open.EVERYTHING)
     dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
     dashboard.pages = (*masters.PAGES, replace(agents.PAGES[0], menu=None))  # a plan links to it

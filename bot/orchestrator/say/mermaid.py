@@ -46,7 +46,7 @@ def graph(
 ) -> str:
     """A Mermaid block with ``item``, ``near`` and the links among them; ``""`` without neighbours."""
     nodes = [item, *near[: NODES - 1]]
-    return drawing(nodes, _edges(nodes, audience), audience, says) if near else ""
+    return drawing(nodes, edges(nodes, audience), audience, says) if near else ""
 
 
 def drawing(
@@ -69,7 +69,7 @@ def drawing(
     return "\n".join(("```mermaid", *lines, _CLASSES, *dropped, "```"))
 
 
-def _edges(nodes: Iterable[IssueId], audience: Audience) -> Iterator[Link]:
+def edges(nodes: Iterable[IssueId], audience: Audience) -> Iterator[Link]:
     for one in nodes:
         yield from (link for link in audience.shown(one) if link.source == one)
 

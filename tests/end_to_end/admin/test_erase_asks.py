@@ -1,5 +1,6 @@
 """``ecos erase`` shows what it means and asks; it erases what it showed, and without an answer nothing."""
 
+import json
 import os
 import re
 from collections.abc import Awaitable, Callable
@@ -137,3 +138,14 @@ async def test_without_a_bot_there_is_no_question(
 
     assert code == 1
     assert "start it with `ecos serve`" in err
+
+
+async def test_with_json_the_preview_goes_to_standard_error(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+        await talked(life, replica)
+        refused = await ecos(life.environment, "erase", "WAZAA#29", "--json")
+        code, out, err = await ecos(life.environment, "erase", "WAZAA#29", "--yes", "--json")
+
+    assert refused[:2] == (1, "")
+    assert code == 0
+    assert f"with its comments: {json.loads(out)['texts']} texts" in err

@@ -1,5 +1,6 @@
 """``ecos setup`` from the first page to a webhook that the new App signed, with a GitHub over real HTTP."""
 
+import json
 import os
 import re
 from asyncio.subprocess import PIPE, Process
@@ -183,3 +184,23 @@ async def test_a_browser_is_opened_without_the_secret_address_and_not_waited_for
         descriptor = os.open(pipe, os.O_RDWR)  # the browser still runs: end it
         os.write(descriptor, b"\n")
         os.close(descriptor)
+
+
+async def test_with_json_only_the_app_is_on_standard_output(tmp_path: Path) -> None:
+    async with (
+        sandbox(tmp_path) as life,
+        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+    ):
+        given = {"ECOS_DATA_DIR": life.environment["ECOS_DATA_DIR"]}
+        options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
+        process = await begin(given, "setup", *options, "--org", "gerivdb", "--json", stdin=PIPE)
+        assert process.stderr is not None
+        await process.stderr.readuntil(b"follow it to GitHub:\n\n")
+        page = (await process.stderr.readline()).decode().strip()
+        await browser.get(await on_github(browser, page))
+        out, _ = await process.communicate()
+
+    document = json.loads(out)
+    assert (process.returncode, document["name"]) == (0, "ecos-gerivdb")
+    assert document["key_file"] == str(tmp_path / "data" / "app.pem")
+    assert life.world.store.app.webhook_secret not in out.decode()
