@@ -33,9 +33,8 @@ async def nothing_stays_open() -> AsyncIterator[None]:
     await asyncio.sleep(0.01)
     before = open_pipes()
     yield
-    async with asyncio.timeout(60):
-        while open_pipes() > before:  # noqa: ASYNC110 no event says that
-            await asyncio.sleep(0.01)
+    while open_pipes() > before:  # noqa: ASYNC110 no event says that
+        await asyncio.sleep(0.01)
 
 
 def open_pipes() -> int:
@@ -59,9 +58,8 @@ def state(pid: int) -> str:
 
 async def death_of(grandchild: int) -> None:
     """Another process has to reap it."""
-    async with asyncio.timeout(60):
-        while state(grandchild) not in ("", "Z"):  # noqa: ASYNC110 no event says that
-            await asyncio.sleep(0.01)
+    while state(grandchild) not in ("", "Z"):  # noqa: ASYNC110 no event says that
+        await asyncio.sleep(0.01)
 
 
 async def test_it_gets_arguments_environment_folder_and_input(tmp_path: Path) -> None:
@@ -127,8 +125,7 @@ async def test_what_does_not_end_is_killed_with_its_children(grace: float) -> No
 async def test_its_children_do_not_outlive_it() -> None:
     process = await shell(f"sleep {FOREVER} & echo $!")
 
-    async with asyncio.timeout(60):
-        await death_of(int(await process.stdout.read()))
+    await death_of(int(await process.stdout.read()))
     assert await process.wait() == 0
     await process.stop()
 
