@@ -12,11 +12,11 @@ from http import HTTPStatus
 from time import monotonic
 from typing import Any
 
+from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 from uvicorn.protocols.utils import ClientDisconnected
 from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 from uvicorn.server import ServerState
 
-from bot.api.shortcut import Shortcut
 from bot.webhooks.client_limits import RETRY_AFTER, Quota, address_of
 
 STREAMS = "ecos.streams"
@@ -38,7 +38,7 @@ def usual_limits() -> Limits:
     return Limits(Quota(in_all=min(512, files // 2), by_address=64))
 
 
-class Connection(Shortcut):
+class Connection(HttpToolsProtocol):
     """One connection, which knows since when it has waited for its client."""
 
     server_state: "Connections"

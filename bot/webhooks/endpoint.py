@@ -53,7 +53,7 @@ class WebhookSettings:
 
 
 class Answer(NamedTuple):
-    """``outcome`` is its name in the metrics, ``says`` its text. A tuple, since that is a cheap key for a cache."""
+    """``outcome`` is its name in the metrics, ``says`` its text."""
 
     status: int
     outcome: str
@@ -105,7 +105,8 @@ class WebhookEndpoint:
             return
         refused = isinstance(body, Answer)
         answer = body if isinstance(body, Answer) else await self.answer(headers, body)
-        await _send(send, self.counted(headers, answer), closes=refused)
+        self.count(headers.get(b"x-github-event", b"").decode("latin-1"), answer.outcome)
+        await _send(send, answer, closes=refused)
         if refused:
             await self._discard(receive)
             await send({"type": "http.response.body"})
@@ -134,16 +135,6 @@ class WebhookEndpoint:
             async with asyncio.timeout(self.hook.rest_timeout / 1000):
                 while (await receive()).get("more_body"):
                     pass
-
-    def reads(self, headers: Mapping[bytes, bytes], size: int) -> bool:
-        """Whether the body of such a POST would be read to its end."""
-        signature = claimed(headers.get(b"x-hub-signature-256", b""))
-        return signature is not None and size <= self.hook.body_limit
-
-    def counted(self, headers: Mapping[bytes, bytes], answer: Answer) -> Answer:
-        """Count ``answer`` in the metrics, and return it."""
-        self.count(headers.get(b"x-github-event", b"").decode("latin-1"), answer.outcome)
-        return answer
 
     async def answer(self, headers: Mapping[bytes, bytes], body: bytes) -> Answer:
         """The answer to a request that was read to its end."""
@@ -189,8 +180,8 @@ class WebhookEndpoint:
         return COMMITTED
 
 
-def headers_of(answer: Answer, *, closes: bool) -> list[tuple[bytes, bytes]]:
-    """``closes``: the connection is not used again."""
+async def _send(send: Send, answer: Answer, *, closes: bool) -> None:
+    """``closes``: the request was not read to its end, so the connection cannot be used again."""
     body = answer.says.encode()
     headers = [(b"content-type", b"text/plain; charset=utf-8")] if body else []
     if answer.status != 204:
@@ -201,11 +192,5 @@ def headers_of(answer: Answer, *, closes: bool) -> list[tuple[bytes, bytes]]:
         headers.append((b"retry-after", b"%d" % RETRY_AFTER))
     if closes:
         headers.append((b"connection", b"close"))
-    return headers
-
-
-async def _send(send: Send, answer: Answer, *, closes: bool) -> None:
-    """``closes``: the request was not read to its end, so the connection cannot be used again."""
-    headers = headers_of(answer, closes=closes)
     await send({"type": "http.response.start", "status": answer.status, "headers": headers})
-    await send({"type": "http.response.body", "body": answer.says.encode(), "more_body": closes})
+    await send({"type": "http.response.body", "body": body, "more_body": closes})
