@@ -21,7 +21,6 @@ from bot.record.payload import Received, cause_of
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
 from bot.webhooks.client_limits import RETRY_AFTER, Quota
-from bot.webhooks.deadline import Deadlines
 from bot.webhooks.request_body import Disconnected, Memory, Refused, read_body
 from bot.webhooks.signature import claimed, verified
 from bot.webhooks.translate import Ignored, Malformed, Texts, translate
@@ -92,10 +91,6 @@ class WebhookEndpoint:
     memory: Memory = field(default_factory=lambda: Memory(MEMORY))
     lag: Lag | None = None
     encode: Callable[[Received, str, tuple[Text, ...]], Proposal] = codec.encode
-    _deadlines: Deadlines = field(init=False)
-
-    def __post_init__(self) -> None:
-        object.__setattr__(self, "_deadlines", Deadlines(self.hook.commit_timeout / 1000))
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         headers = dict(scope["headers"])
@@ -150,7 +145,8 @@ class WebhookEndpoint:
             )
         guid = DeliveryId(delivery.decode())
         try:
-            return await self._deadlines.limit(self.receive(event.decode(), guid, body))
+            async with asyncio.timeout(self.hook.commit_timeout / 1000):
+                return await self.receive(event.decode(), guid, body)
         except (Outage, TimeoutError) as outage:
             key = cause_of(self.hook.app_id, guid)
             _log.warning("delivery not committed", key=key, why=type(outage).__name__)
