@@ -2,6 +2,9 @@
 
 ``limit_concurrency`` of uvicorn refuses every new request once there are too many connections, so a client that holds
 them would shut out all others. Here the connection that has waited longest for its client is closed instead.
+
+ASGI shows neither a connection nor an unfinished header. So these classes extend uvicorn's protocols and read their
+state, and ``pyproject.toml`` pins uvicorn.
 """
 
 import asyncio
@@ -50,11 +53,9 @@ class Connection(HttpToolsProtocol):
         self.since = monotonic()  # the loop's own clock gives the same time to several connections
         self.request = self.cycle
         self.header = 0
-        self.idle_since: float | None = None
         self.server_state.make_room(self)
 
     def data_received(self, data: bytes) -> None:
-        self.idle_since = None
         super().data_received(data)
         cycle = self.cycle
         if cycle and cycle.scope is self.scope and (cycle.body or not cycle.more_body):
@@ -64,14 +65,6 @@ class Connection(HttpToolsProtocol):
         self.header += len(data)
         if self.header > self.server_state.limits.header and not self.transport.is_closing():
             self.refuse("header-too-large", 431, "the header is too large")
-
-    def on_response_complete(self) -> None:
-        """In place of a timer after each answer, as uvicorn has it, ``close_slow`` closes idle connections."""
-        if self.pipeline or self.transport.is_closing():
-            super().on_response_complete()
-        else:
-            self.flow.resume_reading()
-            self.idle_since = monotonic()
 
     def send_400_response(self, msg: str) -> None:
         self.server_state.count("invalid")
@@ -116,9 +109,6 @@ class Connections(ServerState):
         """Close the connections that have waited too long. To be called often."""
         now = monotonic()
         for one in self._of_http():
-            if one.idle_since is not None and now - one.idle_since >= one.timeout_keep_alive:
-                one.idle_since = None
-                one.transport.close()
             if not one.waits or one.request is not one.cycle:
                 one.since, one.request = now, one.cycle
             elif now - one.since <= self.limits.timeout:
