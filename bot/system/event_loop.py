@@ -1,30 +1,40 @@
-"""The event loop of the commands that serve: uvloop, with a workaround for httpx."""
+"""The event loop of the commands that serve: uvloop, with one difference from asyncio's loop removed.
+
+After a reset by the peer, a transport of asyncio has a closed socket, and one of uvloop has ``None``. anyio 4.16, which
+httpx connects with, raises AttributeError for that. Use plain uvloop when ``tests/system/test_event_loop.py`` passes
+with it.
+"""
 
 import asyncio
+import socket
 from typing import Any
 
 import uvloop
-from httpcore._backends.anyio import AnyIOStream
-
-_extra_info = AnyIOStream.get_extra_info
 
 
 def new_event_loop() -> asyncio.AbstractEventLoop:
-    """Also changes httpcore for the whole process, since httpx has no option for it."""
-    AnyIOStream.get_extra_info = _extra_info_or_none  # type: ignore[method-assign]
-    return uvloop.new_event_loop()
+    return _Loop()
 
 
-def _extra_info_or_none(self: AnyIOStream, info: str) -> Any:
-    """After a reset by the peer, uvloop has no socket, and anyio 4.16 raises AttributeError when asked about it.
+class _Loop(uvloop.Loop):
+    async def create_connection(self, *arguments: Any, **options: Any) -> Any:
+        transport, protocol = await super().create_connection(*arguments, **options)
+        for_anyio = type(protocol).__module__.startswith("anyio.")
+        return _WithSocket(transport) if for_anyio else transport, protocol
 
-    With None instead, httpx raises its usual ``TransportError``.
-    Remove this when ``tests/system/test_event_loop.py`` passes
-    without it.
-    """
-    try:
-        return _extra_info(self, info)
-    except AttributeError as error:
-        if error.obj is None and error.name == "getpeername":
-            return None
-        raise
+
+class _WithSocket:
+    """A transport that always has a socket."""
+
+    def __init__(self, transport: Any) -> None:
+        self._transport = transport
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._transport, name)
+
+    def get_extra_info(self, name: str, default: Any = None) -> Any:
+        info = self._transport.get_extra_info(name, default)
+        if name == "socket" and info is None:
+            info = socket.socket()
+            info.close()
+        return info
