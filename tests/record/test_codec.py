@@ -28,7 +28,7 @@ from bot.record.inbound import Inbound
 from bot.record.kind import KINDS, kind
 from bot.record.link import MirrorEnd
 from bot.record.observed import Lacks, Observed, RelationSeen
-from bot.record.payload import Parked, Payload, TermStarted
+from bot.record.payload import Decided, Parked, Payload, TermStarted
 from bot.record.text import Place
 from bot.record.written import Tagged
 from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
@@ -164,6 +164,22 @@ def test_renamed_classes_read_and_write_the_same_log(tmp_path: Path) -> None:
 def test_a_kind_that_only_a_newer_ecos_writes_stops_us() -> None:
     with pytest.raises(BrokenInvariant, match="newer ecos"):
         codec.decode(entry("moon-observed", b"{}"))
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (b'{"version":2,', b'{"version":21,'),
+        (b'"facts":[]', b'"facts":[{"kind":"moon-observed","data":{}}]'),
+        (b'"details":[]', b'"details":[{"kind":"moon-observed","data":{}}]'),
+    ],
+)
+def test_a_decision_of_a_newer_ecos_stops_us(old: bytes, new: bytes) -> None:
+    observed = replace(filled(Observed), details=Details())
+    written = codec.to_bytes(replace(filled(Decided), observed=observed, facts=(), actions=()))
+
+    with pytest.raises(BrokenInvariant, match="newer ecos"):
+        codec.decode(entry("decided", written.replace(old, new)))
 
 
 @pytest.mark.parametrize("garbage", [b"", b"{", b'{"cause":1}', b'{"cause":"\xff"}'])
