@@ -216,7 +216,7 @@ $(CLIENTS)/.installed: Makefile | $(BIN)/python
 
 # Probot: its newest release; it runs on Node 20.18 and from 22 on.
 bench-peers: setup redis ## install what the benchmarks compare ecos with (needs npm)
-	npm install --silent --no-save --no-audit --no-fund --prefix $(PEERS) probot@14.3.2
+	npm install --silent --no-save --no-audit --no-fund --prefix $(PEERS) probot@14.3.2 better-sqlite3@12.9.0
 	@$(BIN)/python -m venv $(PEERS)/venv
 	@$(PEERS)/venv/bin/python -m pip install --quiet eventsourcing==9.5.6 pysyncobj==0.3.17
 	@$(BIN)/python -m venv $(PEERS)/taskiq

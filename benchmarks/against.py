@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from benchmarks.harness.peers import PEERS
 from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 
@@ -60,6 +61,7 @@ def checked_out(revision: str) -> Iterator[Path]:
         git = ["git", "-C", str(ROOT), "worktree"]
         subprocess.run([*git, "add", "--quiet", "--detach", str(place), revision], check=True)
         try:
+            (place / PEERS.name).symlink_to(PEERS)
             yield place
         finally:
             subprocess.run([*git, "remove", "--force", str(place)], check=True)

@@ -1,16 +1,17 @@
 """``ingest``: how many signed deliveries are accepted, how fast each is answered, and what one costs."""
 
+import sqlite3
 import tempfile
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from benchmarks.harness import machine, peers
-from benchmarks.harness.load import Load
+from benchmarks.harness.load import CONNECTIONS, Load
 from benchmarks.harness.process import Process, free_port, python
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
@@ -18,6 +19,7 @@ from benchmarks.inputs import sandbox as town
 from benchmarks.inputs.delivery import Template, template
 from bot.log.reader import LedgerReader
 
+STORING = "probot with SQLite"
 WARM_UP = 1.0
 QUIET = 0.5
 """Seconds without a new entry after which every delivery counts as decided."""
@@ -57,16 +59,18 @@ def _rows(bench: Bench) -> dict[str, Callable[[], Measures]]:
     probot = peers.probot()
     if probot is not None:
         rows["probot"] = lambda: _served(bench, probot, peers.probot_entry())
+        if peers.npm_version("better-sqlite3"):
+            rows[STORING] = lambda: _storing(bench, probot)
     return rows
 
 
 def _report(rows: Rows, syncs: Rows, bench: Bench, deliveries: Template) -> dict[str, Any]:
-    missing = {} if peers.probot() else {"probot": peers.MISSING}
-    against = ("probot", "starlette, signature only", "raw ASGI")
+    missing = {row: peers.MISSING for row in (STORING, "probot") if row not in rows.samples}
+    against = (STORING, "probot", "starlette, signature only", "raw ASGI")
     return {
         "name": "ingest",
         "ecos": rows.table(["door", "river"]),
-        "peers": rows.table(["probot", "starlette, signature only"]) | missing,
+        "peers": rows.table([STORING, "probot", "starlette, signature only"]) | missing,
         "floor": rows.table(["raw ASGI"]) | syncs.table(["fdatasync-16KB"]),
         "ratios": {
             f"{row} / {other}": rows.ratio(row, other, "requests_per_s")
@@ -78,7 +82,7 @@ def _report(rows: Rows, syncs: Rows, bench: Bench, deliveries: Template) -> dict
             "payload": f"issue_comment.created, {len(deliveries.body(0))} bytes, "
             + ("as recorded by GitHub" if deliveries.recorded else "made up"),
             "river decides": "a comment without link or command: item observed once, no action",
-            **({"probot": peers.probot_version()} if peers.probot() else {}),
+            **{package: peers.npm_version(package) for package in ("probot", "better-sqlite3")},
         },
     }
 
@@ -90,7 +94,7 @@ def _data(bench: Bench) -> Iterator[Path]:
 
 
 def _served(bench: Bench, command: list[str], *more: str) -> Measures:
-    """Measure a server that stores nothing."""
+    """Measure a peer. Its arguments are the port, then ``more``."""
     port = free_port()
     environment = bench.town.environment("http://127.0.0.1:1", bench.folder, port)
     environment |= {"LOG_LEVEL": "fatal", "NODE_ENV": "production"}
@@ -98,17 +102,32 @@ def _served(bench: Bench, command: list[str], *more: str) -> Measures:
         return _loaded(bench, server, port)
 
 
+def _storing(bench: Bench, probot: list[str]) -> Measures:
+    """Measure Probot that does the work of the endpoint: each delivery is on disk before it is answered."""
+    before = bench.load.answered
+    with _data(bench) as data:
+        path = data / "webhooks.sqlite"
+        measures = _served(bench, probot, peers.probot_entry(), str(path))
+        with closing(sqlite3.connect(path)) as database:
+            (stored,) = database.execute("SELECT count(*) FROM webhooks").fetchone()
+    _check_stored(stored, bench.load.answered - before)
+    return measures
+
+
+def _check_stored(stored: int, answered: int) -> None:
+    """At the end of the warm-up and of the run, wrk leaves one request on each connection without its answer."""
+    if not answered <= stored <= answered + 2 * CONNECTIONS:
+        raise RuntimeError(f"{answered} deliveries were answered and {stored} are stored")
+
+
 def door(bench: Bench, pause: float = 0.0) -> Measures:
     """Measure the webhook endpoint alone. ``pause``: as in :meth:`Load.run`; without it, at full load."""
-    port = free_port()
+    port, before = free_port(), bench.load.answered
     with _data(bench) as data:
         environment = bench.town.environment("http://127.0.0.1:1", data, port)
         with Process(python("endpoint", port), environment) as server:
             measures = _loaded(bench, server, port, pause)
-        kept = _kinds(data)["received"]
-        answered = measures["requests_per_s"] * bench.size.seconds
-        if kept < answered:
-            raise RuntimeError(f"{answered:.0f} were answered 202 and {kept} are kept")
+        _check_stored(_kinds(data)["received"], bench.load.answered - before)
         return measures
 
 

@@ -29,13 +29,13 @@ class Outcome:
 
 
 class Load:
-    """``generator`` names the client, since a slow client limits the figures."""
+    """``generator`` names the client, since a slow client limits the figures. ``answered``: requests of all runs."""
 
     def __init__(self, template: Template, folder: Path, prepared: int = PREPARED) -> None:
         self._template = template
         self._folder = folder
         self._wrk = shutil.which("wrk")
-        self._run = 0
+        self._run = self.answered = 0
         if self._wrk is not None:
             for name, piece in zip(("head", "middle", "tail"), template.pieces, strict=True):
                 (folder / name).write_bytes(piece)
@@ -57,6 +57,7 @@ class Load:
             outcome = asyncio.run(_run_own(self._template, self._run, port, seconds, pause))
         if outcome.errors:
             raise RuntimeError(f"{outcome.errors} of {outcome.requests} requests were refused")
+        self.answered += outcome.requests
         return outcome
 
     def _run_wrk(self, wrk: str, port: int, seconds: float, pause: float) -> Outcome:

@@ -21,9 +21,10 @@ def probot_entry() -> str:
     return str(PEERS / "node_modules/probot/lib/index.js")
 
 
-def probot_version() -> str:
-    told = json.loads((PEERS / "node_modules/probot/package.json").read_text("utf-8"))
-    return f"probot {told['version']}"
+def npm_version(package: str) -> str | None:
+    """The installed version of an npm package; ``None`` if it is not installed."""
+    manifest = PEERS / "node_modules" / package / "package.json"
+    return json.loads(manifest.read_bytes())["version"] if manifest.exists() else None
 
 
 def eventsourcing() -> Path | None:
