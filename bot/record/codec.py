@@ -46,6 +46,9 @@ _VERSION = b'{"version":'
 
 _TERM_STARTED = KINDS[TermStarted]
 _ERASED = KINDS[Erased]
+_DECIDED = KINDS[Decided]
+_CURRENT_DECISION = b"%s%d," % (_VERSION, upcasters.current(_DECIDED))
+"""How nearly half of all entries begin. A replay does not parse their version."""
 _NO_DETAILS = Details()
 
 
@@ -82,10 +85,12 @@ def decode(entry: Entry) -> Payload:
 
     The agreement writes ``term-started`` itself: its term and its key contain everything.
     """
-    if entry.kind == _TERM_STARTED:
+    kind, data = entry.kind, entry.payload
+    if kind == _TERM_STARTED:
         return TermStarted(entry.term, ReplicaId(entry.key))
     try:
-        payload: Payload = from_bytes(entry.kind, entry.payload)
+        usual = kind == _DECIDED and data.startswith(_CURRENT_DECISION)
+        payload: Payload = _reader(kind)(data) if usual else from_bytes(kind, data)
     except (msgspec.MsgspecError, ValueError) as error:
         raise BrokenInvariant(f"entry {entry.index} is no {entry.kind}: {error}") from error
     return payload
@@ -102,13 +107,9 @@ def erased_by(entry: Entry) -> tuple[TextId, ...]:
 
 def to_bytes(noun: Any) -> bytes:
     """The canonical bytes of a value: equal values, equal bytes."""
-    return opening(kind_of(type(noun))) + _encoder.encode(_wire(noun))[1:]
-
-
-def opening(kind: str) -> bytes:
-    """How the document of an entry of ``kind`` begins in its current version, up to its first field."""
-    version = upcasters.current(kind)
-    return b"{" if version == 1 else b"%s%d," % (_VERSION, version)
+    version = upcasters.current(kind_of(type(noun)))
+    opening = b"{" if version == 1 else b"%s%d," % (_VERSION, version)
+    return opening + _encoder.encode(_wire(noun))[1:]
 
 
 def from_bytes(kind: str, data: bytes) -> Any:
@@ -268,5 +269,5 @@ def _decided(wire: WrittenDecided[One], noun: Callable[[One], Any]) -> Decided:
         wire.policy,
         wire.rules,
         tuple(map(noun, wire.facts)),
-        tuple(map(noun, wire.actions)),
+        tuple(map(noun, wire.actions)) if wire.actions else (),
     )
