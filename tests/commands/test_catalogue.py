@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
+from bot.cli.plans.commands_page import catalogue_markdown
 from bot.commands.arguments import Arguments, Slot
 from bot.commands.catalogue import canonical, catalogue, names, row_named, row_of, spellings
 from bot.commands.command import Help
-from bot.commands.document import catalogue_markdown
 from bot.commands.parser import parse, parse_line
 from bot.commands.row import CommandSpec
 from bot.features.drafts.commands import Docs
@@ -83,8 +83,8 @@ def test_every_slot_can_be_filled() -> None:
 def test_the_page_about_commands_is_fresh(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.delitem(sys.modules, "bot.commands.document")
-    runpy.run_module("bot.commands.document", run_name="__main__")
+    monkeypatch.delitem(sys.modules, "bot.cli.plans.commands_page")
+    runpy.run_module("bot.cli.plans.commands_page", run_name="__main__")
     if os.environ.get("REWRITE"):
         PAGE.write_text(catalogue_markdown(), "utf-8")
 
