@@ -36,6 +36,7 @@ from benchmarks import (
 )
 from benchmarks.harness import machine
 from benchmarks.harness.size import FULL, TINY, Size
+from bot.feature_list import register_features
 
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "ingest": ingest.run,
@@ -102,4 +103,5 @@ def _arguments() -> argparse.Namespace:
 
 
 if __name__ == "__main__":
+    register_features()
     sys.exit(main())

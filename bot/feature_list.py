@@ -1,5 +1,7 @@
 """The list of all features. The core names none of them."""
 
+from functools import cache
+
 from bot.features.adoption.feature import ADOPTION
 from bot.features.awareness.feature import AWARENESS
 from bot.features.branches.feature import MERGES
@@ -18,7 +20,7 @@ from bot.features.rollup.feature import ROLLUP
 from bot.features.sessions.feature import SHARING
 from bot.features.suggestions.feature import SUGGESTIONS
 from bot.features.undo.feature import UNDO
-from bot.orchestrator.feature import Feature
+from bot.orchestrator.feature import Feature, register
 
 FEATURES: tuple[Feature, ...] = (
     LINKS,
@@ -40,3 +42,9 @@ FEATURES: tuple[Feature, ...] = (
     MERGES,
     FOLDING,
 )
+
+
+@cache
+def register_features() -> None:
+    """A program calls this before it reads a log, a state or a command. Further calls do nothing."""
+    register(FEATURES)

@@ -12,6 +12,7 @@ from bot.cluster.group import policy
 from bot.cluster.group.local import Shared
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
 from bot.config.settings import Settings
+from bot.feature_list import register_features
 from bot.log.snapshots import Snapshots
 from bot.messaging.bus.choice import open_bus
 from bot.replica import Duty
@@ -54,6 +55,7 @@ async def running(
 
     Raises Misconfigured if this machine refuses the folder or the address.
     """
+    register_features()
     make_folder(settings.data_dir)
     refuse_emptied(settings.data_dir)
     adapters = adapters or Adapters()

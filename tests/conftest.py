@@ -21,6 +21,7 @@ from httpx._config import DEFAULT_TIMEOUT_CONFIG
 from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
+from bot.feature_list import register_features
 from bot.orchestrator.runtime.own_entries import OwnEntries
 from bot.record import codec
 from bot.record.entry import Entry
@@ -61,6 +62,7 @@ for phase in ("connect", "read", "write", "pool"):
 vars(transports).update(create_ssl_context=cache(create_ssl_context))
 
 shorten_pauses_of_uvicorn()
+register_features()
 
 
 def pytest_configure() -> None:

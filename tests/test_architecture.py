@@ -30,10 +30,10 @@ class Breach:
 
 BREACHES = {
     "a clock in text": Breach("bot/text/clock.py", "import time", "pure"),
-    "a clock three rooms down": Breach(
+    "a clock through another package": Breach(
         "bot/orchestrator/hidden.py", "import bot.cluster.wait", "pure", also="bot/cluster/wait.py"
     ),
-    "dice in commands": Breach("bot/commands/luck.py", "import random", "pure"),
+    "random numbers in commands": Breach("bot/commands/luck.py", "import random", "pure"),
     "a clock in the simulation": Breach("bot/lab/simulation/now.py", "import time", "simulation"),
     "a socket in the world of the sandbox": Breach(
         "bot/lab/sandbox/leak.py", "import socket", "pure"
@@ -41,35 +41,34 @@ BREACHES = {
     "state looks up to the orchestrator": Breach(
         "bot/state/up.py", "import bot.orchestrator", "layers"
     ),
+    "the log's format imports the list of features": Breach(
+        "bot/record/codec.py", "import bot.feature_list", "layers"
+    ),
+    "the server imports the lab": Breach("bot/app.py", "import bot.lab.sandbox.world", "lab"),
     "siblings meet": Breach("bot/state/sideways.py", "import bot.commands", "layers"),
-    "an undeclared room": Breach("bot/utils.py", "", "layers"),
-    "a circle": Breach(
-        "bot/text/ring.py", "import bot.text.ring_too", "circles", also="bot/text/ring_too.py"
+    "an undeclared package": Breach("bot/utils.py", "", "layers"),
+    "a cycle": Breach(
+        "bot/text/ring.py", "import bot.text.ring_too", "cycles", also="bot/text/ring_too.py"
     ),
     "one rule knows another": Breach(
-        "bot/orchestrator/rules/nosy.py",
-        "import bot.orchestrator.rules.neighbour",
-        "rules",
-        also="bot/orchestrator/rules/neighbour.py",
+        "bot/orchestrator/rules/track.py", "import bot.orchestrator.rules.link", "rules"
     ),
     "the core knows a feature by name": Breach(
-        "bot/cli/favourite.py", "import bot.features.wave", "listed", also="bot/features/wave.py"
+        "bot/api/favourite.py", "import bot.features.mute.feature", "listed"
     ),
     "one feature knows another": Breach(
-        "bot/features/nosy.py", "import bot.features.wave", "features", also="bot/features/wave.py"
+        "bot/features/labels/nosy.py", "import bot.features.mute.feature", "features"
     ),
     "the reader knows githubkit": Breach("bot/github/reader.py", "import githubkit", "githubkit"),
-    "the front door meets the real client": Breach(
+    "the server's routes import the real client": Breach(
         "bot/api/shortcut.py",
         "import bot.github.client",
         "shells",
-        also="bot/github/client.py",
     ),
     "the orchestrator opens the ledger": Breach(
         "bot/orchestrator/shortcut.py",
         "import bot.log.ledger",
         "shells",
-        also="bot/log/ledger.py",
     ),
     "the auditor asks the state": Breach("bot/lab/audit/auditor.py", "import bot.state", "auditor"),
     "the auditor asks by a detour": Breach(
@@ -78,7 +77,7 @@ BREACHES = {
     "a part of the auditor asks the state": Breach(
         "bot/lab/audit/believer.py", "import bot.state.views", "auditor"
     ),
-    "a third door for JSON": Breach("bot/state/spelling.py", "import msgspec", "msgspec"),
+    "another file imports msgspec": Breach("bot/state/spelling.py", "import msgspec", "msgspec"),
     "a second file knows CrewAI": Breach("bot/crews/shell.py", "import crewai", "crewai"),
     "the bot imports what runs in a crew's process": Breach(
         "bot/crews/shell.py", "import bot.crews.crewai_runner", "crews"
@@ -86,8 +85,8 @@ BREACHES = {
     "a clock in a crew's budget": Breach("bot/crews/run_budget.py", "import time", "pure"),
 }
 BODY_OF_THE_SECOND = {
-    "a clock three rooms down": "import asyncio",
-    "a circle": "import bot.text.ring",
+    "a clock through another package": "import asyncio",
+    "a cycle": "import bot.text.ring",
     "the auditor asks by a detour": "import bot.orchestrator",
 }
 

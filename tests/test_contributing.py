@@ -104,7 +104,9 @@ REPLAY = """
 import pickle, sys
 from pathlib import Path
 from bot.orchestrator.decide.replay import replay
+from bot.feature_list import register_features
 
+register_features()
 entries = pickle.loads(Path(sys.argv[1]).read_bytes())
 print(*(one.outcome.name for one in replay(entries, {}.get)))
 """

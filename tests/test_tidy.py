@@ -11,8 +11,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+import grimp
 import yaml
 
+from bot.cli.index import ENTRIES
 from bot.github import grant
 from bot.system.garbage_collector import resting_collector
 
@@ -22,12 +24,23 @@ CODE = sorted((ROOT / "bot").rglob("*.py"))
 LINES_A_FILE = 500
 LINES_A_FUNCTION = 60
 PARAMETERS = 5
+FILES_A_FOLDER = 25
 
 LONG_FILES: dict[str, str] = {}
 LONG_FUNCTIONS: dict[str, str] = {
     "bot/consensus/raft/step.py::step": "the protocol as one table, an arm for each role and message",
 }
 MANY_PARAMETERS: dict[str, str] = {}
+
+# The import linter does not see these. For each module: the modules of ecos that it imports by name, and why.
+IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
+    "bot.agents.mcp_route": ({"bot.agents.mcp_server"}, "MCP's library is imported in a thread"),
+    "bot.cli.main": (
+        {entry.path for entry in ENTRIES.values()},
+        "only the command that runs is imported",
+    ),
+    "bot.crews.crewai_runner": (set(), "parts of CrewAI that may not be installed"),
+}
 
 NAMES_THAT_SAY_NOTHING = {"utils", "util", "common", "helpers", "helper", "core", "misc", "shared"}
 
@@ -155,6 +168,42 @@ def test_a_function_takes_few_parameters() -> None:
     many = {name for name, f in functions() if parameters(f) > PARAMETERS}
 
     assert many == MANY_PARAMETERS.keys()
+
+
+def test_a_folder_has_few_files() -> None:
+    crowded = {
+        path_of(Path(folder)): len(names)
+        for folder, _, names in os.walk(ROOT / "bot")
+        if len(names) > FILES_A_FOLDER and Path(folder).name != "__pycache__"
+    }
+
+    assert crowded == {}
+
+
+def test_each_import_by_name_is_listed() -> None:
+    importers = {
+        path_of(file).removesuffix(".py").replace("/", ".")
+        for file in CODE
+        if re.search(
+            r"\b(?:import_module|__import__|resolve_name|runpy)\b", file.read_text("utf-8")
+        )
+    }
+
+    assert importers == IMPORTS_BY_NAME.keys()
+
+
+def test_imports_by_name_go_downwards_and_close_no_cycle() -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
+    layers = project["tool"]["importlinter"]["contracts"][0]["layers"]
+    depth = {name: nth for nth, layer in enumerate(layers) for name in re.findall(r"\w+", layer)}
+    graph = grimp.build_graph("bot", cache_dir=None)
+
+    for importer, (targets, _) in IMPORTS_BY_NAME.items():
+        for target in targets:
+            upper, lower = importer.split(".")[1], target.split(".")[1]
+            assert upper == lower or depth[upper] < depth[lower], f"{importer} imports {target}"
+            assert graph.find_shortest_chain(importer=target, imported=importer) is None
+            graph.add_import(importer=importer, imported=target)
 
 
 def test_no_module_is_a_drawer_for_everything() -> None:

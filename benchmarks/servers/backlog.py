@@ -18,6 +18,7 @@ from benchmarks.servers.unpaced_bot import UNPACED
 from bot.app import Bot
 from bot.config.salts import salt
 from bot.config.settings import read_settings
+from bot.feature_list import register_features
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import ItemChange, ItemWritten, Source
@@ -95,6 +96,7 @@ async def serve(items: int) -> None:
 
 
 if __name__ == "__main__":
+    register_features()
     structlog.configure(
         wrapper_class=structlog.make_filtering_bound_logger("warning"),
         logger_factory=structlog.PrintLoggerFactory(sys.stderr),

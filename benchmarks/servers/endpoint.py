@@ -14,6 +14,7 @@ from starlette.types import ASGIApp
 from benchmarks.servers.run import serve
 from bot.api.routes import Router
 from bot.config.salts import salt
+from bot.feature_list import register_features
 from bot.log.ledger import Ledger
 from bot.log.solo import Solo
 from bot.replica import ONCE_KINDS
@@ -47,4 +48,5 @@ async def door() -> AsyncIterator[ASGIApp]:
 
 
 if __name__ == "__main__":
+    register_features()
     serve(door, int(sys.argv[1]))

@@ -13,6 +13,7 @@ import uvloop
 
 from benchmarks.harness import machine
 from benchmarks.harness.report import Measures
+from bot.feature_list import register_features
 from bot.features.rollup.layout import roll_up
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
@@ -242,6 +243,7 @@ def _floor() -> float:
 
 
 if __name__ == "__main__":
+    register_features()
     measure = {"webhooks": webhooks, "roll-up": rolled_up}[sys.argv[1]]
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
         print(json.dumps(runner.run(measure(int(sys.argv[2])))))

@@ -4,14 +4,13 @@ The core's rows are here, those of features in their folders. A row only describ
 """
 
 from collections.abc import Mapping
-from functools import cache
 from typing import Any
 
 from bot.commands import command as said
 from bot.commands.arguments import Slot
 from bot.commands.canonical import Words, item, reference
 from bot.commands.row import CommandSpec, Group
-from bot.record.features import with_features
+from bot.registry import Registry, derived
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission
 
@@ -21,7 +20,7 @@ def _why_words(command: said.Why) -> Words:
     return (reference(subject) if isinstance(subject, Mention) else subject,)
 
 
-ROWS: tuple[CommandSpec[Any], ...] = (
+ROWS = Registry[CommandSpec[Any]](
     CommandSpec(
         value=said.Help,
         group=Group.HELP,
@@ -80,30 +79,30 @@ ROWS: tuple[CommandSpec[Any], ...] = (
 )
 
 
-@cache
+@derived
 def catalogue() -> tuple[CommandSpec[Any], ...]:
     """The rows of all commands, including those of features, by group."""
     order = [*Group]
-    return tuple(sorted(with_features(ROWS, "rows"), key=lambda row: order.index(row.group)))
+    return tuple(sorted(ROWS.rows, key=lambda row: order.index(row.group)))
 
 
-@cache
+@derived
 def names() -> tuple[str, ...]:
     return tuple(row.name for row in catalogue())
 
 
-@cache
+@derived
 def spellings() -> Mapping[str, str]:
     """The name of each command, by that name and by its aliases."""
     return {one: row.name for row in catalogue() for one in (row.name, *row.aliases)}
 
 
-@cache
+@derived
 def _by_name() -> dict[str, CommandSpec[Any]]:
     return {row.name: row for row in catalogue()}
 
 
-@cache
+@derived
 def _by_value() -> dict[type[said.Command], CommandSpec[Any]]:
     return {row.value: row for row in catalogue()}
 

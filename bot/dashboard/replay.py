@@ -10,6 +10,7 @@ from pathlib import Path
 
 from immutables import Map
 
+from bot.feature_list import register_features
 from bot.features.rollup.data import picture
 from bot.features.rollup.runs import RUNS
 from bot.log.history import Reading
@@ -62,6 +63,7 @@ def only(state: State, items: Collection[IssueId]) -> State:
 
 def main(path: str, upto: str, repo: str, number: str) -> None:
     gc.disable()
+    register_features()
     with LedgerReader(Path(path)) as ledger:
         state = replayed(ledger, Index(int(upto)), IssueId(RepoId(int(repo)), int(number)))
     sys.stdout.buffer.write(snapshot.save(state))

@@ -8,7 +8,7 @@ from immutables import Map
 from bot.record.link import Link
 from bot.state.model import State
 from bot.state.table import Key, Value, Window
-from bot.state.tables import FeatureTable, declared
+from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import IssueId, RepoId
 
 _BY_ITEM = (
@@ -47,7 +47,9 @@ def seen_by(state: State, sees: Collection[RepoId] | None) -> State:
     seen.own = _Rows(state.own, lambda key: key[0].repo in repos)
     seen.links, seen.away = _Rows(state.links, both), _Rows(state.away, both)
     seen.links_of = _LinksOf(state.links_of, both)
-    seen.tables = Map({table.name: _of_feature(table, state, repos) for table in declared()})
+    seen.tables = Map(
+        {table.name: _of_feature(table, state, repos) for table in FEATURE_TABLES.rows}
+    )
     return seen
 
 

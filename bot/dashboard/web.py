@@ -18,7 +18,7 @@ from bot.config.dashboard import CALLBACK, LOOPBACK, OPERATORS, URL, DashboardSe
 from bot.dashboard.cookies import Cookies, Visit, same
 from bot.dashboard.live import Live, Stream
 from bot.dashboard.page import Data, Forbidden, NotFound, Page, Parts, Request
-from bot.dashboard.registry import all_pages
+from bot.dashboard.pages import activity, agents, deliveries, masters, operations, suggestions
 from bot.dashboard.render import Frame, as_html, as_json, static, version_of
 from bot.dashboard.sign_in import Provider, SignIn, own_path
 from bot.dashboard.viewers import Viewers
@@ -37,6 +37,17 @@ HEADERS = {
 }
 LONGEST_FORM, LONGEST_PATH = 16_384, 1_000
 _HOST = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
+
+
+def all_pages() -> tuple[Page, ...]:
+    return (
+        *activity.PAGES,
+        *agents.PAGES,
+        *deliveries.PAGES,
+        *masters.PAGES,
+        *operations.PAGES,
+        *suggestions.PAGES,
+    )
 
 
 class _SignedOut(UserMistake):

@@ -3,27 +3,36 @@
 Each table has one row for each class that it is about. ``bot/feature_list.py`` lists the features.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
+from bot.commands.catalogue import ROWS
 from bot.commands.row import CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.act.write_kind import WriteKind
+from bot.orchestrator.act.write_table import WRITES
+from bot.orchestrator.inputs.adoption import ALLOWED
 from bot.orchestrator.inputs.changes import LastRule
 from bot.orchestrator.inputs.command_answer import CommandHandler
-from bot.orchestrator.inputs.needs import Needs
-from bot.orchestrator.rules.ruleset import Rule
+from bot.orchestrator.inputs.needs import NEEDS, Needs
+from bot.orchestrator.rules.command_table import MEANINGS
+from bot.orchestrator.rules.ruleset import LAST_RULES, RULES, Rule
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, Trace
-from bot.orchestrator.say.proposal import Preview
-from bot.orchestrator.say.reversal import Reversal
-from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.follow_up import FollowUp
-from bot.state.events import EventSource
-from bot.state.fold.facts import Fold
-from bot.state.fold.receipts import Receipt
-from bot.state.kept import Kept
-from bot.state.tables import FeatureTable
+from bot.orchestrator.say.log_text import TRACES, LogDescription, Trace
+from bot.orchestrator.say.proposal import PREVIEWS, Preview
+from bot.orchestrator.say.replies import REASONS, WORDINGS
+from bot.orchestrator.say.reversal import REVERSALS, Reversal
+from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
+from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
+from bot.orchestrator.why.descriptions import SENTENCES
+from bot.record.kind import ALL_KINDS, NOUNS
+from bot.state.events import EVENT_SOURCES, EventSource
+from bot.state.feature_tables.silence import SILENCES
+from bot.state.fold.facts import FOLDS, Fold
+from bot.state.fold.receipts import RECEIPTS, Receipt
+from bot.state.kept import KEPT, Kept
+from bot.state.model import TABLE_NAMES
+from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId
 
 
@@ -74,3 +83,30 @@ class Feature:
     """What to do when the status of an item changes indirectly, through items that no single decision reads."""
     events: tuple[EventSource, ...] = ()
     """The events that it publishes to other programs."""
+
+
+def register(features: Sequence[Feature]) -> None:
+    """Give the core the rows of ``features``, in place of those that it has."""
+    ALL_KINDS.fill(NOUNS)
+    TABLE_NAMES.fill(table.name for feature in features for table in feature.tables)
+    ROWS.fill(row for feature in features for row in feature.rows)
+    MEANINGS.fill(row for feature in features for row in feature.meanings)
+    FOLDS.fill(row for feature in features for row in feature.folds)
+    FEATURE_TABLES.fill(row for feature in features for row in feature.tables)
+    SILENCES.fill(row for feature in features for row in feature.silences)
+    ALLOWED.fill(row for feature in features for row in feature.allowed)
+    WORDINGS.fill(row for feature in features for row in feature.wordings)
+    SENTENCES.fill(row for feature in features for row in feature.sentences)
+    REASONS.fill(row for feature in features for row in feature.reasons)
+    TRACES.fill(row for feature in features for row in feature.traces)
+    PREVIEWS.fill(row for feature in features for row in feature.previews)
+    REVERSALS.fill(row for feature in features for row in feature.reversals)
+    WRITES.fill(row for feature in features for row in feature.writes)
+    KEPT.fill(row for feature in features for row in feature.kept)
+    RECEIPTS.fill(row for feature in features for row in feature.receipts)
+    RULES.fill(row for feature in features for row in feature.rules)
+    NEEDS.fill(row for feature in features for row in feature.needs)
+    WORKERS.fill(row for feature in features for row in feature.works)
+    LAST_RULES.fill(row for feature in features for row in feature.last_rules)
+    FOLLOW_UPS.fill(row for feature in features for row in feature.follow_ups)
+    EVENT_SOURCES.fill(row for feature in features for row in feature.events)

@@ -14,14 +14,13 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import park, restarted
 from bot.orchestrator.sync.earlier_entries import lacks_entries
 from bot.orchestrator.sync.erase_worker import EraseWorker
-from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.import_worker import ImportWorker
 from bot.orchestrator.sync.reconcile_worker import Inbox, ReconcileWorker
 from bot.orchestrator.sync.survey_worker import SurveyWorker
 from bot.orchestrator.sync.sweeping import sweeps
 from bot.record.clients import InboxRead, TokenChanged
 from bot.record.fact import WritingAllowed
-from bot.record.features import with_features
 from bot.record.group import GroupChanged
 from bot.record.inbound import InstallationChanged
 from bot.record.payload import (
@@ -167,8 +166,7 @@ class Leader:
             self.begin(persistent=True)
 
     def _works(self) -> tuple[FeatureWorker, ...]:
-        kinds: tuple[type[FeatureWorker], ...] = with_features((), "works")
-        return tuple(kind(self._context, self._around) for kind in kinds)
+        return tuple(kind(self._context, self._around) for kind in WORKERS.rows)
 
     def _hooks(self, name: str) -> list[Callable[[Any], None]]:
         """The method ``name`` of the few features that override it."""

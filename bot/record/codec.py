@@ -6,7 +6,6 @@ every machine. Nothing here decides or checks rules.
 """
 
 from collections.abc import Callable, Iterable
-from functools import cache
 from operator import attrgetter
 from typing import Any, TypeVar, Union, get_args
 
@@ -18,8 +17,7 @@ from bot.record.action import Reply
 from bot.record.detail import Details
 from bot.record.entry import Entry, Proposal
 from bot.record.fact import OperatorAnswered
-from bot.record.features import features
-from bot.record.kind import KINDS, NOUNS
+from bot.record.kind import ALL_KINDS, KINDS, NOUNS
 from bot.record.payload import (
     Decided,
     Erased,
@@ -36,6 +34,7 @@ from bot.record.written import (
     WrittenReceived,
     WrittenReply,
 )
+from bot.registry import derived
 from bot.vocabulary import ReplicaId, TextId
 
 Shape = TypeVar("Shape")
@@ -153,12 +152,10 @@ def _read(kind: str, data: bytes | msgspec.Raw, version: int) -> Any:
     return reader(data)
 
 
-@cache
+@derived
 def _reader(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
-    """The decoder for ``kind``; made at first use, when the features are known too."""
-    if kind not in NOUNS:
-        features()
-    if kind not in NOUNS:
+    """The decoder for ``kind``."""
+    if kind not in NOUNS and kind not in ALL_KINDS.rows:
         raise NewerLedger(f"the log holds a {kind!r},")
     match kind:
         case "reply":
@@ -196,11 +193,10 @@ def _at_once(
     return read
 
 
-@cache
+@derived
 def tagged_today() -> Any:
     """The type of a :class:`Tagged` value of version 1 whose ``data`` is decoded with the document."""
-    features()
-    nouns = {kind: noun for kind, noun in NOUNS.items() if noun not in get_args(Payload)}
+    nouns = {kind: NOUNS[kind] for kind in ALL_KINDS.rows if NOUNS[kind] not in get_args(Payload)}
     today = tuple(_today(*one) for one in nouns.items() if upcasters.current(one[0]) == 1)
     return Union[today]  # noqa: UP007 it is made here
 

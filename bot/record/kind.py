@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping
 from typing import TypeVar
 
 from bot.frozen import dataclass
+from bot.registry import Registry
 
 Noun = TypeVar("Noun")
 
@@ -14,6 +15,8 @@ NOUNS: Mapping[str, type] = _nouns
 """The class of each name."""
 KINDS: Mapping[type, str] = _kinds
 """The name of each class."""
+ALL_KINDS = Registry[str]()
+"""All names. ``NOUNS`` has only those of the modules that are imported so far."""
 
 
 def kind(name: str) -> Callable[[type[Noun]], type[Noun]]:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from bot.frozen import dataclass, field
 from bot.record.link import Link
 from bot.record.payload import Decided, Done, Payload, Received
+from bot.registry import Registry
 from bot.state import keys
 from bot.state.fold import evolve
 from bot.state.model import State
@@ -59,6 +60,9 @@ class EventSource:
 
     types: tuple[str, ...]
     changes: Callable[[Transition], Iterable[Change]]
+
+
+EVENT_SOURCES = Registry[EventSource]()
 
 
 def is_uneventful(payload: Payload | None) -> bool:

@@ -1,13 +1,12 @@
 """The aspects that ecos keeps up to date on items, such as a label. Each feature declares a row for its own."""
 
 from collections.abc import Callable
-from functools import cache
 from typing import Any
 
 from bot.frozen import dataclass
 from bot.record.action import Aspect
-from bot.record.features import with_features
 from bot.record.payload import Done
+from bot.registry import Registry, derived
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, IssueId
@@ -27,10 +26,12 @@ class Kept:
     body: FeatureTable[IssueId, Any] | None = None
 
 
-@cache
+KEPT = Registry[Kept]()
+
+
+@derived
 def kept() -> dict[Aspect, Kept]:
-    rows: tuple[Kept, ...] = with_features((), "kept")
-    return {row.aspect: row for row in rows}
+    return {row.aspect: row for row in KEPT.rows}
 
 
 def writes_body(item: IssueId, state: State) -> bool:

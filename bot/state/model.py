@@ -14,13 +14,13 @@ from bot.frozen import dataclass
 from bot.record.action import ActionId, Aspect, Restore
 from bot.record.draft import Spent
 from bot.record.fact import BodySeen
-from bot.record.features import with_features
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.link import Evidence, Link, Origin, Provenance
 from bot.record.observed import AppSeen
 from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place, Span
+from bot.registry import Registry
 from bot.state.native import NOT_NATIVE, Native
 from bot.state.pending import DueErasure, Mistaken, Own, Pending, PostedReply, Refusal, Waiting
 from bot.state.table import Table, Transient
@@ -203,9 +203,11 @@ class LinkRecord:
         return proof.by_right or proof.words.text in vouched
 
 
+TABLE_NAMES = Registry[str]()
+
+
 def _tables() -> Map[str, Table[Any, Any]]:
-    declared: tuple[Any, ...] = with_features((), "tables")
-    return Map({table.name: Map() for table in declared})
+    return Map({name: Map() for name in TABLE_NAMES.rows})
 
 
 @dataclasses.dataclass

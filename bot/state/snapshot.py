@@ -28,7 +28,7 @@ from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import FIELDS, TABLES, Account, LinkRecord, Repository, State, Statement
 from bot.state.pending import DueErasure, Mistaken, Own, Pending, PostedReply, Refusal, Waiting
 from bot.state.table import Key, Value
-from bot.state.tables import FeatureTable, declared
+from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import (
     CommentId,
     Index,
@@ -165,7 +165,7 @@ def _tables(saved: Mapping[str, Tagged]) -> Map[str, Map[Any, Any]]:
     return Map(
         {
             table.name: Map(_pairs(table, saved[table.name])) if table.name in saved else Map()
-            for table in declared()
+            for table in FEATURE_TABLES.rows
         }
     )
 

@@ -4,11 +4,10 @@ They are part of branches, slices, snapshots and the state hash. What belongs to
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from functools import cache
 from typing import Any, Generic
 
 from bot.frozen import dataclass
-from bot.record.features import with_features
+from bot.registry import Registry, derived
 from bot.state import keys
 from bot.state import table as window
 from bot.state.model import State
@@ -93,15 +92,12 @@ class FeatureTable(Generic[Key, Value]):
         branch.versions = branch.versions.set(read, index)
 
 
-@cache
-def declared() -> tuple[FeatureTable[Any, Any], ...]:
-    """The tables of all features."""
-    return with_features((), "tables")
+FEATURE_TABLES = Registry[FeatureTable[Any, Any]]()
 
 
-@cache
+@derived
 def _by_name() -> dict[str, FeatureTable[Any, Any]]:
-    return {table.name: table for table in declared()}
+    return {table.name: table for table in FEATURE_TABLES.rows}
 
 
 class SeenTables(Mapping[str, Table[Any, Any]]):
@@ -156,13 +152,13 @@ def _window(
 
 def items_in(state: State) -> set[IssueId]:
     """The items that the tables contain anything about."""
-    some = (table for table in declared() if not table.whole)
+    some = (table for table in FEATURE_TABLES.rows if not table.whole)
     return {table.item_of(key, value) for table in some for key, value in table.of(state).items()}
 
 
 def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
     """Update the values that refer to ``item``, which is ``to`` now."""
-    for table in declared():
+    for table in FEATURE_TABLES.rows:
         if (moved := table.moved) is not None:
             for key, value in [*table.of(branch).items()]:
                 if (now := moved(value, item, to)) is not value:
@@ -171,7 +167,7 @@ def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
 
 def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
     """Move the rows of ``item`` to ``to``, in the tables that have ``carried``."""
-    for table in declared():
+    for table in FEATURE_TABLES.rows:
         rows = table.of(branch)
         if table.carried is not None and item in rows:
             table.put(branch, to, table.carried(rows[item], rows.get(to)), index)
@@ -184,6 +180,6 @@ def unless_newer(row: Value, newer: Value | None) -> Value:
 
 def forget(branch: State, items: Collection[IssueId], index: Index) -> None:
     """Remove all that belongs to ``items``."""
-    for table in declared():
+    for table in FEATURE_TABLES.rows:
         for key in table.keys_at(branch, items):
             table.drop(branch, key, index)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.dashboard.registry import all_pages
+from bot.dashboard.web import all_pages
 from tests.end_to_end.demo.test_showcase import showing
 
 HERE = Path(__file__).parent

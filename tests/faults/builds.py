@@ -6,16 +6,16 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-import bot.feature_list
 from bot.cluster.group.member import Member
 from bot.cluster.group.reports import Report
 from bot.cluster.raft.engine import Raft
+from bot.feature_list import FEATURES, register_features
 from bot.features.claims import acts
 from bot.features.sessions.yjs.editor import Editor
 from bot.frozen import dataclass
 from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
-from bot.orchestrator.feature import Feature
+from bot.orchestrator.feature import Feature, register
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
@@ -48,7 +48,8 @@ def _add_kind() -> None:
     def rule(inbound: object, _: object) -> Decision:
         return Decision((Counted(1),), ()) if isinstance(inbound, CommentWritten) else NOTHING
 
-    bot.feature_list.FEATURES += (Feature(rules=(rule,), folds=(Fold(Counted, lambda *_: None),)),)
+    register_features()
+    register((*FEATURES, Feature(rules=(rule,), folds=(Fold(Counted, lambda *_: None),))))
 
 
 async def _not_awaited(real: Real, *given: object) -> None:

@@ -16,6 +16,7 @@ from random import Random
 import httpx
 import pytest
 
+from bot.feature_list import register_features
 from bot.record.payload import cause_of
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.end_to_end.process import ROOT
@@ -127,5 +128,6 @@ async def settled(group: Group, github: GitHub) -> int:
 
 
 if __name__ == "__main__":
+    register_features()
     result = asyncio.run(_judged(Plan(**json.loads(sys.argv[1])), Path(sys.argv[2])))
     Path(sys.argv[2], "result.json").write_text(json.dumps(result))

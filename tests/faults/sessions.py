@@ -15,6 +15,7 @@ from typing import Any
 
 import httpx
 
+from bot.feature_list import register_features
 from bot.messaging.jsonrpc import UNAVAILABLE
 from tests.faults.editors import Editor, of_npm, of_pycrdt
 from tests.faults.faults import OF_LINKS, OF_PROCESSES
@@ -157,4 +158,5 @@ async def play(folder: str, setting: str, seed: str, *bugs: str) -> None:
 
 
 if __name__ == "__main__":
+    register_features()
     asyncio.run(play(*sys.argv[1:]))

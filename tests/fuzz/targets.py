@@ -17,6 +17,7 @@ from bot.config.repository_file import config_file
 from bot.config.saved import read_saved
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured, UserMistake
+from bot.feature_list import register_features
 from bot.features.drafts.research.matcher import nearest
 from bot.features.drafts.research.references import references, unread
 from bot.features.sessions.yjs.authorship import check
@@ -38,6 +39,8 @@ from bot.text.skills import marks_from
 from bot.text.words import keys
 from bot.vocabulary import RepoName
 from tests.features.sessions.writers import NOW
+
+register_features()
 
 GRAMMAR = grammar(aliases=("wazaa", "fluence"))
 _CONTROLS = dict.fromkeys(range(3), "\ufffd")

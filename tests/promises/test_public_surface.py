@@ -168,7 +168,7 @@ def test_the_commands_of_comments() -> None:
 def test_what_is_stored() -> None:
     """Of the log, only the choices: its golden files have one value of each."""
     lines = shape("snapshot", snapshot._Snapshot)
-    for table in tables.declared():
+    for table in tables.FEATURE_TABLES.rows:
         lines += shape(f"table {table.name} key", table.key)
         lines += shape(f"table {table.name} value", table.value)
     for kind, noun in NOUNS.items():

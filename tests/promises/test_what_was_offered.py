@@ -31,7 +31,7 @@ from bot.commands.catalogue import catalogue
 from bot.config import agents, profiles
 from bot.config.file_keys import KEYS
 from bot.config.variables import VARIABLES
-from bot.dashboard.registry import all_pages
+from bot.dashboard.web import all_pages
 from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from bot.feature_list import register_features
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
 from bot.record.link import Provenance
@@ -56,4 +57,5 @@ def _who(provenance: Provenance | None) -> str:
 
 
 if __name__ == "__main__":
+    register_features()
     sys.stdout.write(told(Path(sys.argv[1])))

@@ -11,7 +11,7 @@ from bot.agents.roster import ProfileChange
 from bot.agents.staffing import AssignTasks
 from bot.dashboard import similar
 from bot.dashboard.page import Page
-from bot.dashboard.registry import all_pages
+from bot.dashboard.web import all_pages
 from bot.features.claims.offers import OFFERS
 from bot.features.suggestions import ranking
 from bot.lab.sandbox import acts

@@ -8,7 +8,7 @@ import pytest
 from pycrdt import Doc, Text
 
 from bot.dashboard import render
-from bot.dashboard.registry import all_pages
+from bot.dashboard.web import all_pages
 from bot.features.sessions.yjs.update import decode
 from bot.frozen import replace
 from bot.lab.sandbox import acts

@@ -8,15 +8,15 @@ from typing import Any, Union, get_args, get_origin, get_type_hints
 
 from hypothesis import strategies as st
 
+from bot.feature_list import register_features
 from bot.record.action import Action
 from bot.record.detail import Detail, Details
 from bot.record.fact import Fact
-from bot.record.features import features
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import KINDS
 from bot.record.message import Message
 
-FEATURES = features()
+register_features()
 NOUNS = tuple(KINDS)
 """Those of all features among them."""
 OPEN = (Fact, Message, Action, Detail, FeatureInbound)

@@ -39,8 +39,10 @@ ROOT = Path(__file__).parents[2]
 READ_AND_WRITE = """
 import sys
 from pathlib import Path
+from bot.feature_list import register_features
 from bot.record import codec
 
+register_features()
 for file in Path(sys.argv[1]).glob("*.json"):
     kind, _, before = file.stem.partition(".")
     noun = codec.from_bytes(kind, file.read_bytes())

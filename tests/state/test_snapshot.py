@@ -25,6 +25,8 @@ from tests.state.logs import Writer, logs
 
 LAST = Index(len(golden_log()))
 SAY_HASH = """
+from bot.feature_list import register_features
+register_features()
 from bot.state.fold import evolve
 from bot.state import snapshot
 from bot.record.entry import Committed
@@ -51,7 +53,7 @@ def test_a_changed_fold_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_the_golden_log_holds_every_kind_that_folds() -> None:
     written = [codec.decode(one.entry) for one in golden_log()]
     found = {type(fact) for payload in written for fact in getattr(payload, "facts", ())}
-    core = {row.fact for row in facts.FOLDS}
+    core = {row.fact for row in facts.FOLDS.core}
     outside = {GroupChanged, TokenChanged, InboxRead}
 
     assert {type(payload) for payload in written} == {*Payload.__args__} - outside

@@ -7,14 +7,14 @@ from immutables import Map
 
 from bot.orchestrator.feature import Feature
 from bot.record.fact import ItemRemoved, RepositoryRemoved
-from bot.record.features import features
 from bot.record.link import Origin
-from bot.state import keys, snapshot, tables
+from bot.state import keys, snapshot
 from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.slice import slice_of
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Index
+from tests.features.added import added
 from tests.state.logs import ITEMS, START
 
 HERE, THERE, FAR = ITEMS[0], ITEMS[1], ITEMS[2]
@@ -29,15 +29,9 @@ MOODS = FeatureTable("moods", str, int, whole=True)
 
 
 @pytest.fixture(autouse=True)
-def declared(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    feature = Feature(tables=(STARS, NOTES, MOODS, FLAGS))
-    with monkeypatch.context() as patch:
-        patch.setattr("bot.feature_list.FEATURES", (*features(), feature))
-        tables.declared.cache_clear()
-        tables._by_name.cache_clear()
+def declared() -> Iterator[None]:
+    with added(Feature(tables=(STARS, NOTES, MOODS, FLAGS))):
         yield
-    tables.declared.cache_clear()
-    tables._by_name.cache_clear()
 
 
 def noted() -> State:

@@ -12,12 +12,11 @@ from bot.cli.output.markdown import show_markdown
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
 from bot.orchestrator.say import replies
-from bot.orchestrator.say.log_text import Trace, when
+from bot.orchestrator.say.log_text import TRACES, when
 from bot.orchestrator.why.cause_history import Event, find_cause, life_of, names, touching
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.story import Story
 from bot.record.action import Refresh
-from bot.record.features import with_features
 from bot.record.message import StatusShown, WhyShown
 from bot.record.payload import (
     Decided,
@@ -71,7 +70,7 @@ def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
         return
     show_markdown(replies.reply((StatusShown(item), WhyShown(item)), found.audience()))
     say = Sentences(found.audience())
-    for trace in _traces():
+    for trace in TRACES.rows:
         if lines := list(trace.at(item, found.history, say)):
             show("\n".join(lines))
     show("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
@@ -102,16 +101,12 @@ def _touches(item: IssueId, decided: Decided, say: Sentences) -> list[str]:
 def _explain_named(subject: str, found: Opened) -> bool:
     """If ``subject`` names something of a feature, describe it and return True."""
     say = Sentences(found.audience())
-    for trace in _traces():
+    for trace in TRACES.rows:
         if (life := trace.named(subject, found.history, say)) is not None:
             documents = (_document(Event(entry, None)) for entry in life.entries)
             show_result([document | {"repeated": False} for document in documents], life.lines)
             return True
     return False
-
-
-def _traces() -> tuple[Trace, ...]:
-    return with_features((), "traces")
 
 
 def _document(event: Event) -> dict[str, Any]:

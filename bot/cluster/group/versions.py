@@ -10,16 +10,14 @@ from bot.log.port import Fence, Log, Receipt
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import upcasters
 from bot.record.entry import Committed, Proposal
-from bot.record.features import features
 from bot.record.group import Version
-from bot.record.kind import NOUNS
+from bot.record.kind import ALL_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import Index
 
 
 def own_version() -> Version:
-    features()
-    kinds = tuple((kind, upcasters.current(kind)) for kind in sorted(NOUNS))
+    kinds = tuple((kind, upcasters.current(kind)) for kind in sorted(ALL_KINDS.rows))
     return Version(FOLD_VERSION, RULES_VERSION, kinds)
 
 

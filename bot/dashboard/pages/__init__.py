@@ -1,1 +1,1 @@
-"""The pages. Each module lists its own in ``PAGES``, where ``registry.py`` finds them."""
+"""The pages. Each module lists its own in ``PAGES``, and ``web.py`` lists the modules."""

@@ -17,8 +17,7 @@ from bot.orchestrator.inputs.command_answer import (
     item_named,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import Act, Reversal
-from bot.record.features import with_features
+from bot.orchestrator.say.reversal import REVERSALS, Act, Reversal
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import MistakeKind, MistakeNoted
@@ -87,11 +86,10 @@ def _undo(command: Undo, speaker: Speaker, situation: Situation) -> Answer:
 
 def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Reversal]:
     """Ecos's acts at ``item``, as far as they may be named there, newest first."""
-    rows: tuple[Reversal, ...] = with_features((), "reversals")
     known, where = situation.known, speaker.repository
     found = {
         act: row
-        for row in rows
+        for row in REVERSALS.rows
         for act in row.acts(item, known)
         if where is None
         or act.link is None
@@ -120,8 +118,7 @@ def _links(command: Undo, here: IssueId, where: RepositorySnapshot, state: State
     """The links that ``command`` may take back."""
     item = item_named(command.source, here, where, state)
     if item is not None:
-        rows: tuple[Reversal, ...] = with_features((), "reversals")
-        yield from (act.link for row in rows for act in row.acts(item, state) if act.link)
+        yield from (act.link for row in REVERSALS.rows for act in row.acts(item, state) if act.link)
 
 
 MEANINGS = (CommandHandler(Undo, _undo, removes=_links),)

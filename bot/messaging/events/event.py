@@ -5,8 +5,7 @@ from collections.abc import Iterable, Mapping
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.frozen import dataclass
-from bot.record.features import with_features
-from bot.state.events import EventSource, Scalar
+from bot.state.events import EVENT_SOURCES, Scalar
 from bot.vocabulary import Instant, ItemKind, ItemState, RepoId
 
 TOPIC = "ecosystem_events"
@@ -42,12 +41,8 @@ class Event:
     sequence: str | None = None
 
 
-def sources() -> tuple[EventSource, ...]:
-    return with_features((), "events")
-
-
 def all_types() -> list[str]:
-    return [name for source in sources() for name in source.types]
+    return [name for source in EVENT_SOURCES.rows for name in source.types]
 
 
 def types_named(names: Iterable[str]) -> frozenset[str]:

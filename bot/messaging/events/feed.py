@@ -7,14 +7,13 @@ from time import monotonic
 
 from bot.errors import Outage
 from bot.log.history import START, Reading
-from bot.messaging.events.event import sources
 from bot.messaging.events.record import records
 from bot.messaging.events.store import Store
 from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.clients import InboxRead
 from bot.record.payload import Payload
-from bot.state.events import Transition, is_uneventful, transition
+from bot.state.events import EVENT_SOURCES, Transition, is_uneventful, transition
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.system.notifier import Notifier
@@ -104,7 +103,9 @@ class Feed:
         if isinstance(payload, InboxRead):
             self.store.see(payload.holder, (payload.index, payload.nth))
         step = transition(before, after, payload)
-        if step and (changes := [one for source in sources() for one in source.changes(step)]):
+        if step and (
+            changes := [one for source in EVENT_SOURCES.rows for one in source.changes(step)]
+        ):
             # The first entry has the random id of a replica, which readers never see.
             key = self._history.page(START, 1)[0].entry.key.encode()
             made = records(step, changes, self._time(step), key, self._taken)

@@ -4,7 +4,6 @@ A test fails for a class of action or an aspect without a row.
 """
 
 from dataclasses import replace
-from functools import cache
 from typing import Any
 
 from bot.github.writes.clean_up import clean_up, settle_clean_up
@@ -30,7 +29,7 @@ from bot.record.action import (
     kind_of,
 )
 from bot.record.comment import spelled
-from bot.record.features import with_features
+from bot.registry import Registry, derived
 from bot.state.kept import own_comment
 
 
@@ -63,7 +62,7 @@ def _withdrawn(action: Withdraw, log: LogText) -> str:
     return f"delete our comment {action.comment} of {item}, which does not apply any more"
 
 
-WRITES: tuple[WriteKind[Any], ...] = (
+WRITES = Registry[WriteKind[Any]](
     WriteKind(
         action=Reply,
         target=place("replies"),
@@ -147,10 +146,10 @@ WRITES: tuple[WriteKind[Any], ...] = (
 )
 
 
-@cache
+@derived
 def writes() -> dict[Kind, WriteKind[Any]]:
     """All rows, by the kind of their action."""
-    return {(row.action, row.aspect): row for row in with_features(WRITES, "writes")}
+    return {(row.action, row.aspect): row for row in WRITES.rows}
 
 
 def row_of(action: Action) -> WriteKind[Any]:

@@ -16,7 +16,7 @@ from bot.orchestrator.decide import relation_recheck, repository_recheck
 from bot.orchestrator.decide.github_lookups import TARGET_LIMIT, LookupInputs, Questions
 from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs.incoming_text import has_left, is_imported, place_of
-from bot.orchestrator.inputs.needs import Asked, Asking, needs
+from bot.orchestrator.inputs.needs import NEEDS, Asked, Asking
 from bot.orchestrator.inputs.needs import ask as _ask
 from bot.orchestrator.inputs.situation import ParsedText, ParsedTexts, hear, look_at
 from bot.record.detail import Detail, Details
@@ -120,7 +120,7 @@ async def gather(
         tuple(questions.awaited()),
         questions.wanted,
     )
-    for need in needs():
+    for need in NEEDS.rows:
         if need.ask is not None:
             details, texts = await need.ask(asked, asking)
             found += details

@@ -15,7 +15,7 @@ from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs import name_lookup, upstream
 from bot.orchestrator.inputs.incoming_text import is_imported, item_of, place_of, spoken_in
-from bot.orchestrator.inputs.needs import Awaited, needs
+from bot.orchestrator.inputs.needs import NEEDS, Awaited
 from bot.orchestrator.inputs.situation import ReadText
 from bot.orchestrator.inputs.state_keys import keys_read
 from bot.orchestrator.rules import command_table
@@ -95,7 +95,7 @@ class Questions:
         self._unserved: set[IssueRef] = set()
         """The dependencies that are fetched even if they are known, since they send no webhooks."""
         self._hidden: set[RepoName] = set()
-        for one in needs():
+        for one in NEEDS.rows:
             self._actors |= dict.fromkeys(one.people(inbound, state) if one.people else ())
         if isinstance(inbound, OperatorSpoke):
             meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))

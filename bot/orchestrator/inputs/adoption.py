@@ -4,14 +4,14 @@ Pure. Unless the policy or a feature's table allows writing, ecos observes: one 
 Refreshes are still decided there, but write nothing yet.
 """
 
-from functools import cache
-
-from bot.record.features import with_features
+from bot.registry import Registry
 from bot.state import repo_settings
 from bot.state.feature_tables.adoption import STOPPED, stop_in
 from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, IssueId, RepoId
+
+ALLOWED = Registry[FeatureTable[InstallationId, Index]]()
 
 
 def adopted(repo: RepoId, state: State) -> bool:
@@ -25,12 +25,12 @@ def changed(before: State, after: State) -> bool:
     if before.tables is after.tables:
         return False
     stopped = STOPPED.of(before) is not STOPPED.of(after)
-    return stopped or any(table.of(before) is not table.of(after) for table in _allowed())
+    return stopped or any(table.of(before) is not table.of(after) for table in ALLOWED.rows)
 
 
 def last_change(state: State) -> Index | None:
     """The last entry by which an adoption began or ended somewhere."""
-    began = (since for table in _allowed() for since in table.of(state).values())
+    began = (since for table in ALLOWED.rows for since in table.of(state).values())
     return max((*began, *(one.since for one in STOPPED.of(state).values())), default=None)
 
 
@@ -55,7 +55,7 @@ def proposal(state: State) -> IssueId | None:
 
 def adopted_by(owner: str, installation: InstallationId | None, state: State) -> bool:
     """Whether a command or the policy allows ecos to write there. The operator's stop overrides the policy."""
-    if any(installation in table.of(state) for table in _allowed()):
+    if any(installation in table.of(state) for table in ALLOWED.rows):
         return True
     stop = None if installation is None else STOPPED.of(state).get(installation)
     return listed(owner, state) and not (stop and stop.by_operator)
@@ -63,8 +63,3 @@ def adopted_by(owner: str, installation: InstallationId | None, state: State) ->
 
 def _adopted(known: Repository, state: State) -> bool:
     return adopted_by(known.snapshot.name.owner, known.installation, state)
-
-
-@cache
-def _allowed() -> tuple[FeatureTable[InstallationId, Index], ...]:
-    return with_features((), "allowed")

@@ -9,10 +9,10 @@ from bot.frozen import dataclass
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.record.detail import Detail
-from bot.record.features import with_features
 from bot.record.inbound import Actor, Inbound, ItemSnapshot
 from bot.record.observed import AppSeen
 from bot.record.text import Text
+from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, RepoName
 
@@ -68,9 +68,7 @@ class Needs:
     ask: Callable[[Asked, Asking], Awaitable[Answers]] | None = None
 
 
-def needs() -> tuple[Needs, ...]:
-    """The needs of all features."""
-    return with_features((), "needs")
+NEEDS = Registry[Needs]()
 
 
 async def ask(

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.orchestrator.inputs.incoming_text import lane_of, repositories_of
-from bot.orchestrator.inputs.needs import needs
+from bot.orchestrator.inputs.needs import NEEDS
 from bot.orchestrator.inputs.page_parts import parts
 from bot.record.inbound import (
     CommentWritten,
@@ -36,7 +36,7 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
         yield keys.item_key(lane)
         if lane in state.links_of:
             yield from map(keys.item_key, _dependants(lane, state)[:DEPENDANTS])
-    for one in needs():
+    for one in NEEDS.rows:
         yield from one.keys(inbound, state)
     if not isinstance(inbound, (CommentWritten, ItemWritten)):
         yield from _elsewhere(inbound, state)

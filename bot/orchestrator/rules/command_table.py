@@ -4,7 +4,6 @@ A refusal reveals nothing: an item that is hidden from the thread is treated as 
 """
 
 from collections.abc import Iterable, Iterator
-from functools import cache
 from typing import Any
 
 from bot.commands import command as said
@@ -12,7 +11,6 @@ from bot.commands.arguments import Slot
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say import gates
-from bot.record.features import with_features
 from bot.record.inbound import RepositorySnapshot
 from bot.record.message import (
     DoctorShown,
@@ -24,6 +22,7 @@ from bot.record.message import (
     WhyShown,
 )
 from bot.record.observed import Lacks
+from bot.registry import Registry, derived
 from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, RepoId
@@ -67,9 +66,9 @@ def _meaning_of(command: said.Command) -> CommandHandler[Any]:
     return _meanings()[type(command)]
 
 
-@cache
+@derived
 def _meanings() -> dict[type[said.Command], CommandHandler[Any]]:
-    return {row.command: row for row in with_features(MEANINGS, "meanings")}
+    return {row.command: row for row in MEANINGS.rows}
 
 
 def _help(command: said.Help, speaker: Speaker, situation: Situation) -> Answer:
@@ -99,7 +98,7 @@ def _why(command: said.Why, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(item if isinstance(item, MistakeNoted) else WhyShown(item))
 
 
-MEANINGS: tuple[CommandHandler[Any], ...] = (
+MEANINGS = Registry[CommandHandler[Any]](
     CommandHandler(said.Help, _help),
     CommandHandler(said.Status, _status),
     CommandHandler(said.Graph, _graph),

@@ -21,9 +21,9 @@ from bot.orchestrator.rules.refresh import refresh
 from bot.orchestrator.rules.track import track
 from bot.record.action import Action
 from bot.record.fact import ItemObserved
-from bot.record.features import with_features
 from bot.record.inbound import CommentWritten, Inbound, TextDue
 from bot.record.listed import PageListed
+from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import ItemState
 
@@ -32,9 +32,9 @@ RULES_VERSION = 8
 
 Rule = Callable[[Inbound, Situation], Decision]
 
-RULES: tuple[Rule, ...] = (crossed, activity, track, partly, link, command)
+RULES = Registry[Rule](crossed, activity, track, partly, link, command)
 
-LAST_RULES: tuple[LastRule, ...] = (refresh,)
+LAST_RULES = Registry[LastRule](refresh)
 
 
 def decide(inbound: Inbound, situation: Situation) -> Decision:
@@ -47,7 +47,7 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
     if _is_plain_comment(inbound, decision, situation.known):
         return decision
     changed, actions = changes(inbound, situation.known, now.known), list[Action]()
-    for last in with_features(LAST_RULES, "last_rules"):
+    for last in LAST_RULES.rows:
         actions += last(inbound, situation, changed)
     return decision + Decision((), tuple(dict.fromkeys(actions)))
 
@@ -55,7 +55,7 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
 def _of_rules(inbound: Inbound, now: Situation) -> tuple[Decision, Situation]:
     """What the rules find, and the situation after it."""
     decision = NOTHING
-    for rule in with_features(RULES, "rules"):
+    for rule in RULES.rows:
         found = rule(inbound, now)
         if found is not NOTHING:
             decision += found

@@ -14,6 +14,7 @@ from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
 from bot.record.link import Link, Origin, Provenance
 from bot.record.text import Span
+from bot.registry import Registry
 from bot.text.escape import quoted
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
@@ -89,3 +90,6 @@ class Trace:
 
     named: Callable[[str, Reading, LogText], Traced | None]
     at: Callable[[IssueId, Reading, LogText], Iterable[str]]
+
+
+TRACES = Registry[Trace]()

@@ -10,8 +10,8 @@ from functools import cache
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, other_end
 from bot.orchestrator.say.wording import TEXTS
-from bot.record.features import with_features
 from bot.record.link import Link
+from bot.registry import Registry
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, RepoId
 
@@ -30,13 +30,13 @@ class Reach:
 
 Preview = Callable[[Reach], Markdown | None]
 """Returns one line on what would be kept there."""
+PREVIEWS = Registry[Preview]()
 
 
 def proposal(item: IssueId, audience: Audience) -> str:
     """The text at ``item``, below its roll-up."""
     reach = _reach(item, audience)
-    previews: tuple[Preview, ...] = with_features((), "previews")
-    kept = (preview(reach) for preview in previews)
+    kept = (preview(reach) for preview in PREVIEWS.rows)
     return str(TEXTS[audience.language].proposal(previews=[line for line in kept if line]))
 
 

@@ -6,7 +6,7 @@ nothing that the readers of a thread may not read: no name, no number, no gap.
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields, is_dataclass, replace
-from functools import cache, partial
+from functools import partial
 from typing import Any
 
 from bot.commands.catalogue import catalogue, row_named
@@ -31,7 +31,6 @@ from bot.orchestrator.say.wording import (
     verb,
 )
 from bot.record.comment import comment_of
-from bot.record.features import with_features
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import (
@@ -46,6 +45,7 @@ from bot.record.message import (
     WhyShown,
 )
 from bot.record.observed import Lacks
+from bot.registry import Registry, derived
 from bot.state import repo_settings
 from bot.state.model import Proof
 from bot.text.escape import quoted
@@ -80,9 +80,9 @@ def _say(message: Message, audience: Audience) -> str:
     return wordings()[type(message)].text(message, audience)
 
 
-@cache
+@derived
 def wordings() -> dict[type[Message], MessageRenderer[Any]]:
-    return {row.message: row for row in with_features(WORDINGS, "wordings")}
+    return {row.message: row for row in WORDINGS.rows}
 
 
 def _named(noun: object) -> Iterator[IssueId]:
@@ -251,8 +251,7 @@ def _why(said: WhyShown, audience: Audience) -> str:
     rows = listed(["\n".join(_reasons(item, link, audience)) for link in links], audience)
     name = audience.name(item)
     linked = say.why(name=name, rows=map(Markdown, rows)) if rows else say.why_not(name=name)
-    reasons: tuple[Callable[[IssueId, Audience], Iterable[str]], ...] = with_features((), "reasons")
-    more = "\n".join(line for tell in reasons for line in tell(item, audience))
+    more = "\n".join(line for tell in REASONS.rows for line in tell(item, audience))
     return "\n\n".join(part for part in (linked, _partly(item, audience), more) if part)
 
 
@@ -332,7 +331,8 @@ def _mistake(noted: MistakeNoted, audience: Audience) -> str:
     )
 
 
-WORDINGS: tuple[MessageRenderer[Any], ...] = (
+REASONS = Registry[Callable[[IssueId, Audience], Iterable[str]]]()
+WORDINGS = Registry[MessageRenderer[Any]](
     MessageRenderer(HelpShown, _help),
     MessageRenderer(StatusShown, _status),
     MessageRenderer(GraphShown, _graph),

@@ -7,6 +7,7 @@ from bot.orchestrator.inputs.command_answer import Answer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
+from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, Permission
 
@@ -33,6 +34,9 @@ class Reversal:
     needed: Permission = Permission.TRIAGE
     offered: bool = True
     enables: bool = False
+
+
+REVERSALS = Registry[Reversal]()
 
 
 def stated_at(item: IssueId, link: Link, known: State) -> Instant | None:

@@ -6,6 +6,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided
+from bot.registry import Registry
 
 
 class FeatureWorker:
@@ -36,3 +37,6 @@ class FeatureWorker:
 
     def dismiss(self) -> None:
         """Cancel delegated work: this replica stops, and the next leader continues."""
+
+
+WORKERS = Registry[type[FeatureWorker]]()

@@ -16,9 +16,9 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import CHUNK
 from bot.record.action import ActionId, Aspect, Refresh, action_id
-from bot.record.features import with_features
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Decided, Received
+from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 from bot.work.changes import affected, changed, setting, shape, shown, touched
@@ -40,6 +40,9 @@ class FollowUp:
 
     due: Callable[[IssueId, Audience], Inbound | None]
     aspect: Aspect | None = None
+
+
+FOLLOW_UPS = Registry[FollowUp]()
 
 
 class FollowUps(FeatureWorker):
@@ -139,7 +142,7 @@ class FollowUps(FeatureWorker):
         if is_master:  # with a model of its own, to learn what it depends on
             audience = self._audience(state, item.repo)
         skipped = False
-        for row in _rows():
+        for row in FOLLOW_UPS.rows:
             if row.aspect and self._is_covered(Refresh(item, row.aspect), since, state):
                 skipped = True
             elif (inbound := row.due(item, audience)) is not None:
@@ -154,7 +157,9 @@ class FollowUps(FeatureWorker):
         since, outbox = self._dirty[item], self._context.state.outbox
         if since is None:
             return True
-        known = (self._asked.get(Refresh(item, row.aspect)) for row in _rows() if row.aspect)
+        known = (
+            self._asked.get(Refresh(item, row.aspect)) for row in FOLLOW_UPS.rows if row.aspect
+        )
         earlier = (outbox.get(action) for asked, action in filter(None, known) if asked < since)
         return all(one is None or one.settle_at is not None for one in earlier)
 
@@ -168,10 +173,6 @@ class FollowUps(FeatureWorker):
     def _audience(self, state: State, repo: RepoId) -> Audience:
         context, where = self._context, state.repositories[repo].snapshot
         return Audience(state, context.words, context.pages, where, context.now)
-
-
-def _rows() -> tuple[FollowUp, ...]:
-    return with_features((), "follow_ups")
 
 
 def _joined(inbounds: Collection[Inbound]) -> Iterator[Inbound]:

@@ -1,7 +1,6 @@
 """Describes facts, the ends of writes, and features' own inbounds in words. Features add their own sentences."""
 
 from collections.abc import Callable
-from functools import cache
 from typing import Any
 
 from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
@@ -24,7 +23,6 @@ from bot.record.fact import (
     RepositoryObserved,
     RepositoryRemoved,
 )
-from bot.record.features import with_features
 from bot.record.inbound import FeatureInbound, LookDue
 from bot.record.link import (
     LinkDeclared,
@@ -32,15 +30,16 @@ from bot.record.link import (
     LinkRestored,
     LinkVouched,
 )
+from bot.registry import Registry, derived
 
 
 def sentence(noun: Fact | Ended | FeatureInbound, say: LogText) -> str:
     return _sentences()[type(noun)](noun, say)
 
 
-@cache
+@derived
 def _sentences() -> dict[type[Fact | Ended | FeatureInbound], Callable[[Any, LogText], str]]:
-    return {row.fact: row.text for row in with_features(SENTENCES, "sentences")}
+    return {row.fact: row.text for row in SENTENCES.rows}
 
 
 def _installed(fact: InstallationObserved, say: LogText) -> str:
@@ -85,7 +84,7 @@ def _withheld(fact: ReplyWithheld, say: LogText) -> str:
     return f"no reply in {say.item(fact.item)}: {why}"
 
 
-SENTENCES: tuple[LogDescription[Any], ...] = (
+SENTENCES = Registry[LogDescription[Any]](
     LogDescription(InstallationObserved, _installed),
     LogDescription(
         InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"

@@ -1,7 +1,6 @@
 """How each fact changes the state: one row for each. Facts of features have theirs in the feature's folder."""
 
 from collections.abc import Callable
-from functools import cache
 from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass, replace
@@ -22,13 +21,13 @@ from bot.record.fact import (
     RepositoryObserved,
     RepositoryRemoved,
 )
-from bot.record.features import with_features
 from bot.record.link import (
     LinkDeclared,
     LinkDeclined,
     LinkRestored,
     LinkVouched,
 )
+from bot.registry import Registry, derived
 from bot.state import deliveries, graph, imports, keys, tables
 from bot.state.feature_tables import plans
 from bot.state.fold import away, moves
@@ -57,10 +56,10 @@ def fold(branch: State, fact: Fact, index: Index, now: Instant) -> None:
     folds()[type(fact)](branch, fact, index, now)
 
 
-@cache
+@derived
 def folds() -> dict[type[Fact], Callable[[State, Any, Index, Instant], None]]:
     """The function that applies each class of facts."""
-    return {row.fact: row.write for row in with_features(FOLDS, "folds")}
+    return {row.fact: row.write for row in FOLDS.rows}
 
 
 def _observe_installation(
@@ -220,7 +219,7 @@ def _keep_nothing(branch: State, fact: Fact, index: Index, now: Instant) -> None
     """Change nothing: the log keeps the fact for ``ecos why`` and the terminal."""
 
 
-FOLDS: tuple[Fold[Any], ...] = (
+FOLDS = Registry[Fold[Any]](
     Fold(InstallationObserved, _observe_installation),
     Fold(InstallationRemoved, _remove_installation),
     Fold(RepositoryObserved, _observe_repository),

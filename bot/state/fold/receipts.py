@@ -1,13 +1,12 @@
 """The effects of a finished action on the state, besides the outbox. For refreshes, see ``kept``."""
 
 from collections.abc import Callable
-from functools import cache
 from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass
 from bot.record.action import Action
-from bot.record.features import with_features
 from bot.record.payload import Done
+from bot.registry import Registry, derived
 from bot.state.model import State
 from bot.state.pending import Pending
 from bot.vocabulary import Index, Instant
@@ -28,9 +27,12 @@ class Receipt(Generic[Wanted]):
     refused: Callable[[State, Wanted, str, Index], None] = _nothing
 
 
-@cache
+RECEIPTS = Registry[Receipt[Any]]()
+
+
+@derived
 def _by_action() -> dict[type[Action], tuple[Receipt[Any], ...]]:
-    rows: tuple[Receipt[Any], ...] = with_features((), "receipts")
+    rows = RECEIPTS.rows
     return {one.action: tuple(row for row in rows if row.action is one.action) for one in rows}
 
 

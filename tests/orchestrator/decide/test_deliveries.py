@@ -111,9 +111,9 @@ def broken_rule(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     def raises(*_: object) -> Decision:
         raise ZeroDivisionError
 
-    whole = ruleset.RULES
-    monkeypatch.setattr(ruleset, "RULES", (*whole, raises))
-    return lambda: monkeypatch.setattr(ruleset, "RULES", whole)
+    whole = ruleset.RULES.rows
+    monkeypatch.setattr(ruleset.RULES, "rows", (*whole, raises))
+    return lambda: monkeypatch.setattr(ruleset.RULES, "rows", whole)
 
 
 def test_a_rule_that_raises_parks_its_cause_and_the_lane_goes_on(

@@ -89,6 +89,8 @@ def digest(decider: Decider, again: list[Replayed]) -> str:
 
 
 SAY_DIGEST = """
+from bot.feature_list import register_features
+register_features()
 from bot.orchestrator.decide.replay import replay
 from tests.orchestrator.decider import a_decider
 
@@ -121,7 +123,8 @@ def test_every_process_decides_the_same(alien: Mapping[str, str]) -> None:
 
 def test_a_rule_that_changed_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     decider = a_decider()
-    monkeypatch.setattr(ruleset, "RULES", (track, command))
+    of_features = ruleset.RULES.rows[len(ruleset.RULES.core) :]
+    monkeypatch.setattr(ruleset.RULES, "rows", (track, command, *of_features))
     changed = [
         one for one in replay(decider.entries, decider.words) if one.outcome is Outcome.DIFFERS
     ]

@@ -534,7 +534,7 @@ def test_an_import_whose_end_is_parked_does_not_end_over_and_over(
             raise ZeroDivisionError
         return NOTHING
 
-    monkeypatch.setattr(ruleset, "RULES", (*ruleset.RULES, raises))
+    monkeypatch.setattr(ruleset.RULES, "rows", (*ruleset.RULES.rows, raises))
     harness = ReplicaHarness(store=lived_in(3))
     harness.wait(3_600_000)
 
