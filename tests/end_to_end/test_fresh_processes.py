@@ -13,6 +13,7 @@ pytestmark = pytest.mark.long
 
 COMMANDS = (
     "status",
+    "ready",
     "why WAZAA#29",
     "help link",
     "events --type claim.changed",
@@ -41,9 +42,9 @@ async def test_commands_and_the_server_read_a_ledger(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as replica:
             await settled(life, replica)
-        for command in COMMANDS:
-            run = Served(await begin(life.environment, *command.split(), command=FRESH), "")
-            assert await run.ends() == 0, f"{command}: {run.err}"
+            for command in COMMANDS:
+                run = Served(await begin(life.environment, *command.split(), command=FRESH), "")
+                assert await run.ends() == 0, f"{command}: {run.err}"
         async with alive(life, life.box.api_url.removesuffix("/api")) as process:
             assert process.returncode is None, "this server is not started by the terminal"
         async with serving(life.environment, FRESH) as served:
