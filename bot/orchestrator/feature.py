@@ -15,7 +15,7 @@ from bot.orchestrator.inputs.adoption import ALLOWED
 from bot.orchestrator.inputs.changes import LastRule
 from bot.orchestrator.inputs.command_answer import CommandHandler
 from bot.orchestrator.inputs.needs import NEEDS, Needs
-from bot.orchestrator.rules.command_table import MEANINGS
+from bot.orchestrator.rules.command_table import LINK_GUARDS, MEANINGS, LinkGuard
 from bot.orchestrator.rules.ruleset import LAST_RULES, RULES, Rule
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import TRACES, LogDescription, Trace
@@ -44,6 +44,8 @@ class Feature:
     """How its commands are written, who may use them, and their help."""
     meanings: tuple[CommandHandler[Any], ...] = ()
     """What its commands do."""
+    link_guards: tuple[LinkGuard, ...] = ()
+    """Which links the commands of all features may not remove."""
     folds: tuple[Fold[Any], ...] = ()
     """How its facts change the state."""
     tables: tuple[FeatureTable[Any, Any], ...] = ()
@@ -91,6 +93,7 @@ def register(features: Sequence[Feature]) -> None:
     TABLE_NAMES.fill(table.name for feature in features for table in feature.tables)
     ROWS.fill(row for feature in features for row in feature.rows)
     MEANINGS.fill(row for feature in features for row in feature.meanings)
+    LINK_GUARDS.fill(row for feature in features for row in feature.link_guards)
     FOLDS.fill(row for feature in features for row in feature.folds)
     FEATURE_TABLES.fill(row for feature in features for row in feature.tables)
     SILENCES.fill(row for feature in features for row in feature.silences)

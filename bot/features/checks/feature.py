@@ -11,6 +11,8 @@ from bot.features.checks.wanted import check, due, outdated, preview, rested, sh
 from bot.github.writes.check_run import idle, settle_check_run
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
+from bot.orchestrator.rules.command_table import LinkGuard
+from bot.orchestrator.say import gates
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
 from bot.state.feature_tables.waivers import WAIVED
@@ -19,9 +21,10 @@ from bot.state.kept import Kept
 CHECKS = Feature(
     rows=(*ROWS, PLAN),
     meanings=(*MEANINGS, PLAN_MEANING),
+    link_guards=(LinkGuard(gates.guarded, gates.keys_for, gates.places_for),),
     folds=FOLDS,
     tables=(WAIVED, QUEUED),
-    wordings=(*WORDINGS, PLAN_WORDING),
+    wordings=(*WORDINGS, PLAN_WORDING, gates.WORDING),
     sentences=SENTENCES,
     writes=tuple(
         WriteKind(

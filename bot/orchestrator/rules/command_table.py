@@ -3,15 +3,16 @@
 A refusal reveals nothing: an item that is hidden from the thread is treated as nonexistent.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from bot.commands import command as said
 from bot.commands.arguments import Slot
+from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say import gates
 from bot.record.inbound import RepositorySnapshot
+from bot.record.link import Link
 from bot.record.message import (
     DoctorShown,
     GraphShown,
@@ -28,10 +29,27 @@ from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, RepoId
 
 
+@dataclass(frozen=True, slots=True)
+class LinkGuard:
+    """``check`` returns a command's answer, or a refusal if it removes a link that must stay.
+
+    For the links that a command in a repository may remove, ``reads`` and ``elsewhere`` are as in ``CommandHandler``.
+    """
+
+    check: Callable[[Answer, Speaker, Situation], Answer]
+    reads: Callable[[Iterable[Link], RepoId, State], Iterable[str]]
+    elsewhere: Callable[[Iterable[Link], RepoId, State], Iterable[RepoId]]
+
+
+LINK_GUARDS = Registry[LinkGuard]()
+
+
 def answer(command: said.Command, speaker: Speaker, situation: Situation) -> Answer:
     """Carry out one command that the speaker may give."""
     answered = _meaning_of(command).answer(command, speaker, situation)
-    return gates.guarded(answered, speaker, situation)
+    for guard in LINK_GUARDS.rows:
+        answered = guard.check(answered, speaker, situation)
+    return answered
 
 
 def reads(
@@ -41,7 +59,8 @@ def reads(
     meaning = _meaning_of(command)
     yield from meaning.reads(command, here, state)
     if here is not None and where is not None:
-        yield from gates.keys_for(meaning.removes(command, here, where, state), where.id, state)
+        for guard in LINK_GUARDS.rows:
+            yield from guard.reads(meaning.removes(command, here, where, state), where.id, state)
 
 
 def elsewhere(
@@ -51,7 +70,10 @@ def elsewhere(
     meaning = _meaning_of(command)
     yield from meaning.elsewhere(command, where, state)
     if here is not None and where is not None:
-        yield from gates.places_for(meaning.removes(command, here, where, state), where.id, state)
+        for guard in LINK_GUARDS.rows:
+            yield from guard.elsewhere(
+                meaning.removes(command, here, where, state), where.id, state
+            )
 
 
 def awaited(command: said.Command) -> Iterable[Mention]:

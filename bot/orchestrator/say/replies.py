@@ -14,7 +14,7 @@ from bot.commands.row import CommandSpec
 from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
-from bot.orchestrator.say import gates, mermaid
+from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.name_suggestion import nearest
@@ -343,5 +343,4 @@ WORDINGS = Registry[MessageRenderer[Any]](
         lambda _, audience: TEXTS[audience.language].limit_reached(most=REPLY_BUDGET),
     ),
     MessageRenderer(MistakeNoted, _mistake),
-    gates.WORDING,
 )
