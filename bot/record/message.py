@@ -5,7 +5,6 @@ from typing import ClassVar
 
 from bot.frozen import dataclass
 from bot.record.kind import kind
-from bot.record.link import Link
 from bot.record.observed import Lacks
 from bot.record.text import Span
 from bot.vocabulary import IssueId
@@ -107,17 +106,6 @@ class DoctorShown(Message):
 
     item: IssueId
     lacks: Lacks | None = None
-
-
-@kind("dependency-kept")
-@dataclass(frozen=True, slots=True)
-class DependencyKept(Message):
-    """``link`` was not removed: ``pull`` waits because of it, and the commenter may not waive that."""
-
-    failed: ClassVar[bool] = True
-
-    link: Link
-    pull: IssueId
 
 
 @kind("limit-reached")

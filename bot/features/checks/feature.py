@@ -1,5 +1,6 @@
 """What this feature adds to the tables of the core."""
 
+from bot.features.checks import gates
 from bot.features.checks.again import FurtherChecks, unlinked
 from bot.features.checks.asked import NEEDS, asked
 from bot.features.checks.commands import MEANINGS, ROWS
@@ -12,7 +13,6 @@ from bot.github.writes.check_run import idle, settle_check_run
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.rules.command_table import LinkGuard
-from bot.orchestrator.say import gates
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
 from bot.state.feature_tables.waivers import WAIVED

@@ -5,13 +5,17 @@ Pure. Only pull requests that the readers of the thread may know of count.
 
 from collections.abc import Iterable, Iterator
 from itertools import permutations
+from typing import ClassVar
 
+from bot.features.checks.report import TEXTS
+from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, Speaker, right_in
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.wording import TEXTS, sentence
+from bot.orchestrator.say.wording import sentence
+from bot.record.kind import kind
 from bot.record.link import Link, LinkDeclined
-from bot.record.message import DependencyKept
+from bot.record.message import Message
 from bot.state import keys
 from bot.state.model import State
 from bot.state.repo_settings import level_of
@@ -22,6 +26,17 @@ from bot.work.status import Work, for_readers, merge_grounds
 
 WAIVING = Permission.WRITE
 """The right that ``/ecos waive`` needs."""
+
+
+@kind("dependency-kept")
+@dataclass(frozen=True, slots=True)
+class DependencyKept(Message):
+    """``link`` was not removed: ``pull`` waits because of it, and the commenter may not waive that."""
+
+    failed: ClassVar[bool] = True
+
+    link: Link
+    pull: IssueId
 
 
 def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
