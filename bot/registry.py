@@ -18,7 +18,7 @@ _deferred: list[Callable[[], None]] = []
 
 
 class Registry(Generic[Row]):
-    """``core``: the rows that belong to no feature. Do not read ``rows`` while a module is imported."""
+    """``core``: the rows that belong to no feature. Features must not read ``rows`` while they are imported."""
 
     def __init__(self, *core: Row) -> None:
         self.core = core

@@ -16,7 +16,6 @@ import click
 from bot import __version__
 from bot.cli.index import COMMENT, COMPLETING, ENTRIES, EVERYDAY, GROUPS, LOST_ITEM, TOOL
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
-from bot.registry import register_on_first_read
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem
@@ -117,7 +116,6 @@ def main(
     def redaction(text: str) -> str:
         return terminal().redaction(text)
 
-    register_on_first_read(_register_features)
     if isinstance(sys.stdout, TextIOWrapper) and sys.stdout.errors == "strict":
         sys.stdout.reconfigure(errors="replace")  # a pipe's encoding may lack a character
     try:
@@ -141,12 +139,6 @@ def main(
         import traceback  # noqa: PLC0415
 
         return _complain(redaction(f"{traceback.format_exc()}ecos stopped: {error}"), BROKEN)
-
-
-def _register_features() -> None:
-    from bot.feature_list import register_features  # noqa: PLC0415 many commands need no feature
-
-    register_features()
 
 
 def _run(arguments: list[str], terminal: Callable[[], "Terminal"]) -> int:

@@ -44,7 +44,9 @@ def _texts(target: str) -> list[str]:
         settings = (f"{needed}{one.name}='{one.default}'" for one in VARIABLES[4:])
         return [*re.findall(r"(?s)```ya?ml\n(.*?)```", pages), *settings]
     if target == "papers":
-        labelled = yaml.safe_load((TESTS / "research/references.yml").read_text("utf-8"))
+        labelled = yaml.safe_load(
+            (TESTS / "features/drafts/research/references.yml").read_text("utf-8")
+        )
         return [f"# References\n{one['line']}" for one in labelled["references"]]
     files = sorted(TESTS.glob("scenarios/comments/*.txt"))
     scenarios = "".join(file.read_text("utf-8") for file in files)
