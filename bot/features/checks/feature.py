@@ -8,8 +8,8 @@ from bot.features.checks.events import EVENTS
 from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED
 from bot.features.checks.messages import SENTENCES, WORDINGS
 from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
-from bot.features.checks.wanted import check, due, outdated, preview, rested, shown, worded
-from bot.github.writes.check_run import idle, settle_check_run
+from bot.features.checks.wanted import check, due, idle, outdated, preview, rested, shown, worded
+from bot.github.writes.check_run import settle_check_run
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.rules.command_table import LinkGuard

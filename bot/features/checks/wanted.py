@@ -13,7 +13,7 @@ from bot.github.port import Call
 from bot.github.writes.check_run import CheckRun, check_run
 from bot.github.writes.classify import Success, ask, failure
 from bot.github.writes.own_comments import repository_path
-from bot.github.writes.task import Result, Task
+from bot.github.writes.task import Performed, Result, Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.incoming_text import is_imported
@@ -219,3 +219,16 @@ def preview(reach: Reach) -> Markdown | None:
     known = (audience.state.items.get(item) for item in items)
     count = sum(one is not None and one.is_open_pull for one in known)
     return TEXTS[audience.language].preview(count=count) if count else None
+
+
+def idle(task: Task, state: State) -> Performed | None:
+    """The receipt if GitHub shows the check already, or if none is wanted. An old one stays with its commit."""
+    run, action = task.plan, task.action
+    assert isinstance(action, Refresh), "each check is kept up to date"
+    if run is None:
+        return Performed(0, as_of=task.as_of, already=True)
+    assert isinstance(run, CheckRun), "its plan is a check"
+    own = state.own.get((action.item, action.aspect))
+    if task.tries.uncertain or own is None or run.cleared or own.text != run.digest():
+        return None
+    return Performed(0, text=own.text, as_of=task.as_of, already=True)

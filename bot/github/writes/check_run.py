@@ -19,9 +19,7 @@ from bot.github.writes.classify import Denied, Later, Success, ask, failure
 from bot.github.writes.own_comments import repository_path
 from bot.github.writes.repetition import settle_at
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
-from bot.record.action import Refresh
 from bot.record.detail import CheckKept, Details
-from bot.state.model import State
 from bot.vocabulary import RepoId
 
 DEPENDENCIES = "ecos / dependencies"
@@ -109,18 +107,6 @@ class CheckRun:
 
     def _notes(self) -> str:
         return _digest([*map(astuple, self.annotations)]) if self.annotations else ""
-
-
-def idle(task: Task, state: State) -> Performed | None:
-    """The receipt if GitHub shows the check already, or if none is wanted. An old one stays with its commit."""
-    run, action = task.plan, task.action
-    assert isinstance(action, Refresh), "each check is kept up to date"
-    if run is None:
-        return Performed(0, as_of=task.as_of, already=True)
-    own = state.own.get((action.item, action.aspect))
-    if task.tries.uncertain or own is None or _run(task).cleared or own.text != _run(task).digest():
-        return None
-    return Performed(0, text=own.text, as_of=task.as_of, already=True)
 
 
 async def check_run(task: Task) -> Result:
