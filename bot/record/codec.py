@@ -1,4 +1,4 @@
-"""Encodes payloads as bytes and decodes them. With ``written.py``, it defines the format of the log.
+"""Encodes payloads as bytes and decodes them. It defines the format of the log.
 
 Every value of a union is written as ``{"kind": …, "data": …}`` (and ``"version"`` past 1), everything else as plain
 JSON with named fields; an entry's own document begins with its ``"version"`` past 1. Equal values give equal bytes on
@@ -7,7 +7,7 @@ every machine. Nothing here decides or checks rules.
 
 from collections.abc import Callable, Iterable
 from operator import attrgetter
-from typing import Any, TypeVar, Union, get_args
+from typing import Any, Generic, TypeVar, Union, get_args
 
 import msgspec
 
@@ -18,26 +18,56 @@ from bot.record.detail import Details
 from bot.record.entry import Entry, Proposal
 from bot.record.fact import OperatorAnswered
 from bot.record.kind import ALL_KINDS, KINDS, NOUNS
+from bot.record.observed import Observed
 from bot.record.payload import (
     Decided,
     Erased,
     Payload,
+    Read,
     Received,
     TermStarted,
 )
 from bot.record.text import Text
-from bot.record.written import (
-    One,
-    Tagged,
-    WrittenAnswer,
-    WrittenDecided,
-    WrittenReceived,
-    WrittenReply,
-)
 from bot.registry import derived
-from bot.vocabulary import ReplicaId, TextId
+from bot.vocabulary import IssueId, ReplicaId, TextId
 
 Shape = TypeVar("Shape")
+One = TypeVar("One")
+"""A value of a union in a document: :class:`Tagged`, or decoded together with the document."""
+
+
+class Tagged(msgspec.Struct, omit_defaults=True):
+    """One value of a union, as it is written."""
+
+    kind: str
+    data: msgspec.Raw
+    version: int = 1
+
+
+class WrittenReply(msgspec.Struct, omit_defaults=True):
+    item: IssueId
+    messages: tuple[Tagged, ...]
+    mistaken: tuple[str, ...] = ()
+    folds: bool = False
+
+
+class WrittenAnswer(msgspec.Struct):
+    messages: tuple[Tagged, ...]
+
+
+class WrittenReceived(msgspec.Struct, Generic[One]):
+    inbound: One
+
+
+class WrittenDecided(msgspec.Struct, Generic[One], gc=False):
+    cause: str
+    based_on: tuple[Read, ...]
+    observed: Observed
+    policy: str
+    rules: int
+    facts: tuple[One, ...]
+    actions: tuple[One, ...]
+
 
 _VERSION = b'{"version":'
 """How the document of an entry past version 1 begins; no type has a field of that name."""

@@ -15,6 +15,7 @@ from bot.errors import BrokenInvariant
 from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Restore
+from bot.record.codec import Tagged
 from bot.record.draft import Spent
 from bot.record.fact import BodySeen
 from bot.record.inbound import ItemSnapshot
@@ -23,7 +24,6 @@ from bot.record.observed import AppSeen
 from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place
-from bot.record.written import Tagged
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import FIELDS, TABLES, Account, LinkRecord, Repository, State, Statement
 from bot.state.pending import DueErasure, Mistaken, Own, Pending, PostedReply, Refusal, Waiting

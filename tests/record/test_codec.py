@@ -22,6 +22,7 @@ from bot.features.rollup.pin import PinEnd, PinEnded
 from bot.record import codec, upcasters
 from bot.record import kind as kinds
 from bot.record.action import React, Reaction
+from bot.record.codec import Tagged
 from bot.record.detail import Details
 from bot.record.entry import Entry
 from bot.record.inbound import Inbound
@@ -30,7 +31,6 @@ from bot.record.link import MirrorEnd
 from bot.record.observed import Lacks, Observed, RelationSeen
 from bot.record.payload import Decided, Parked, Payload, TermStarted
 from bot.record.text import Place
-from bot.record.written import Tagged
 from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 from tests.record.nouns import NOUNS, OPEN, drawn, filled
 
