@@ -16,7 +16,7 @@ from tests.lab.sandbox.client import Client, world_from
 from tests.lab.sandbox.conftest import SMALL
 from tests.lab.sandbox.test_checks import BUTTON, written
 
-FIRST = Path(stories.__file__).parent / "stories" / "first.yml"
+FIRST = Path(stories.__file__).with_name("first.yml")
 ECOSYSTEM = FIRST.with_name("ecosystem.yml")
 
 
