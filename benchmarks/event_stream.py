@@ -11,12 +11,12 @@ from benchmarks.harness.process import Process, free_port, python
 from benchmarks.inputs import sandbox
 from benchmarks.reply import beside
 from benchmarks.servers.fanout import TIMEOUT, WARM_UP, idle
-from bot.agents.tools import TOOLS, Ready
-from bot.api.admin import ADD_TOKEN, TokenRow
 from bot.api.event_stream import MOST_BY_TOKEN
+from bot.api.handlers import ADD_TOKEN, TokenRow
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client
 from bot.config.folder import token_in
+from bot.features.claims.tools.arguments import TOOLS, Ready
 from bot.lab.sandbox import acts, shell
 from bot.messaging.jsonrpc import LONGEST
 from bot.system.clock import wall_clock

@@ -16,18 +16,12 @@ from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 from starlette.routing import Route, WebSocketRoute
 
-from bot.agents.calls import Calls
-from bot.agents.desk import Desk
-from bot.agents.mcp_route import McpEndpoint
-from bot.agents.registry import Registry
-from bot.agents.roster import Roster
-from bot.agents.session_route import SessionEndpoint
-from bot.agents.staffing import Staffing
+from bot.api.calls import Calls
+from bot.api.handlers import OperatorActs
 from bot.api.health import Check, Health
-from bot.api.messaging_routes import messaging_routes
+from bot.api.mcp_route import McpEndpoint
 from bot.api.operator import Operator
-from bot.api.operator_acts import OperatorActs
-from bot.api.routes import Router, routes
+from bot.api.routes import Router, messaging_routes, routes
 from bot.cluster.group import policy
 from bot.cluster.group.ownership import refuse_alone
 from bot.cluster.group.service import GroupService
@@ -44,8 +38,13 @@ from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured
 from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.solver_process import SolverProcess
+from bot.features.claims.teams.staffing import Staffing
+from bot.features.claims.tools.registry import Registry
+from bot.features.claims.tools.service import Desk
 from bot.features.drafts.research.shell import Services
+from bot.features.sessions.route import SessionEndpoint
 from bot.features.sessions.yjs.service import Sessions
 from bot.features.sessions.yjs.store import Store
 from bot.github.app_auth import AppAuth, load_key

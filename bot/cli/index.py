@@ -99,7 +99,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
             "research",
             "Check the papers that an issue cites",
             "--papers-sync --issue api#12",
-            "plans.research",
+            "plans.drafting",
         ),
         Entry("drafts", "List the drafts that await approval", "", COMMENT),
         Entry("approve", "Insert a draft into its issue", "1f0c7a2e", COMMENT),

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any, TypeVar, cast
 
-from bot.agents.calls import Calls
+from bot.api.calls import Calls
 from bot.cluster.group.service import GroupService
 from bot.cluster.untrusted.service import PbftService
 from bot.errors import UserMistake

@@ -4,11 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.agents import session_tools, tools
-from bot.agents.staffing import AssignTasks
 from bot.dashboard import paging
 from bot.dashboard.pages import activity, deliveries
 from bot.dashboard.web import Dashboard
+from bot.features.claims.teams.staffing import AssignTasks
+from bot.features.claims.tools import arguments as tools
+from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.why.cause_history import leader_of
 from bot.record.action import Withdraw

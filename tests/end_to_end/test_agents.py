@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.claims.offers import OFFERS
+from bot.features.claims.teams.offers import OFFERS
 from bot.state.feature_tables.claims import CLAIMS
 from tests.cli.living import lived_in, sandbox, settled
 from tests.end_to_end.process import ecos, until

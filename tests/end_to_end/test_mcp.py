@@ -15,12 +15,12 @@ from mcp import ClientSession, StdioServerParameters, stdio_client
 from mcp.client.streamable_http import streamable_http_client
 from mcp.types import CallToolResult, ListToolsResult, TextContent
 
-from bot.agents.mcp_route import McpEndpoint
-from bot.agents.tools import TOOLS
+from bot.api.mcp_route import McpEndpoint
 from bot.api.operator import Operator
 from bot.config.messaging import McpSettings, read_mcp
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
+from bot.features.claims.tools.arguments import TOOLS
 from bot.log.memory import Memory
 from bot.log.solo import Solo
 from bot.messaging.group import Group

@@ -22,13 +22,13 @@ from typing import Any
 
 from httpcore import AsyncHTTP11Connection
 
-from bot.agents.registry import AgentRow
 from bot.app import Bot
 from bot.cli.admin import serve
 from bot.cli.main import main
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.raft.engine import Raft
 from bot.config.settings import Settings
+from bot.features.claims.tools.registry import AgentRow
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits
 from bot.github.writes.marker import marker_of, marks_roll_up

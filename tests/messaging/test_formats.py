@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import UserMistake
-from bot.features.claims.offers import Offer, OfferSet, StaffingChanged
+from bot.features.claims.teams.offers import Offer, OfferSet, StaffingChanged
 from bot.frozen import replace
 from bot.messaging.events.event import Event, all_types
 from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS

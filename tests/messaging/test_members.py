@@ -11,12 +11,12 @@ from typing import Any
 
 import pytest
 
-from bot.agents import tools
-from bot.agents.registry import ADD, LIST, AgentRow
-from bot.api.admin import ADD_TOKEN, REVOKE_TOKEN, Named, TokenRow
+from bot.api.handlers import ADD_TOKEN, REVOKE_TOKEN, Named, TokenRow
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import http_client
 from bot.errors import Misconfigured, UserMistake
+from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.registry import ADD, LIST, AgentRow
 from bot.messaging.events.event import TOPIC
 from bot.messaging.group import CUT_OFF
 from bot.messaging.jsonrpc import UNAVAILABLE, Nothing

@@ -22,7 +22,6 @@ from prometheus_client import CollectorRegistry, generate_latest
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus
 
-from bot.agents.tools import TOOLS
 from bot.cli.main import ecos
 from bot.cluster.group.status import GroupMeters, GroupStatus
 from bot.cluster.mesh.mesh import PROTOCOL
@@ -32,6 +31,7 @@ from bot.config import agents, profiles
 from bot.config.file_keys import KEYS
 from bot.config.variables import VARIABLES
 from bot.dashboard.web import all_pages
+from bot.features.claims.tools.arguments import TOOLS
 from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema

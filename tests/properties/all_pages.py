@@ -6,13 +6,14 @@ from urllib.parse import quote
 import pytest
 from starlette.routing import compile_path
 
-from bot.agents import session_tools, tools
-from bot.agents.roster import ProfileChange
-from bot.agents.staffing import AssignTasks
 from bot.dashboard import similar
 from bot.dashboard.page import Page
 from bot.dashboard.web import all_pages
-from bot.features.claims.offers import OFFERS
+from bot.features.claims.teams.offers import OFFERS
+from bot.features.claims.teams.roster import ProfileChange
+from bot.features.claims.teams.staffing import AssignTasks
+from bot.features.claims.tools import arguments as tools
+from bot.features.sessions.tools import arguments as session_tools
 from bot.features.suggestions import ranking
 from bot.lab.sandbox import acts
 from tests.dashboard.test_similar import alike

@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 
-from bot.agents import tools
 from bot.features.claims import activity
 from bot.features.claims import acts as rules
 from bot.features.claims.facts import ClaimRenewed
+from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.replica import Replica
@@ -99,7 +99,11 @@ class Play:
         owner, of, token = dice.choice(self.tokens[-dice.choice((1, 2, 6)) :])
         who, item = dice.choice((owner, owner, who)), dice.choice((of, of, of, item))
         keeping = tools.Claim(item, token=token), tools.Note(item, "so far", token)
-        ending = tools.Release(item, token), tools.Release(item, token), tools.Done(item, token)
+        ending = (
+            tools.Release(item, token),
+            tools.Release(item, token),
+            tools.Done(item, token),
+        )
         return who, dice.choice((*keeping, *ending))
 
     def call(self, item: str, begun: Begun) -> Call:

@@ -16,13 +16,14 @@ from urllib.parse import urldefrag, urljoin
 
 import pytest
 
-from bot.agents import session_tools, tools
 from bot.dashboard import plan, viewers
 from bot.dashboard.forecast import forecast
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.pages import activity, agents, deliveries, masters
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
+from bot.features.claims.tools import arguments as tools
+from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging.events.record import Record

@@ -12,13 +12,16 @@ from typing import Any
 
 import pytest
 
-from bot.agents import backlog, session_desk, session_tools, team_input, tools
-from bot.agents.caller import Caller
-from bot.agents.roster import ProfileChange
-from bot.agents.staffing import AssignTasks
+from bot.api.caller import Caller
 from bot.errors import UserMistake
-from bot.features.claims import offers
 from bot.features.claims.inbounds import WorkCalled
+from bot.features.claims.teams import offers, team_input
+from bot.features.claims.teams.roster import ProfileChange
+from bot.features.claims.teams.staffing import AssignTasks
+from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools import backlog
+from bot.features.sessions.tools import arguments as session_tools
+from bot.features.sessions.tools import service
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging import access
@@ -250,16 +253,14 @@ BUGS: dict[str, tuple[object, str, object]] = {
     "hidden pull requests count": (claims, "may_know", lambda *_: True),
     "who reads may act": (Caller, "workable", Caller.item),
     "who reads may write in a session": (
-        session_desk,
+        service,
         "_call",
-        lambda caller, *rest, real=session_desk._call: real(
-            replace(caller, works=caller.sees), *rest
-        ),
+        lambda caller, *rest, real=service._call: real(replace(caller, works=caller.sees), *rest),
     ),
     "hidden sessions are found by their id": (
-        session_desk,
+        service,
         "_meant",
-        lambda caller, words, real=session_desk._meant: real(
+        lambda caller, words, real=service._meant: real(
             caller if "#" in words else replace(caller, sees=caller.state.repositories), words
         ),
     ),

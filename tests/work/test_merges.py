@@ -1,6 +1,6 @@
 """Side branches, and the issues that a merge closes."""
 
-from bot.agents import tools
+from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from tests.replica.harness import place
 from tests.work.gate import Gate

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from bot.agents import tools
 from bot.features.claims import texts
+from bot.features.claims.tools import arguments as tools
 from bot.features.rollup import data
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal

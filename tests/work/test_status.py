@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from bot.agents import tools
 from bot.features.awareness.ranking import sentence, signals
+from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility

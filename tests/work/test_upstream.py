@@ -1,6 +1,6 @@
 """Dependencies in public repositories of other owners."""
 
-from bot.agents import tools
+from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import upstream

@@ -6,8 +6,7 @@ from dataclasses import dataclass
 
 import click
 
-from bot.cli.agents.session import accepted, call
-from bot.cli.agents.session_text import LISTS, contents
+from bot.cli.agents.session import LISTS, accepted, call, contents
 from bot.cli.client.ledger import Opened, opened_ledger
 from bot.cli.client.local_bot import address
 from bot.cli.client.loopback import speak

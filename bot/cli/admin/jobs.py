@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 import click
 
-from bot.api.admin import DROP_JOB, LIST_JOBS, RETRY_JOB, Named
+from bot.api.handlers import DROP_JOB, LIST_JOBS, RETRY_JOB, Named
 from bot.cli.client.remote import as_operator
 from bot.cli.output.formatting import show, show_json
 from bot.cli.terminal import pass_settings

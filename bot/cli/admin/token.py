@@ -5,7 +5,7 @@ from typing import Any
 
 import click
 
-from bot.api.admin import ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN, Named, TokenRow
+from bot.api.handlers import ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN, Named, TokenRow
 from bot.cli.client.remote import as_operator
 from bot.cli.output.formatting import show, show_json
 from bot.cli.output.markdown import show_table

@@ -11,7 +11,7 @@ from functools import lru_cache
 
 import click
 
-from bot.api.jobs import QUEUES, RemoteSource
+from bot.api.handlers import QUEUES, RemoteSource
 from bot.api.rpc.client import Client
 from bot.cli.client import remote
 from bot.cli.output.formatting import show

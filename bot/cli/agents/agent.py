@@ -5,12 +5,12 @@ from typing import Any
 
 import click
 
-from bot.agents.registry import ADD, LIST, REVOKE, AgentRow
-from bot.api.admin import Named
+from bot.api.handlers import Named
 from bot.cli.agents.agent_setup import setup_command
 from bot.cli.client.remote import as_operator
 from bot.cli.output.formatting import show, show_json
 from bot.cli.terminal import pass_settings
+from bot.features.claims.tools.registry import ADD, LIST, REVOKE, AgentRow
 from bot.messaging.jsonrpc import Nothing
 
 

@@ -9,14 +9,14 @@ from typing import Any
 
 import click
 
-from bot.agents.mcp_route import TOO_LARGE
-from bot.agents.tools import Arguments, Result
+from bot.api.mcp_route import TOO_LARGE
 from bot.api.rpc.server import SMALL
 from bot.cli.client import remote
 from bot.cli.terminal import pass_environment
 from bot.config.messaging import TOOL_DEADLINE, read_remote
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured, UserMistake
+from bot.features.claims.tools.arguments import Arguments, Result
 from bot.messaging import jsonrpc
 
 
@@ -31,7 +31,7 @@ def mcp_command(environment: Mapping[str, str]) -> None:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos agent add` on the bot's machine makes one"
         )
-    from bot.agents.mcp_server import over_stdio  # noqa: PLC0415 `ecos --help` does not need it
+    from bot.api.mcp_server import over_stdio  # noqa: PLC0415 `ecos --help` does not need it
 
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
     asyncio.run(over_stdio(partial(_forward, environment)))

@@ -4,12 +4,12 @@ from collections.abc import Mapping
 
 import click
 
-from bot.agents.roster import LIST, RESET, SET, ProfileChange
-from bot.api.admin import Named
+from bot.api.handlers import Named
 from bot.cli.client.remote import as_operator, with_long_deadline
 from bot.cli.output.formatting import show, show_json
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import pass_settings
+from bot.features.claims.teams.roster import LIST, RESET, SET, ProfileChange
 from bot.messaging.jsonrpc import Nothing
 from bot.record.policy import TOP_LEVEL
 

@@ -13,13 +13,13 @@ from typing import Any
 
 import click
 
-from bot.agents.tools import TOOLS, Ready, Result, failure
 from bot.cli.client import remote
 from bot.cli.output.formatting import marked, minute, one_line, show, show_json
 from bot.cli.output.markdown import on_terminal, show_table
 from bot.cli.terminal import pass_settings
 from bot.config.variables import texts_of
 from bot.errors import Outage, UserMistake
+from bot.features.claims.tools.arguments import TOOLS, Ready, Result, failure
 from bot.messaging.jsonrpc import Method
 from bot.record.plain import from_plain
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from bot.api.admin import LIST_JOBS
+from bot.api.handlers import LIST_JOBS
 from bot.cli.agents.session import accepted, call
 from bot.cli.checkup.design.model import Finding, Group, Queues, Setup, unchecked
 from bot.cli.checkup.design.plans import divergent

@@ -2,12 +2,11 @@
 
 import asyncio
 
-from bot.agents import tools
-from bot.agents.backlog import Backlog
-from bot.agents.caller import caller_of
-from bot.agents.ready import ready
+from bot.api.caller import caller_of
 from bot.cli.client.ledger import Opened
 from bot.cli.scan.report import trusted
+from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.backlog import Backlog, ready
 from bot.github.port import Call, NoAnswer
 from bot.log.memory import Memory
 from bot.log.solo import Solo

@@ -2,10 +2,10 @@
 
 from collections import Counter
 
-from bot.agents.session_view import entry
 from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
 from bot.dashboard.paging import paged
-from bot.features.claims.offers import OFFERS, Offer
+from bot.features.claims.teams.offers import OFFERS, Offer
+from bot.features.sessions.tools.view import entry
 from bot.record.session import Note, NoteKind, SessionId
 from bot.state.feature_tables.agents import all_agents
 from bot.state.feature_tables.claims import CLAIMS, Claim

@@ -11,7 +11,7 @@ from bot.features.claims.facts import (
     MarksObserved,
 )
 from bot.features.claims.inbounds import ClaimDue, WorkCalled
-from bot.features.claims.offers import StaffingChanged
+from bot.features.claims.teams.offers import StaffingChanged
 from bot.frozen import dataclass, replace
 from bot.github import reader
 from bot.orchestrator.inputs.decision import NOTHING, Decision

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.features.claims.facts import ClaimEnded, ClaimStaged, End, HolderAddressed, ItemClaimed
-from bot.features.claims.offers import OFFERS, OfferEnd, OfferSet, offered_to
+from bot.features.claims.teams.offers import OFFERS, OfferEnd, OfferSet, offered_to
 from bot.record.comment import anchor
 from bot.record.fact import Fact
 from bot.record.payload import Decided

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.features.claims.offers import OFFERS
+from bot.features.claims.teams.offers import OFFERS
 from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin

@@ -1,9 +1,10 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.claims import activity, acts, expiry, filing, offers, transfer, writes
+from bot.features.claims import activity, acts, expiry, filing, transfer, writes
 from bot.features.claims.commands import MEANINGS, ROWS
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, NOTES
+from bot.features.claims.teams import offers
 from bot.features.claims.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES

@@ -15,7 +15,7 @@ from bot.features.claims.messages import (
     Reason,
     WorkRefused,
 )
-from bot.features.claims.offers import offered_to
+from bot.features.claims.teams.offers import offered_to
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.orchestrator.say.wording import day, minute

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
-from bot.agents import tools
+from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store

@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, TypeVar
 
-from bot.agents.registry import ADD, REVOKE, AgentRow
-from bot.agents.tools import TOOLS, Result
-from bot.api.admin import Named
+from bot.api.handlers import Named
 from bot.config.folder import token_in
 from bot.errors import Outage, UserMistake
+from bot.features.claims.tools.arguments import TOOLS, Result
+from bot.features.claims.tools.registry import ADD, REVOKE, AgentRow
 from bot.lab.demo.run import GLANCE_S, DemoRun
 from bot.lab.sandbox.stage import NamedIssue
 from bot.lab.sandbox.stories.story import AGENT_VERBS, StoryAct

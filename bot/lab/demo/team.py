@@ -7,10 +7,10 @@ import asyncio
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
-from bot.agents import tools
-from bot.agents.registry import ADD, AgentRow
-from bot.agents.tools import TOOLS, Result
 from bot.config.folder import token_in
+from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.arguments import TOOLS, Result
+from bot.features.claims.tools.registry import ADD, AgentRow
 from bot.lab.audit.teamwork import Answer, audit_team, issue_named, ref_named
 from bot.lab.demo.invitation import team_invitation
 from bot.lab.demo.run import DemoRun

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.agents.session_text import shown
+from bot.cli.agents.session import shown
 from bot.cli.main import main
 from bot.running import Running
 from tests.cli.conftest import Output

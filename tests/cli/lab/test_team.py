@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 import uvloop
 
-from bot.agents import tools
 from bot.cli.lab.stories import TEAM, read_story, story_path
 from bot.cli.main import main
+from bot.features.claims.tools import arguments as tools
 from bot.lab.audit.teamwork import audit_team, ref_named
 from bot.lab.demo.demo_report import scene_of
 from bot.lab.demo.run import demo_run

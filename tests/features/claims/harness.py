@@ -5,12 +5,12 @@ from collections.abc import Awaitable
 from dataclasses import replace
 from typing import Any
 
-from bot.agents import tools
-from bot.agents.calls import Calls
-from bot.agents.desk import Desk
-from bot.agents.roster import Roster
-from bot.agents.staffing import Staffing
+from bot.api.calls import Calls
 from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.roster import Roster
+from bot.features.claims.teams.staffing import Staffing
+from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.service import Desk
 from bot.features.sessions.yjs import store
 from bot.features.sessions.yjs.service import Sessions
 from bot.lab.sandbox import acts

@@ -5,8 +5,8 @@ from itertools import permutations
 
 import pytest
 
-from bot.agents.tools import Claim, Context, Done, Inbox, Next, Note, Release
 from bot.errors import Outage, UserMistake
+from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Next, Note, Release
 from bot.github.port import Answer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port

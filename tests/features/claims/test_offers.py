@@ -5,16 +5,16 @@ from typing import Any
 
 import pytest
 
-from bot.agents import tools
-from bot.agents.roster import ProfileChange
-from bot.agents.staffing import AssignTasks, FormTeam
-from bot.api.admin import Named
-from bot.cli.agents.staffing import _team
+from bot.api.handlers import Named
+from bot.cli.agents.crewai import _team
 from bot.config.policy import policy_hash
 from bot.errors import Misconfigured, UserMistake
-from bot.features.claims.offers import OFFERS, ROUNDS
 from bot.features.claims.teams.fit import ordered
 from bot.features.claims.teams.model import Task, Wanted
+from bot.features.claims.teams.offers import OFFERS, ROUNDS
+from bot.features.claims.teams.roster import ProfileChange
+from bot.features.claims.teams.staffing import AssignTasks, FormTeam
+from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record.policy import Policy
@@ -213,7 +213,7 @@ def test_too_many_skills_are_assigned_by_issue(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.features.claims.teams.fit.MOST_SKILLS", 1)
-    monkeypatch.setattr("bot.agents.staffing.MOST_SKILLS", 1)
+    monkeypatch.setattr("bot.features.claims.teams.staffing.MOST_SKILLS", 1)
     with pytest.raises(UserMistake, match="--issue"):
         ordered([], [Task("a", "b", frozenset({"docs", "net"}))])
     for item in (CHORE, NET):

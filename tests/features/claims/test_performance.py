@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from bot.agents.tools import Claim, Done, Release
 from bot.cli.agents.performance import _lines
 from bot.features.claims.performance.progress import Progress
 from bot.features.claims.performance.report import WORK, Report, Values, report
 from bot.features.claims.performance.samples import Samples
+from bot.features.claims.tools.arguments import Claim, Done, Release
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.record import codec

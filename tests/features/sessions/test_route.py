@@ -9,8 +9,8 @@ import pytest
 from pycrdt import create_update_message
 from websockets.exceptions import InvalidStatus
 
-from bot.agents import session_route
 from bot.api.server import MESSAGE_SIZE
+from bot.features.sessions import route
 from bot.features.sessions.yjs import service
 from bot.features.sessions.yjs.binary import pack
 from bot.lab.sandbox import acts
@@ -233,8 +233,8 @@ async def test_a_malformed_message_ends_only_its_connection(ecos: Served) -> Non
 @in_a_session
 async def test_connections_are_limited_for_each_agent_and_in_all(ecos: Served) -> None:
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(session_route, "MOST", 3)
-        patch.setattr(session_route, "MOST_OF_ONE", 2)
+        patch.setattr(route, "MOST", 3)
+        patch.setattr(route, "MOST_OF_ONE", 2)
         for name, times in (("ada", 2), ("bob", 1)):
             for _ in range(times):
                 await ecos.editor(name)

@@ -3,13 +3,13 @@
 from datetime import UTC, datetime
 from typing import Any
 
-from bot.agents.session_tools import SessionNote
 from bot.errors import Outage
 from bot.features.sessions.acts import act
 from bot.features.sessions.inbounds import SessionCalled
 from bot.features.sessions.inbounds import SessionVerb as Verb
 from bot.features.sessions.messages import Reason, SessionRefused
 from bot.features.sessions.texts import refusal
+from bot.features.sessions.tools.arguments import SessionNote
 from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits

@@ -5,7 +5,9 @@ from typing import Any
 
 import pytest
 
-from bot.agents.session_tools import (
+from bot.errors import UserMistake
+from bot.features.claims.tools.arguments import Context
+from bot.features.sessions.tools.arguments import (
     SessionClose,
     SessionCreate,
     SessionErase,
@@ -15,8 +17,6 @@ from bot.agents.session_tools import (
     SessionRestore,
     SessionShow,
 )
-from bot.agents.tools import Context
-from bot.errors import UserMistake
 from bot.features.sessions.yjs import service
 from bot.features.sessions.yjs.store import Store
 from bot.messaging.events.formats import timestamp

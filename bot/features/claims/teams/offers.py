@@ -1,4 +1,4 @@
-"""Offers, and the skills and capacity that they come from. ``bot/agents/staffing.py`` chooses them.
+"""Offers, and the skills and capacity that they come from. ``bot/features/claims/teams/staffing.py`` chooses them.
 
 An offer blocks nobody: it only changes what a worker is shown first.
 """

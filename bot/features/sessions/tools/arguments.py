@@ -4,7 +4,7 @@ from typing import Annotated, Literal
 
 from msgspec import Meta
 
-from bot.agents.tool_types import Arguments, Item
+from bot.api.arguments import Arguments, Item
 
 Named = Annotated[str, Meta(max_length=300, description="its id, or its issue")]
 Timestamp = Annotated[str, Meta(max_length=40, description="2025-11-05T20:00:00Z")]

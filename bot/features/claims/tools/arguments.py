@@ -7,10 +7,10 @@ from typing import Annotated, Any
 
 from msgspec import Meta
 
-from bot.agents import session_tools
-from bot.agents.tool_types import Arguments as Arguments  # noqa: PLC0414 used as tools.Arguments
-from bot.agents.tool_types import Item
+from bot.api.arguments import Arguments as Arguments  # noqa: PLC0414 used as tools.Arguments
+from bot.api.arguments import Item
 from bot.errors import UserMistake
+from bot.features.sessions.tools import arguments as session_tools
 from bot.messaging.jsonrpc import Method
 
 Plan = Annotated[str, Meta(max_length=300, description="only work for this issue")]

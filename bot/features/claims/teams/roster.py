@@ -6,15 +6,15 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from typing import Any
 
-from bot.agents.caller import caller_of
-from bot.agents.calls import Calls
-from bot.agents.team_input import Candidate, loads
-from bot.api.admin import Named
+from bot.api.caller import caller_of
+from bot.api.calls import Calls
+from bot.api.handlers import Named
 from bot.api.rpc.server import Handler
 from bot.config.profiles import capacity_of, skills_of, with_level
 from bot.config.values import quoted
 from bot.errors import UserMistake
-from bot.features.claims.offers import OFFERS, ProfileSet, StaffingChanged
+from bot.features.claims.teams.offers import OFFERS, ProfileSet, StaffingChanged
+from bot.features.claims.teams.team_input import Candidate, loads
 from bot.frozen import replace
 from bot.messaging.access import Access
 from bot.messaging.jsonrpc import Method, Nothing

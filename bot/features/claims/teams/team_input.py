@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
 
-from bot.features.claims.offers import ALL_WORK, OFFERS, offered_to
 from bot.features.claims.teams.fit import MOST_TASKS
 from bot.features.claims.teams.model import Distances, Task, Worker
+from bot.features.claims.teams.offers import ALL_WORK, OFFERS, offered_to
 from bot.record.policy import TOP_LEVEL, Profile
 from bot.state.feature_tables.agents import PROFILES, profiles
 from bot.state.feature_tables.claims import CLAIMS, MARKS, deciding_pull, marked

@@ -1,21 +1,25 @@
 """What is ready for a caller. Callers who see the same repositories share one board."""
 
+import asyncio
 from collections import Counter, deque
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
+from heapq import nsmallest
 from operator import itemgetter
 
-from bot.agents.caller import Caller
+from bot.api.caller import Caller
 from bot.features.claims.facts import ClaimEnded, End
-from bot.features.claims.offers import OFFERS
+from bot.features.claims.teams.offers import OFFERS
+from bot.features.claims.tools import arguments as tools
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
 from bot.state.model import State
+from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import Board
 from bot.work.changes import touched
 from bot.work.order import Ranked, Selection, Sorted
-from bot.work.status import Work
+from bot.work.status import TAKEN, Work
 
 KEPT = 64
 """Boards that are kept up to date."""
@@ -97,3 +101,33 @@ class Backlog:
             self._asked[item] -= 1
             if not self._asked[item]:
                 del self._asked[item]
+
+
+# The tool `ready`. It only reads, so it also answers from the data folder of a scan.
+
+
+async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.Result:
+    found, claims = backlog.sorted(caller, *await scope(caller, asked)), CLAIMS.of(caller.state)
+    free, counts = [*found.ready], found.counts()
+    if own := {*caller.offers()}:
+        free.sort(key=lambda one: one.item not in own)
+    work = backlog.work(caller)
+    held = nsmallest(asked.limit, found.having(*TAKEN), key=lambda one: (one not in claims, one))
+    return {
+        "ok": True,
+        "taken": [caller.status(one, work) for one in held],
+        "counts": counts,
+        "ready": await asyncio.gather(*map(caller.ranked, free[: asked.limit])),
+    }
+
+
+async def scope(
+    caller: Caller, asked: tools.Ready | tools.Next
+) -> tuple[IssueId | None, Selection]:
+    """The plan, repositories and labels that are asked for. Raises UserMistake."""
+    repos = caller.works
+    if asked.repository:
+        repos &= {await caller.access.repository(caller.grant, asked.repository)}
+    labels, without = (tuple(map(label_digest, one)) for one in (asked.label, asked.without_label))
+    wanted = Selection(None if repos == caller.sees else repos, labels, without)
+    return caller.item(asked.plan) if asked.plan else None, wanted

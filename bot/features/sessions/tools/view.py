@@ -3,8 +3,8 @@
 from collections import Counter
 from collections.abc import Iterable
 
-from bot.agents.caller import Caller
-from bot.agents.fitting import Entry
+from bot.api.caller import Caller
+from bot.api.fitting import Entry
 from bot.features.sessions.yjs.service import Sessions, is_heard
 from bot.messaging.events.formats import timestamp
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy

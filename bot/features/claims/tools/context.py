@@ -5,11 +5,12 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from itertools import islice
 
-from bot.agents import session_view, tools
-from bot.agents.caller import Caller
-from bot.agents.fitting import Entry, fitted
+from bot.api.caller import Caller
+from bot.api.fitting import Entry, fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
+from bot.features.claims.tools import arguments as tools
+from bot.features.sessions.tools import view
 from bot.features.sessions.yjs.service import Sessions
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
@@ -96,11 +97,11 @@ class _Collector:
             self.left_out["session_documents"] = "ecos cannot read them at present"
         each.sort(key=lambda pair: (pair[1].kind is NoteKind.DONE, pair[1].kind is NoteKind.NOTE))
         entries = [
-            {"session": name, "kind": one.kind.value} | session_view.entry(one)
+            {"session": name, "kind": one.kind.value} | view.entry(one)
             for name, one in each[: size // 20]
         ]
         self.left_out["session_notes"] = len(each) - len(entries)
-        heads = [session_view.head(caller, *one) for one in found[:PLANS]]
+        heads = [view.head(caller, *one) for one in found[:PLANS]]
         return {"sessions": heads, "session_notes": entries}
 
     async def _comments(self, item: IssueId) -> list[CommentRead]:

@@ -13,13 +13,13 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.types import Receive, Scope, Send
 
-from bot.agents.tools import TOOLS, Result
 from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
 from bot.api.operator import Operator
 from bot.api.rpc.server import SMALL
 from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
+from bot.features.claims.tools.arguments import TOOLS, Result
 from bot.messaging import jsonrpc
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
@@ -64,7 +64,7 @@ class McpEndpoint:
     @cached_property
     def _server(self) -> "asyncio.Task[ModuleType]":
         """Imported in a thread, so that webhooks are answered meanwhile."""
-        return asyncio.create_task(asyncio.to_thread(import_module, "bot.agents.mcp_server"))
+        return asyncio.create_task(asyncio.to_thread(import_module, "bot.api.mcp_server"))
 
     async def _check(self, request: Request) -> None:
         host, origin = request.headers.get("host", ""), request.headers.get("origin")

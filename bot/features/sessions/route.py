@@ -10,8 +10,8 @@ from functools import partial
 from starlette.responses import PlainTextResponse
 from starlette.websockets import WebSocket, WebSocketDisconnect, WebSocketDisconnected
 
-from bot.agents.caller import caller_of
-from bot.agents.calls import Calls
+from bot.api.caller import caller_of
+from bot.api.calls import Calls
 from bot.api.http import ADVICE
 from bot.errors import Outage, UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb

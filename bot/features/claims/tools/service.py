@@ -1,28 +1,28 @@
 """Carries out the tools. It checks rights and sizes; who gets a claim is decided in the log."""
 
 import asyncio
+import re
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from bot.agents import tools
-from bot.agents.arguments import MINUTE, checked, duration_of, pull_for
-from bot.agents.backlog import Backlog
-from bot.agents.caller import Caller, caller_of, claims_of
-from bot.agents.calls import Calls
-from bot.agents.context import context
-from bot.agents.ready import ready, scope
-from bot.agents.session_desk import SessionDesk
-from bot.agents.session_tools import LOCAL
-from bot.agents.tools import Result
+from bot.api.caller import Caller, caller_of, claims_of
+from bot.api.calls import Calls
 from bot.api.rpc.server import Handler, Right
+from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.features.claims.acts import act, forbidden, hindrances
+from bot.features.claims.acts import LONGEST, act, forbidden, hindrances
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.texts import refusal
+from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.arguments import Result
+from bot.features.claims.tools.backlog import Backlog, ready, scope
+from bot.features.claims.tools.context import context
+from bot.features.sessions.tools.arguments import LOCAL
+from bot.features.sessions.tools.service import SessionDesk
 from bot.features.sessions.yjs.service import Sessions
 from bot.frozen import replace
 from bot.messaging.access import Access
@@ -32,10 +32,18 @@ from bot.messaging.group import BRIEFLY, Group
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
+from bot.state.visibility import may_know
 from bot.system.tasks import wait_for
-from bot.vocabulary import Duration, Index, IssueId
+from bot.vocabulary import DAY, HOUR, Duration, Index, IssueId, Relation
 from bot.work.order import Selection
 from bot.work.texts import reasons_words
+
+# Checks the arguments of tools beyond their types. Each function raises UserMistake.
+
+MINUTE = Duration(60_000)
+SIZES = {"note": 4_000, "title": 256, "body": 20_000}
+"""Characters, at most."""
+
 
 MOST_CLAIMS = 20
 """That one agent works on at a time; those in review do not count."""
@@ -245,3 +253,41 @@ def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkC
     return WorkCalled(
         item, verb, caller.holder, own.token if own else Index(token) if token else None
     )
+
+
+def checked(what: str, words: str) -> str:
+    if not words.strip() or len(words) > SIZES[what]:
+        raise UserMistake(
+            f"nothing was done: a {what} has 1 to {SIZES[what]:,} characters, and this one has {len(words.strip()):,}"
+        )
+    return words.encode(errors="replace").decode()
+
+
+def duration_of(words: str | None) -> Duration | None:
+    if not words:
+        return None
+    found = re.fullmatch(r"([0-9]+) ?([mhd])", words.strip().lower())
+    duration = int(found[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[found[2]] if found else 0
+    if not MINUTE <= duration <= LONGEST:
+        raise UserMistake(
+            f"{quoted(words)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
+        )
+    return Duration(duration)
+
+
+def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
+    """The pull request that ``words`` name. One that is hidden from the readers of ``item`` cannot hold it."""
+    state, named = caller.state, caller.workable(words) if words else None
+    if named is not None and not state.items[named].is_open_pull:
+        raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
+    links = (one for one in state.links_at(item) if one.relation is Relation.CLOSES)
+    for pull in (named,) if named else (one.source for one in links):
+        is_open = (
+            pull.repo in caller.sees and pull in state.items and state.items[pull].is_open_pull
+        )
+        if is_open and not may_know(state, pull.repo, item.repo):
+            raise UserMistake(
+                f"readers of {caller.name(item)} may not see {caller.name(pull)}: "
+                "keep your claim, and call done after the merge"
+            )
+    return named

@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from typing import Any
 
-from bot.agents.calls import Calls
-from bot.api.admin import Named
+from bot.api.calls import Calls
+from bot.api.handlers import Named
 from bot.api.rpc.server import Handler
 from bot.config.values import quoted
 from bot.errors import UserMistake

@@ -15,9 +15,9 @@ from mcp.server.streamable_http_manager import StreamableHTTPSessionManager
 from starlette.types import Message, Scope, Send
 
 from bot import __version__
-from bot.agents.tools import FINAL, READING, TOOLS, Arguments, Result, failure
 from bot.config.values import quoted
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.claims.tools.arguments import FINAL, READING, TOOLS, Arguments, Result, failure
 from bot.messaging.jsonrpc import Method
 from bot.record.plain import from_plain
 

@@ -7,7 +7,7 @@ from immutables import Map
 
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.features.claims.offers import OFFERS, obstacle
+from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.messaging.access import Access
 from bot.messaging.events.formats import timestamp

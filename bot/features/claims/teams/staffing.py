@@ -7,13 +7,12 @@ from dataclasses import asdict, dataclass, replace
 from hashlib import sha256
 from typing import Any
 
-from bot.agents.caller import Caller, caller_of
-from bot.agents.roster import Roster
-from bot.agents.team_input import TeamInput, overbooked
-from bot.agents.tools import Result
+from bot.api.caller import Caller, caller_of
 from bot.api.rpc.server import Handler
 from bot.errors import Outage, UserMistake
-from bot.features.claims.offers import (
+from bot.features.claims.teams.fit import MOST_SKILLS
+from bot.features.claims.teams.model import Algorithm, Assignment, Wanted
+from bot.features.claims.teams.offers import (
     ALL_WORK,
     OFFERS,
     ROUNDS,
@@ -24,9 +23,10 @@ from bot.features.claims.offers import (
     StaffingChanged,
     ended,
 )
-from bot.features.claims.teams.fit import MOST_SKILLS
-from bot.features.claims.teams.model import Algorithm, Assignment, Wanted
 from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.roster import Roster
+from bot.features.claims.teams.team_input import TeamInput, overbooked
+from bot.features.claims.tools.arguments import Result
 from bot.github import reader
 from bot.messaging.events.formats import timestamp
 from bot.messaging.jsonrpc import Method

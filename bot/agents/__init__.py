@@ -1,1 +1,0 @@
-"""How coding agents reach ``bot/features/claims``: the ``tools``, who may use them, and MCP."""
