@@ -11,14 +11,15 @@ from benchmarks.harness.process import Process, free_port, python
 from benchmarks.inputs import sandbox
 from benchmarks.reply import beside
 from benchmarks.servers.fanout import TIMEOUT, WARM_UP, idle
+from bot.api.arguments import TokenRow
 from bot.api.event_stream import MOST_BY_TOKEN
-from bot.api.handlers import ADD_TOKEN, TokenRow
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client
 from bot.config.folder import token_in
-from bot.features.claims.tools.arguments import TOOLS, Ready
+from bot.features.claims.tools.arguments import Ready
 from bot.lab.sandbox import acts, shell
 from bot.messaging.jsonrpc import LONGEST
+from bot.operations import ADD_TOKEN, TOOLS
 from bot.system.clock import wall_clock
 
 _REQUEST = "GET /events?type=linked HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer {}\r\n\r\n"

@@ -7,6 +7,7 @@ import os
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from socket import socket
 from typing import Any
@@ -16,11 +17,12 @@ from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 from starlette.routing import Route, WebSocketRoute
 
-from bot.api.calls import Calls
-from bot.api.handlers import OperatorActs
+from bot.api.calls import Calls, OperationRunner
+from bot.api.handlers import MessagingHandlers, OperatorActs
 from bot.api.health import Check, Health
 from bot.api.mcp_route import McpEndpoint
-from bot.api.operator import Operator
+from bot.api.operation import Parts
+from bot.api.operator import Operator, carry_out
 from bot.api.routes import Router, messaging_routes, routes
 from bot.cluster.group import policy
 from bot.cluster.group.ownership import refuse_alone
@@ -42,9 +44,11 @@ from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.solver_process import SolverProcess
 from bot.features.claims.teams.staffing import Staffing
 from bot.features.claims.tools.registry import Registry
-from bot.features.claims.tools.service import Desk
+from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import Services
 from bot.features.sessions.route import SessionEndpoint
+from bot.features.sessions.tools.service import SessionTools
+from bot.features.sessions.tools.view import nearest
 from bot.features.sessions.yjs.service import Sessions
 from bot.features.sessions.yjs.store import Store
 from bot.github.app_auth import AppAuth, load_key
@@ -65,6 +69,7 @@ from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import Perform
 from bot.messaging.service import Basis, Messaging
 from bot.messaging.tokens import tokens_to_import
+from bot.operations import ACTS, MESSAGING, OPERATIONS, TOOLS
 from bot.orchestrator.runtime.library import Library
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.orchestrator.runtime.ports import Ports
@@ -202,13 +207,26 @@ class Bot:
             _bounded(timeouts.loop, settings),
         )
         self.shell = self.replica.shell
-        self.calls = calls = Calls(self.replica, self._ports, salt)
-        self.desk = Desk(calls, access, self.messaging.feed, self.sessions, self.messaging.group)
-        self._editors = SessionEndpoint(self.sessions, calls, access, self.messaging.tokens)
-        self._agents = Registry(calls, access, self.messaging.tokens)
-        self.staffing = Staffing(Roster(calls, access, self.desk.released), self.planner)
+        self._connect_operations(access)
         self._measure()
         self._connect_clock()
+
+    def _connect_operations(self, access: Access) -> None:
+        messaging = self.messaging
+        self.calls = calls = Calls(self.replica, self._ports, salt)
+        self.claims = ClaimTools(calls, messaging.feed, partial(nearest, self.sessions))
+        self.staffing = Staffing(Roster(calls, access, self.claims.released), self.planner)
+        self._editors = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
+        parts = Parts(
+            calls,
+            self.claims,
+            self.staffing,
+            Registry(calls, access, messaging.tokens),
+            SessionTools(calls, self.sessions, messaging.group),
+            MessagingHandlers(messaging),
+            OperatorActs(self.replica, self._ports, self.settings.pages, self._report),
+        )
+        self.operations = OperationRunner(parts, access, self._ports, self.claims.renew)
 
     def _connect_clock(self) -> None:
         if (clock := self.clock) is not None:
@@ -243,7 +261,7 @@ class Bot:
         if self.pbft is not None:
             self.pbft.folded(before, after, payload)
         self.messaging.folded(before, after, payload)
-        self.desk.folded(before, after, payload)
+        self.claims.folded(before, after, payload)
         self.sessions.folded(before, after, payload)
 
     def recover(self) -> None:
@@ -289,16 +307,15 @@ class Bot:
         leader = group.check if group else self._leader_check
         checks = {"log": self._log_check, "leader": leader, "tasks": self._tasks_check}
         health = Health(checks, self.registry)
-        acts = OperatorActs(self.replica, self._ports, self.settings.pages, self._report)
-        operator = Operator(
-            token, group.speaking(self.replica, acts.speak) if group else acts.speak
-        )
-        if self.duty is Duty.DECIDE:  # agents and sessions are the executor's
-            further, close = messaging_routes(self.messaging, operator)
-        else:
-            methods = (*self.desk.handlers(), *self._agents.handlers(), *self.staffing.handlers())
-            further, close = messaging_routes(self.messaging, operator, methods)
-            mcp = McpEndpoint(self.desk.call, self.messaging.tokens, operator, self.settings.mcp)
+        speak = partial(carry_out, ACTS, self.operations.run)
+        operator = Operator(token, group.speaking(self.replica, speak) if group else speak)
+        executes = self.duty is not Duty.DECIDE  # agents and sessions are the executor's
+        operations = OPERATIONS.values() if executes else MESSAGING
+        further, close = messaging_routes(self.messaging, operator, operations, self.operations.run)
+        if executes:
+            mcp = McpEndpoint(
+                TOOLS, self.operations.run, self.messaging.tokens, operator, self.settings.mcp
+            )
             editors = WebSocketRoute("/sessions/{session}", self._editors.answer)
             further += (Route("/mcp", mcp), editors)
         return Router(endpoint, Starlette(routes=routes(health, operator) + further)), close

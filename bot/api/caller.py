@@ -1,20 +1,19 @@
-"""Who calls a tool, and the state as far as this caller may see it."""
+"""Who calls an operation, and the state as far as this caller may see it."""
 
 from dataclasses import dataclass
-from typing import Any
 
 from immutables import Map
 
+from bot.api.arguments import ItemRow
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.features.claims.teams.offers import OFFERS, obstacle
-from bot.features.claims.texts import why
 from bot.messaging.access import Access
 from bot.messaging.events.formats import timestamp
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs import command_answer, name_lookup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
+from bot.record.link import Provenance
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import bot_works_in
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Claim, Holder, taken
@@ -22,10 +21,12 @@ from bot.state.model import State
 from bot.state.views import ref_of
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, Permission, RepoId, TextId
-from bot.work.order import Ranked
-from bot.work.status import Standing, Status, Work
-from bot.work.texts import as_data
+from bot.vocabulary import IssueId, Permission, RepoId, TextId, UserId
+from bot.work.status import Work
+from bot.work.texts import reason_words
+
+NO_USER = UserId(-1)
+"""The id of an agent without a user. 0 would be the operator."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,43 +100,38 @@ class Caller:
         except Outage:
             return False
 
-    async def titled(self, item: IssueId) -> dict[str, Any]:
+    async def titled(self, item: IssueId) -> ItemRow:
         """The title is null if its author is not trusted."""
         known = self.state.items.get(item)
         title = known.title if known and await self.trusts(known.author, item.repo) else None
         return {"item": str(self.name(item)), "title": self.words(title)}
 
-    async def ranked(self, one: Ranked) -> dict[str, Any]:
-        said = {"why": str(why(one, self.name))} | as_data(Standing(Status.READY), self.name)
-        return await self.titled(one.item) | self.offer(one.item) | said
-
-    def offer(self, item: IssueId) -> dict[str, str]:
-        one = OFFERS.of(self.state).get(item)
-        return {"offered_to": one.worker, "offered_until": timestamp(one.until)} if one else {}
-
-    def offers(self) -> list[IssueId]:
-        """Those to this caller that it can take now."""
-        state, work = self.state, self.work()
-        return sorted(
-            item
-            for item, one in OFFERS.of(state).items()
-            if one.worker == str(self.holder) and item.repo in self.works
-            if work.status(item) is Status.READY and not obstacle(item, state)
-        )
-
-    def status(self, item: IssueId, work: Work | None = None) -> dict[str, Any]:
-        """Who has ``item``, without the token. ``status`` is the stage of that; ``work_status`` that of the item."""
-        known, claim = taken(item, self.state), CLAIMS.of(self.state).get(item)
-        pull = known.pull if known and known.pull and known.pull.repo in self.sees else None
-        return {
+    def status(self, item: IssueId, work: Work | None = None) -> ItemRow:
+        """Who has ``item``, without the token."""
+        held, claim = taken(item, self.state), CLAIMS.of(self.state).get(item)
+        row: ItemRow = {
             "item": str(self.name(item)),
-            "status": known.stage.value if known else None,
-            "holder": known.by or None if known else None,
-            **({"last_seen": timestamp(claim.seen)} if claim else {}),
-            **({"until": timestamp(claim.until)} if claim and claim.until else {}),
-            **({"pull_request": str(self.name(pull))} if pull else {}),
-            **as_data((work or self.work()).standing(item), self.name, "work_status"),
+            "status": held.stage.value if held else None,
+            "holder": held.by or None if held else None,
         }
+        if claim:
+            row["last_seen"] = timestamp(claim.seen)
+        if claim and claim.until:
+            row["until"] = timestamp(claim.until)
+        if held and held.pull and held.pull.repo in self.sees:
+            row["pull_request"] = str(self.name(held.pull))
+        standing = (work or self.work()).standing(item)
+        reasons = [str(reason_words(reason, self.name)) for reason in standing.reasons]
+        return {**row, "work_status": standing.status.value, "reasons": reasons}
+
+    async def provenance(self, repo: RepoId) -> Provenance:
+        """In whose name it acts in one of ``works``: an agent in that of its user, else its bot's or its own."""
+        if self.grant == OPERATOR:
+            return Provenance(command_answer.OPERATOR, "operator", Permission.ADMIN)
+        agent, user = self.access.agent(self.grant)
+        actor = user or Actor(NO_USER, agent.bot or agent.name)
+        roles = await self.access.roles(self.grant, [repo])
+        return Provenance(actor.id, actor.login, roles.get(repo, Permission.NONE))
 
 
 def claims_of(agent: str, state: State) -> dict[IssueId, Claim]:
@@ -144,6 +140,8 @@ def claims_of(agent: str, state: State) -> dict[IssueId, Claim]:
 
 async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
     """Raises UserMistake for an agent that is unknown or not confirmed, and Outage."""
+    if grant.queues:  # a worker
+        return Caller(grant, Holder(), frozenset(), frozenset(), access, ports)
     state = access.state()
     repos = [
         repo for repo, one in state.repositories.items() if not state.suspended(one.installation)

@@ -8,9 +8,10 @@ import httpx
 
 from bot.api.rpc.caller import Address, Unreachable, refusal
 from bot.api.rpc.client import answer_in, http_client
+from bot.config.messaging import TOPIC
 from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
-from bot.messaging.events.event import TOPIC, Event
+from bot.messaging.events.event import Event
 from bot.messaging.events.formats import CLOUD_EVENTS
 
 SILENCE = 60.0

@@ -4,13 +4,13 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
+from bot.api.arguments import JsonObject
+
 SHORTEST = 200
 """Texts are cut down to so many characters before whole entries are left out."""
 
-Entry = dict[str, Any]
 
-
-def fitted(result: Entry, size: int, lists: Sequence[str], texts: Sequence[str]) -> Entry:
+def fitted(result: JsonObject, size: int, lists: Sequence[str], texts: Sequence[str]) -> JsonObject:
     """Shorten the largest part until all fits: a list loses its last entries, and a single text its end.
 
     The first of ``texts`` may take three times as much as any list. The others are cut last.
@@ -31,13 +31,13 @@ def fitted(result: Entry, size: int, lists: Sequence[str], texts: Sequence[str])
     return result
 
 
-def _leave_out(result: Entry, name: str, count: int) -> None:
+def _leave_out(result: JsonObject, name: str, count: int) -> None:
     if count > 0:
         del result[name][-count:]
         result["left_out"][name] = result["left_out"].get(name, 0) + count
 
 
-def _cut(entry: Entry, name: str, over: int) -> None:
+def _cut(entry: JsonObject, name: str, over: int) -> None:
     entry[name], entry["cut"] = entry[name][: -min(over, len(entry[name]) // 4 + 1)], True
 
 

@@ -2,28 +2,29 @@
 
 import asyncio
 import json
-from collections.abc import Callable, Coroutine
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property, partial
-from importlib import import_module
-from types import ModuleType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.types import Receive, Scope, Send
 
 from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
+from bot.api.operation import Right, Tool
 from bot.api.operator import Operator
-from bot.api.rpc.server import SMALL
+from bot.api.rpc.server import SMALL, Run, has_right
 from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
-from bot.features.claims.tools.arguments import TOOLS, Result
 from bot.messaging import jsonrpc
-from bot.messaging.tokens import OPERATOR, Tokens
+from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
 from bot.webhooks.request_body import Disconnected, Refused, read_body
+
+if TYPE_CHECKING:
+    from bot.api.mcp_server import McpServer
 
 TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
 _HEADERS = ADVICE | {405: {"allow": "POST"}}
@@ -31,9 +32,8 @@ _HEADERS = ADVICE | {405: {"allow": "POST"}}
 
 @dataclass
 class McpEndpoint:
-    """``call`` runs a tool, and may raise UserMistake or Outage."""
-
-    call: Callable[[Grant, Any], Coroutine[Any, Any, Result]]
+    tools: Mapping[str, Tool[Any, Any]]
+    run: Run
     tokens: Tokens
     operator: Operator
     settings: McpSettings
@@ -43,7 +43,7 @@ class McpEndpoint:
         try:
             await self._check(request)
             body = await read_body(scope, upload, SMALL, self.settings.deadline)
-            if _is_local(body):
+            if self._is_local(body):
                 await self.tokens.group.try_catch_up()
             else:
                 await catch_up(self.tokens.group, request, self.settings.deadline / 1000)
@@ -62,9 +62,15 @@ class McpEndpoint:
             await server.over_http(partial(self._run, request, receive), scope, body, send)
 
     @cached_property
-    def _server(self) -> "asyncio.Task[ModuleType]":
+    def _server(self) -> "asyncio.Task[McpServer]":
         """Imported in a thread, so that webhooks are answered meanwhile."""
-        return asyncio.create_task(asyncio.to_thread(import_module, "bot.api.mcp_server"))
+
+        def load() -> "McpServer":
+            from bot.api.mcp_server import McpServer  # noqa: PLC0415
+
+            return McpServer(self.tools)
+
+        return asyncio.create_task(asyncio.to_thread(load))
 
     async def _check(self, request: Request) -> None:
         host, origin = request.headers.get("host", ""), request.headers.get("origin")
@@ -86,15 +92,18 @@ class McpEndpoint:
                 "the agent's token is missing, wrong or revoked: send `Authorization: Bearer TOKEN`; "
                 "`ecos agent add` makes one",
             ) from None
-        if not (grant.agent or grant == OPERATOR):
+        if not has_right(grant, Right.AGENT):
             raise Refused(403, "this needs the token of an agent: `ecos agent add` makes one")
         return grant
 
-    async def _run(self, request: Request, receive: Receive, _: object, arguments: Any) -> Result:
+    async def _run(
+        self, request: Request, receive: Receive, tool: Tool[Any, Any], arguments: Any
+    ) -> Any:
         seconds = self.settings.deadline / 1000
         try:
             async with asyncio.timeout(seconds):
-                result = await while_connected(receive, self.call(self._grant(request), arguments))
+                work = self.run(tool, self._grant(request), arguments)
+                result = await while_connected(receive, work)
             self._grant(request)  # the token may have been revoked meanwhile
             return result
         except Refused as refused:
@@ -105,10 +114,9 @@ class McpEndpoint:
                 "look at inbox or context before you try again"
             ) from None
 
-
-def _is_local(body: bytes) -> bool:
-    """Whether it calls a tool that needs no majority."""
-    try:
-        return TOOLS[json.loads(body)["params"]["name"]].local
-    except (ValueError, LookupError, TypeError, RecursionError):
-        return False
+    def _is_local(self, body: bytes) -> bool:
+        """Whether it calls a tool that needs no majority."""
+        try:
+            return self.tools[json.loads(body)["params"]["name"]].local
+        except (ValueError, LookupError, TypeError, RecursionError):
+            return False

@@ -14,7 +14,11 @@ from typing import Any
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 
+from bot.api.operation import Operation
+from bot.api.rpc.server import Run
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.messaging.tokens import OPERATOR
+from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 from bot.webhooks.request_body import Disconnected, Refused, read_body
 
@@ -24,7 +28,23 @@ _TIMEOUT = Duration(10_000)
 _LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "[::1]"})
 _FORWARDED = ("forwarded", "x-forwarded-for", "x-forwarded-host", "via")
 
+NO_ACT = "an act has words, a path, a cause and a verdict, or texts to erase"
+
 Act = Mapping[str, Any]
+
+
+async def carry_out(operations: Mapping[str, Operation[Any, Act]], run: Run, act: Act) -> Act:
+    """Run the first of ``operations`` whose key ``act`` has, with ``act`` as its arguments."""
+    for key, operation in operations.items():
+        if act.get(key) not in (None, False):
+            try:
+                params = from_plain(operation.params, act)
+            except ValueError:
+                break
+            result: Act = await run(operation, OPERATOR, params)
+            return result
+    alone = "this ecos runs alone: `ecos group init` makes a group"
+    raise UserMistake(alone if "group" in act else NO_ACT)
 
 
 @dataclass(frozen=True, slots=True)

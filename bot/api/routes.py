@@ -8,12 +8,11 @@ from typing import Any
 from starlette.routing import BaseRoute, Route
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from bot.api import handlers as jobs
 from bot.api.event_stream import Stream
-from bot.api.handlers import TerminalRequests
 from bot.api.health import Health
+from bot.api.operation import Operation
 from bot.api.operator import Operator
-from bot.api.rpc.server import Endpoint, Handler
+from bot.api.rpc.server import Endpoint, Run
 from bot.messaging.service import Messaging
 from bot.webhooks.endpoint import WebhookEndpoint
 
@@ -21,13 +20,32 @@ WEBHOOKS = "/webhooks"
 
 
 def routes(health: Health, operator: Operator) -> list[BaseRoute]:
-    """The routes of the Starlette application: all but webhooks, see ``Router``."""
+    """Those for the operator. For webhooks, see ``Router``."""
     return [
         Route("/livez", health.live),
         Route("/readyz", health.ready),
         Route("/metrics", health.metrics),
         Route("/operator", operator.answer, methods=["POST"]),
     ]
+
+
+def messaging_routes(
+    messaging: Messaging, operator: Operator, operations: Iterable[Operation[Any, Any]], run: Run
+) -> tuple[list[BaseRoute], Callable[[], None]]:
+    """Those for other programs, and a function that ends their waiting requests, so that the server can stop."""
+    caller = partial(messaging.tokens.caller, from_terminal=operator.sent)
+    stream = Stream(messaging.feed, messaging.access, caller, messaging.group)
+    endpoint = Endpoint(operations, run, caller, messaging.group)
+
+    def close() -> None:
+        stream.close()
+        for dispatcher in messaging.dispatchers.values():
+            dispatcher.close()
+
+    return [
+        Route("/events", stream, methods=["GET"]),
+        Route("/rpc", endpoint.answer, methods=["POST"]),
+    ], close
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,26 +58,3 @@ class Router:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         deliveries = scope["type"] == "http" and scope["path"] == WEBHOOKS
         await (self.endpoint if deliveries else self.rest)(scope, receive, send)
-
-
-# The routes for other programs.
-
-
-def messaging_routes(
-    messaging: Messaging, operator: Operator, further: Iterable[Handler[Any, Any]] = ()
-) -> tuple[list[BaseRoute], Callable[[], None]]:
-    """The routes, and a function that ends their waiting requests, so that the server can stop."""
-    caller = partial(messaging.tokens.caller, from_terminal=operator.sent)
-    stream = Stream(messaging.feed, messaging.access, caller, messaging.group)
-    handlers = (*TerminalRequests(messaging).handlers(), *jobs.handlers(messaging.board))
-    endpoint = Endpoint((*handlers, *further), caller, messaging.group)
-
-    def close() -> None:
-        stream.close()
-        for dispatcher in messaging.dispatchers.values():
-            dispatcher.close()
-
-    return [
-        Route("/events", stream, methods=["GET"]),
-        Route("/rpc", endpoint.answer, methods=["POST"]),
-    ], close

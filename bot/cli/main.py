@@ -36,12 +36,18 @@ class Commands(click.Group):
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         entry = ENTRIES.get(cmd_name)
-        if entry is None or entry.module == COMMENT:
+        command: click.Command | None = None
+        if entry is None or entry.module == TOOL:
+            from bot.cli.agents.work import tool_command  # noqa: PLC0415
+
+            command = tool_command(cmd_name)
+        elif entry.module != COMMENT:
+            command = getattr(import_module(entry.path), f"{cmd_name}_command")
+        if command is None:
             from bot.cli.plans.comment_commands import catalogue_command  # noqa: PLC0415
 
             return catalogue_command(cmd_name)
-        command: click.Command = getattr(import_module(entry.path), f"{cmd_name}_command")
-        if entry.example:
+        if entry and entry.example:
             command.epilog = command.epilog or f"\b\nExample:\n  {entry.typed}"
         return command
 

@@ -9,6 +9,7 @@ from bot.config.values import http_address, repeated, whole_number
 from bot.errors import Misconfigured
 from bot.vocabulary import Duration
 
+TOPIC = "ecosystem_events"
 CREWS, IMPORTS = QUEUES = ("crews", "imports")
 LONGEST_REQUEST = 600
 """Seconds."""

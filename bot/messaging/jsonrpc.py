@@ -3,7 +3,7 @@
 import gzip
 import json
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from bot.config.messaging import LONGEST_REQUEST
 from bot.record.plain import to_plain
@@ -20,24 +20,10 @@ BODY_LIMIT = 16_000_000
 NOT_JSON, INVALID, NO_METHOD, WRONG_PARAMS = -32700, -32600, -32601, -32602
 MISTAKE, UNAVAILABLE, FORBIDDEN = 1, 2, 3
 
-Params = TypeVar("Params")
-Result = TypeVar("Result")
-
 
 @dataclass(frozen=True, slots=True)
 class Nothing:
     """No parameters, or no result."""
-
-
-@dataclass(frozen=True, slots=True)
-class Method(Generic[Params, Result]):
-    """``repeatable``: a second call with the same parameters does no harm. ``local``: it needs no majority."""
-
-    name: str
-    params: type[Params]
-    result: type[Result]
-    repeatable: bool = False
-    local: bool = False
 
 
 def code_of(status: int) -> int:

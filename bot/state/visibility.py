@@ -33,6 +33,16 @@ def may_know(state: State, repo: RepoId, where: RepoId) -> bool:
     return may_name(home.snapshot, here.snapshot, state.policy)
 
 
+def may_link(state: State, item: IssueId, other: IssueId) -> bool:
+    """Whether ``/ecos link`` in the thread of ``item`` could name ``other``."""
+    return (
+        item in state.items
+        and other in state.items
+        and may_know(state, other.repo, item.repo)
+        and state.repositories[item.repo].installation is not None
+    )
+
+
 def hidden_in(item: IssueId, state: State) -> tuple[CommentId, ...]:
     """The replies in the thread of ``item`` that name a repository which its readers may not know any more."""
     return tuple(

@@ -5,10 +5,11 @@ from contextlib import closing
 
 import pytest
 
+from bot.api.operation import Effect, Operation
 from bot.api.rpc.caller import Address
 from bot.api.rpc.local import LocalCaller
 from bot.errors import Misconfigured, Outage
-from bot.messaging.jsonrpc import Method, Nothing
+from bot.messaging.jsonrpc import Nothing
 
 pytestmark = pytest.mark.anyio
 
@@ -26,7 +27,11 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
 
     async with await asyncio.start_server(attend, "127.0.0.1", 0) as server:
         address = Address(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", "token")
-        return await LocalCaller(address).call(Method("seven", Nothing, int, repeatable), Nothing())
+        effect = Effect.READS if repeatable else Effect.CHANGES
+        seven = Operation(
+            "seven", Nothing, int, lambda _: pytest.fail("a client runs no handler"), effect
+        )
+        return await LocalCaller(address).call(seven, Nothing())
 
 
 @pytest.mark.parametrize("broken", [b"", CUT, b"SSH-2.0\r\n\r\n"])

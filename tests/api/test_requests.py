@@ -15,19 +15,20 @@ from starlette.datastructures import Headers
 from starlette.requests import Request
 from starlette.routing import Route
 
+from bot.api.operation import Effect, Operation
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client
-from bot.api.rpc.server import SMALL, Endpoint, Handler
+from bot.api.rpc.server import SMALL, Endpoint
 from bot.api.server import listen, url_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.group import Group
-from bot.messaging.jsonrpc import LONGEST, Method
+from bot.messaging.jsonrpc import LONGEST
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.vocabulary import Duration
 from tests.webhooks.serving import serving
 
-ECHO = Method("echo", list[str], str, repeatable=True)
+ECHO = Operation("echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), Effect.READS)
 LONG_TIMEOUTS = {"ecos-deadline": str(LONGEST)}
 
 
@@ -42,7 +43,7 @@ class Echo:
         self.headers = request.headers
         return OPERATOR
 
-    async def run(self, _: Grant, words: list[str]) -> str:
+    async def run(self, _: object, __: Grant, words: list[str]) -> str:
         self.calls.append(self.headers)
         if len(self.calls) <= self.outages:
             raise Outage("not now")
@@ -56,7 +57,7 @@ class Echo:
 @pytest.fixture(scope="module")
 def served() -> Iterator[Echo]:
     echo = Echo()
-    endpoint = Endpoint([Handler(ECHO, echo.run)], echo.caller, Group())
+    endpoint = Endpoint([ECHO], echo.run, echo.caller, Group())
     with serving(Starlette(routes=[Route("/rpc", endpoint.answer, methods=["POST"])])) as echo.url:
         yield echo
 
@@ -70,7 +71,8 @@ def echo(served: Echo) -> Echo:
 def call(url: str, *words: str, repeatable: bool = True, deadline: Duration = LONGEST) -> str:
     async def once() -> str:
         async with aclosing(Client(Address(url, "token"), deadline)) as client:
-            return await client.call(replace(ECHO, repeatable=repeatable), [*words])
+            effect = Effect.READS if repeatable else Effect.CHANGES
+            return await client.call(replace(ECHO, effect=effect), [*words])
 
     return asyncio.run(once())
 

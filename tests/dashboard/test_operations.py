@@ -7,7 +7,7 @@ import pytest
 from bot.dashboard import paging
 from bot.dashboard.pages import activity, deliveries
 from bot.dashboard.web import Dashboard
-from bot.features.claims.teams.staffing import AssignTasks
+from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools import arguments as tools
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts

@@ -18,12 +18,12 @@ SETTINGS = DashboardSettings(
 
 
 def parts_of(harness: AgentHarness) -> Parts:
-    return Parts(harness.desk._calls, harness.feed, harness.sessions, "https://github.com")
+    return Parts(harness.log_calls, harness.feed, harness.sessions, "https://github.com")
 
 
 def dashboard_of(harness: AgentHarness) -> Dashboard:
     """The same until the replica restarts. Its ``parts`` are what pages get."""
-    kept: dict[str, Dashboard] = vars(harness.desk)
+    kept: dict[str, Dashboard] = vars(harness.claims)
     if "dashboard" not in kept:
         kept["dashboard"] = Dashboard(SETTINGS, parts_of(harness), b"key")
     return kept["dashboard"]

@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from bot.api.connection import Limits
-from bot.messaging.events.event import TOPIC
+from bot.config.messaging import TOPIC
 from bot.record.clients import Grant
 from bot.running import Running
 from bot.webhooks.client_limits import Quota

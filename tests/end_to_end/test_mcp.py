@@ -20,11 +20,11 @@ from bot.api.operator import Operator
 from bot.config.messaging import McpSettings, read_mcp
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
-from bot.features.claims.tools.arguments import TOOLS
 from bot.log.memory import Memory
 from bot.log.solo import Solo
 from bot.messaging.group import Group
 from bot.messaging.tokens import Tokens
+from bot.operations import TOOLS
 from bot.record.clients import Grant
 from bot.running import Running
 from bot.system.clock import wall_clock
@@ -109,7 +109,7 @@ async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: 
         url = f"{replica.url}/mcp" if transport == "http" else None
         async with client(await agent(life, replica), url) as (listed, call):
             reads = {tool.name: tool.annotations.readOnlyHint for tool in listed.tools}
-            reading = ("ready", "context", "session_show", "session_list")
+            reading = ("ready", "context", "status", "session_show", "session_list")
             assert reads == {name: name in reading for name in TOOLS}
             fields = [one for t in listed.tools for one in t.inputSchema["properties"].values()]
             assert {one["type"] for one in fields} == {"string", "integer", "boolean", "array"}
@@ -125,6 +125,10 @@ async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: 
             assert [one["token"] for one in (await use(call, "inbox"))["claims"]] == [new]
             await use(call, "done", ok=False, item=item, token=old)
             await use(call, "done", item=item, token=new)
+
+            await use(call, "link", source=item, relation="part-of", target="WAZAA#29")
+            assert (await use(call, "status", item="WAZAA#29"))["progress"]["total"] == 1
+            await use(call, "link", ok=False, source=item, relation="loves", target="WAZAA#29")
 
             session = (await use(call, "session_create", item=item))["session"]
             note = await use(call, "session_note", session=item, text="🐟", kind="finding")
@@ -214,7 +218,7 @@ async def test_a_call_is_answered_whatever_its_tool_does(tokens: Tokens, said: s
         return {"title": "half \ud83d"}
 
     settings = McpSettings(deadline=Duration(1) if late else DAY)
-    wire = httpx.ASGITransport(McpEndpoint(tool, tokens, Operator("t", tool), settings))
+    wire = httpx.ASGITransport(McpEndpoint(TOOLS, tool, tokens, Operator("t", tool), settings))
     async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
         assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
 
@@ -228,7 +232,7 @@ def test_hosts_and_origins_are_explicit() -> None:
 
 @pytest.mark.long
 def test_the_bot_starts_without_the_library() -> None:
-    check = "import sys, bot.cli.serve, bot.cli.mcp; sys.exit('mcp' in sys.modules)"
+    check = "import sys, bot.cli.admin.serve, bot.cli.agents.mcp; sys.exit('mcp' in sys.modules)"
     subprocess.run([sys.executable, "-c", check], check=True)
 
 
@@ -242,7 +246,7 @@ async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: Tokens
     async def tool(*_: Any) -> dict[str, Any]:
         return {}
 
-    endpoint = McpEndpoint(tool, tokens, Operator("t", tool), McpSettings(deadline=DAY))
+    endpoint = McpEndpoint(TOOLS, tool, tokens, Operator("t", tool), McpSettings(deadline=DAY))
     wire = httpx.ASGITransport(endpoint)
     async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
         answer = await web.post("http://localhost/mcp", content=body())

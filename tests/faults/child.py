@@ -28,7 +28,8 @@ from bot.cli.main import main
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.raft.engine import Raft
 from bot.config.settings import Settings
-from bot.features.claims.tools.registry import AgentRow
+from bot.features.claims.operations import ADD_AGENT
+from bot.features.claims.tools.arguments import AgentRow
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits
 from bot.github.writes.marker import marker_of, marks_roll_up
@@ -107,7 +108,8 @@ class Orders:
         around(Ledger, "write", self._write)
 
     async def add_agent(self, name: str) -> str:
-        return (await self._bot._agents._add(OPERATOR, AgentRow(name, ("WAZAA",)))).token
+        row = AgentRow(name, ("WAZAA",))
+        return (await self._bot.operations.run(ADD_AGENT, OPERATOR, row)).token
 
     async def hash(self) -> tuple[int, str]:
         return self._bot.state.applied, state_hash(self._bot.state)

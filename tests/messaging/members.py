@@ -7,12 +7,13 @@ from typing import Any
 
 import pytest
 
+from bot.api.operation import Operation, Params, Result
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client, http_client
 from bot.config.folder import token_in
 from bot.errors import Outage
 from bot.messaging.group import CUT_OFF, NEW_LEADER
-from bot.messaging.jsonrpc import LONGEST, Method, Params, Result
+from bot.messaging.jsonrpc import LONGEST
 from bot.orchestrator.runtime.context import Context
 from bot.vocabulary import Index
 from tests.cluster.group.bots import Bots
@@ -41,7 +42,7 @@ def address(group: Bots, name: str, token: str = "") -> Address:
     return Address(group.up[name].url, token or token_in(group.folder / name).read_text())
 
 
-async def call(to: Address, method: Method[Params, Result], params: Params) -> Result:
+async def call(to: Address, method: Operation[Params, Result], params: Params) -> Result:
     """Again if an election came between."""
     async with aclosing(Client(to, LONGEST)) as client:
         while True:

@@ -11,15 +11,17 @@ from typing import Any
 
 import pytest
 
-from bot.api.handlers import ADD_TOKEN, REVOKE_TOKEN, Named, TokenRow
+from bot.api.arguments import Arguments, Named, TokenRow
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import http_client
+from bot.config.messaging import TOPIC
 from bot.errors import Misconfigured, UserMistake
+from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.registry import ADD, LIST, AgentRow
-from bot.messaging.events.event import TOPIC
+from bot.features.claims.tools.arguments import AgentRow
 from bot.messaging.group import CUT_OFF
 from bot.messaging.jsonrpc import UNAVAILABLE, Nothing
+from bot.operations import ADD_TOKEN, REVOKE_TOKEN, TOOLS
 from bot.record.clients import Grant
 from bot.state.feature_tables.claims import CLAIMS
 from tests.cli.living import STORY, lived_in, sandbox
@@ -36,8 +38,8 @@ def old_file(folder: Path) -> None:
     (folder / "tokens.json").write_text(json.dumps(grants))
 
 
-def work(to: Address, asked: tools.Arguments) -> Awaitable[dict[str, Any]]:
-    return call(to, tools.TOOLS[type(asked).__name__.lower()], asked)
+def work(to: Address, asked: Arguments) -> Awaitable[dict[str, Any]]:
+    return call(to, TOOLS[type(asked).__name__.lower()], asked)
 
 
 async def test_a_file_of_tokens_is_imported_once(tmp_path: Path) -> None:
@@ -60,13 +62,13 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
     async with sandbox(tmp_path) as life, bots(life, tmp_path, *"abc") as group:
         a, b, c = (address(group, name) for name in "abc")
         rivals = (
-            call(b, ADD, AgentRow("x", ("WAZAA",))),
-            call(c, ADD, AgentRow("x", ("FLUENCE",))),
+            call(b, ADD_AGENT, AgentRow("x", ("WAZAA",))),
+            call(c, ADD_AGENT, AgentRow("x", ("FLUENCE",))),
         )
         answers = await asyncio.gather(*rivals, return_exceptions=True)
         (won,) = (one for one in answers if not isinstance(one, BaseException))
         assert UserMistake in map(type, answers)
-        assert await call(a, LIST, Nothing()) == [won.agent]
+        assert await call(a, LIST_AGENTS, Nothing()) == [won.agent]
 
         agent = address(group, "c", won.token)
         async with http_client(agent) as web, web.stream("GET", "events") as stream:
@@ -95,7 +97,7 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
 async def test_an_agent_sends_each_call_to_another_member(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life, bots(life, tmp_path, *"abc") as group:
         terminal = address(group, "a")
-        added = await call(terminal, ADD, AgentRow("ada", ("FLUENCE",)))
+        added = await call(terminal, ADD_AGENT, AgentRow("ada", ("FLUENCE",)))
         a, b, c = (address(group, name, added.token) for name in "abc")
         first = await work(a, tools.Next())
         assert (await work(b, tools.Release(first["item"], first["token"])))["ok"]
@@ -157,7 +159,7 @@ async def test_agents_race_at_all_members_while_the_leader_changes(
     """Then a member with a new disk gives no events until it has the same ones."""
 
     async def agent(name: str, members: str) -> None:
-        added = await call(address(group, "a"), ADD, AgentRow(name, ("FLUENCE",)))
+        added = await call(address(group, "a"), ADD_AGENT, AgentRow(name, ("FLUENCE",)))
         for member in members * 5:
             result = await work(address(group, member, added.token), tools.Next())
             got.append((name, result["token"]))

@@ -6,7 +6,16 @@ import re
 from collections.abc import Iterator, Mapping
 from enum import Enum
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import (
+    Annotated,
+    Any,
+    Literal,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+    is_typeddict,
+)
 
 import msgspec
 
@@ -57,6 +66,10 @@ def _facts(hint: Any, path: str, outer: tuple[type, ...]) -> Iterator[tuple[str,
         yield from _facts(arguments[1], f"{path}.*", outer)
     elif origin is not None:
         yield from _facts(arguments[0], f"{path}[]", outer)
+    elif is_typeddict(hint):
+        yield f"{path}.*", "any"  # it may have more keys
+        for key, member in get_type_hints(hint).items():
+            yield from _facts(member, f"{path}.{key}", outer)
     elif hint in outer:
         yield path, "recursive"
     elif fields := _fields(hint):

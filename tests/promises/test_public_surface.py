@@ -36,6 +36,7 @@ from bot.log.history import Vote
 from bot.messaging.bus import queue
 from bot.messaging.events.record import Record
 from bot.messaging.jobs import board, crews, pages
+from bot.operations import OPERATIONS
 from bot.record.clients import Grant
 from bot.record.group import Seat
 from bot.record.kind import NOUNS
@@ -43,7 +44,7 @@ from bot.record.leaving import ThreadLeft
 from bot.state import snapshot, tables
 from bot.vocabulary import Language
 from tests.promises.shapes import shape
-from tests.promises.test_what_was_offered import _metrics_of_a_group, methods
+from tests.promises.test_what_was_offered import _metrics_of_a_group
 from tests.promises.visit import Visit, visit
 
 GOLDEN = Path(__file__).parent / "surface"
@@ -185,7 +186,7 @@ def test_what_is_sent() -> None:
 
 def test_the_arguments_and_results_of_rpc_methods() -> None:
     lines = []
-    for name, method in methods().items():
+    for name, method in OPERATIONS.items():
         lines += shape(f"{name} params", method.params, defaults=True)
         lines += shape(f"{name} result", method.result)
         lines += [f"{name} is {flag}" for flag in ("repeatable", "local") if getattr(method, flag)]
@@ -208,7 +209,7 @@ async def tool_lines(bot: Visit) -> list[str]:
 async def right_lines(bot: Visit) -> list[str]:
     """``params`` of the wrong type keep a method from running. They are checked after the right."""
     lines = []
-    for name in methods():
+    for name in OPERATIONS:
         for holder in ("terminal", "agent", "worker", "reader"):
             error = (await bot.rpc(holder, name, []))["error"]
             refusal = f"{error['code']} {error['message']}"

@@ -7,7 +7,6 @@ import inspect
 import json
 import os
 import re
-import sys
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -31,13 +30,13 @@ from bot.config import agents, profiles
 from bot.config.file_keys import KEYS
 from bot.config.variables import VARIABLES
 from bot.dashboard.web import all_pages
-from bot.features.claims.tools.arguments import TOOLS
 from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema
 from bot.messaging.events import store
 from bot.messaging.events.event import PREFIX, all_types
-from bot.messaging.jsonrpc import NO_METHOD, Method
+from bot.messaging.jsonrpc import NO_METHOD
+from bot.operations import OPERATIONS
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
 from bot.running import Running
@@ -200,7 +199,7 @@ class Live:
         told = await self._call("/rpc", name, self.agent, params=[])
         if told["error"]["code"] == NO_METHOD:
             return False
-        known, needed = _fields(methods()[name].params)
+        known, needed = _fields(OPERATIONS[name].params)
         return needed <= {*fields} <= known
 
     async def _call(self, path: str, method: str, token: str, **more: object) -> Any:
@@ -254,14 +253,6 @@ async def live(folder: Path) -> AsyncIterator[Live]:
                 base_url=replica.url, headers=signed, trust_env=False, timeout=None
             ) as client:
                 yield Live(life, replica, client, agent)
-
-
-@cache
-def methods() -> dict[str, Method[Any, Any]]:
-    """Those that the loaded modules define. Whether the bot has one is asked of the bot."""
-    modules = [vars(one) for name, one in sys.modules.copy().items() if name.startswith("bot.")]
-    defined = [*TOOLS.values(), *(one for module in modules for one in module.values())]
-    return {one.name: one for one in defined if type(one) is Method}
 
 
 def _fields(params: type) -> tuple[set[str], set[str]]:

@@ -9,9 +9,8 @@ from starlette.routing import compile_path
 from bot.dashboard import similar
 from bot.dashboard.page import Page
 from bot.dashboard.web import all_pages
+from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.teams.offers import OFFERS
-from bot.features.claims.teams.roster import ProfileChange
-from bot.features.claims.teams.staffing import AssignTasks
 from bot.features.claims.tools import arguments as tools
 from bot.features.sessions.tools import arguments as session_tools
 from bot.features.suggestions import ranking

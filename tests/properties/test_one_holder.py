@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from bot.api.arguments import Arguments, JsonObject
 from bot.features.claims import activity
 from bot.features.claims import acts as rules
 from bot.features.claims.facts import ClaimRenewed
@@ -39,7 +40,7 @@ COMMENTS = ("Any news?", "Any news?", "/ecos claim for 1h", "/ecos release")
 ALONE = ("label", "abandon", "merge", "reopen")
 """These take ecos several steps, and the model one, so nobody calls meanwhile."""
 
-Begun = tuple[str, Any, asyncio.Task[tools.Result]]
+Begun = tuple[str, Any, asyncio.Task[JsonObject]]
 
 
 class Unexplained(AssertionError):
@@ -89,7 +90,7 @@ class Play:
             self.story[item].append((*steps, "crash") if crash else steps)
             self.keep(item, {new for old in self.possible[item] for new in outcomes(old, steps)})
 
-    def request(self) -> tuple[str, tools.Arguments]:
+    def request(self) -> tuple[str, Arguments]:
         """One name may call twice at once, and with a token that is old, or of another agent or issue."""
         dice = self.dice
         who, item, lasting = dice.choice(AGENTS), dice.choice(ITEMS), f"{dice.choice(LASTINGS)}m"

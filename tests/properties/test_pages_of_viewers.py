@@ -16,6 +16,7 @@ from urllib.parse import urldefrag, urljoin
 
 import pytest
 
+from bot.api.arguments import Arguments
 from bot.dashboard import plan, viewers
 from bot.dashboard.forecast import forecast
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
@@ -127,15 +128,15 @@ class World:
         harness.wait(end - harness.now)
         self.times.append((end - MINUTE) // 1000)
 
-    def hide(self, act: acts.Act | tools.Arguments) -> None:
+    def hide(self, act: acts.Act | Arguments) -> None:
         with suppress(Refusal, UserMistake):
-            if isinstance(act, tools.Arguments):
+            if isinstance(act, Arguments):
                 self.harness.call("insider", act)
             else:
                 self.harness.act(act)
         self.harness.wait(self.secret.choice((0, 300, 3_000)))
 
-    def choices(self) -> list[acts.Act | tools.Arguments]:
+    def choices(self) -> list[acts.Act | Arguments]:
         dice, item, repo = self.secret, self.case.hidden, self.hidden.repo
         there = "anna", repo, self.hidden.number + dice.choice((0, 0, 1, 2))
         target = dice.choice((PLAN, CHORE, OTHER, PULL))

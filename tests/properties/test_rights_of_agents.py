@@ -12,35 +12,44 @@ from typing import Any
 
 import pytest
 
+from bot.api import handlers
+from bot.api.arguments import Arguments, Status
 from bot.api.caller import Caller
+from bot.api.operation import Effect
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.teams import offers, team_input
-from bot.features.claims.teams.roster import ProfileChange
-from bot.features.claims.teams.staffing import AssignTasks
+from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import backlog
+from bot.features.claims.tools import service as claim_service
+from bot.features.links import meanings
+from bot.features.links.meanings import LinkCalled
+from bot.features.links.operations import LINK, Link
 from bot.features.sessions.tools import arguments as session_tools
 from bot.features.sessions.tools import service
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging import access
 from bot.messaging.events.formats import timestamp
+from bot.operations import TOOLS
 from bot.orchestrator.say.audience import Audience
 from bot.record.payload import Received
 from bot.record.policy import Agent
 from bot.state.feature_tables import claims
-from bot.vocabulary import DAY, Permission, Visibility
+from bot.vocabulary import DAY, Permission, Relation, Visibility
 from bot.work.board import Board
 from bot.work.status import for_readers
 from tests.conftest import LONG
-from tests.features.claims.harness import MINUTE, OPEN, AgentHarness
+from tests.features.claims.harness import MINUTE, OPEN, AgentHarness, operation_of
 from tests.replica.harness import place, policy
 from tests.replica.virtual import Course
 
 PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"
 ROUNDS = 3
-ASKED = (*tools.TOOLS, *(one for one in tools.TOOLS if "session" not in one))
+ASKED = (*TOOLS, *(one for one in TOOLS if "session" not in one))
+ACTING = {tool for tool in TOOLS.values() if tool.effect is not Effect.READS} - {LINK}
+"""Their answer names an item that they acted on."""
 RELATIONS = ("Depends on", "Needed-By:", "Part of", "Contains")
 ASIDE = re.compile(
     r'(?<=token )\d+|(?<="token": )\d+|(?<=issuecomment-)\d+|T\d\d:[\d:.]+Z|[0-9a-f]{8,24}'
@@ -126,6 +135,10 @@ class World:
             match one:
                 case Received(WorkCalled(item, _, by) as call) if by.agent == "eve":
                     self.check_allowed(harness.written(item), call)
+                case Received(LinkCalled(item) as linking):
+                    self.check_allowed(harness.written(item), linking)
+                case _:
+                    pass
         return self.heard
 
     def begin(self) -> None:
@@ -160,7 +173,7 @@ class World:
             acts.Comment(*there, link),
             acts.OpenIssue("anna", repo, "A secret", link),
         ]
-        choices: tuple[acts.Act | tools.Arguments, ...] = (
+        choices: tuple[acts.Act | Arguments, ...] = (
             *linking * 4,
             *[acts.OpenPull("anna", repo, "A secret", f"Closes gerivdb/{target}")] * 2,
             acts.Comment(*there, "/ecos release"),
@@ -173,18 +186,19 @@ class World:
             tools.Note(item, "A secret"),
             session_tools.SessionNote(item, "A secret"),
         )
-        if isinstance(act := dice.choice(choices), tools.Arguments):
+        if isinstance(act := dice.choice(choices), Arguments):
             self.harness.call("terminal", act)
         else:
             self.harness.act(act)
 
-    def request(self, tool: str) -> tools.Arguments:
+    def request(self, tool: str) -> Arguments:
         dice, name, number = self.dice, self.hidden.repo.name, self.hidden.number
         guess = dice.choice((f"{name}#{number + 1}", f"Crypt#{number}", "DevTools#162", PLAN))
         item = dice.choice((CHORE, CHORE, OTHER, OTHER, ECO, self.case.hidden, guess))
         token, plan = self.tokens.get(item), dice.choice((None, None, PLAN, item))
         repository = dice.choice((None, None, None, None, "WAZAA", name, "Crypt"))
         session, now = dice.choice((item, *self.sessions)), timestamp(self.harness.now)
+        relation = dice.choice((Relation.DEPENDS_ON, Relation.PART_OF, Relation.RELATES))
         return {
             "session_create": session_tools.SessionCreate(item, dice.choice((None, "strong"))),
             "session_join": session_tools.SessionJoin(session),
@@ -202,10 +216,12 @@ class World:
             "discovered": tools.Discovered("A find", item=dice.choice((None, item))),
             "release": tools.Release(item, token),
             "done": tools.Done(item, dice.choice((None, token))),
+            "status": Status(item),
+            "link": Link(item, relation, dice.choice((OTHER, ECO, self.case.hidden, guess))),
             "inbox": tools.Inbox(dice.choice((None, "0"))),
         }[tool]
 
-    def ask(self, asked: tools.Arguments) -> None:
+    def ask(self, asked: Arguments) -> None:
         end = self.harness.now + 7_000
         try:
             answer = self.harness.call("eve", asked)
@@ -215,7 +231,7 @@ class World:
             self.heard.append(ASIDE.sub("", json.dumps(answer)))
             if str(self.hidden.repo) in self.heard[-1]:
                 raise Broken(f"{asked} names what is hidden: {answer}")
-            if answer["ok"] and answer.get("item") and not isinstance(asked, tools.READING):
+            if answer["ok"] and answer.get("item") and operation_of(asked) in ACTING:
                 self.check_allowed(answer["item"], asked)
             if "token" in answer:
                 self.tokens[answer["item"].removeprefix("gerivdb/")] = answer["token"]
@@ -270,7 +286,13 @@ BUGS: dict[str, tuple[object, str, object]] = {
         lambda state, _: for_readers(state, None),
     ),
     "hidden work decides what is offered": (team_input, "may_know", lambda *_: True),
-    "hidden offers are listed": (Caller, "offers", lambda one: sorted(offers.OFFERS.of(one.state))),
+    "hidden offers are listed": (
+        claim_service,
+        "offers_to",
+        lambda one: sorted(offers.OFFERS.of(one.state)),
+    ),
+    "hidden links are listed": (handlers, "other_end", lambda _, item: item),
+    "who reads may link": (meanings, "thread_for", lambda link, *_: link.source),
     "removed rights stay": (access, "TRUSTED", DAY),
 }
 

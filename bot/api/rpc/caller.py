@@ -6,11 +6,11 @@ import random
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
 from time import monotonic
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, is_typeddict
 
+from bot.api.operation import Operation, Params, Result
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.messaging import jsonrpc
-from bot.messaging.jsonrpc import Method, Params, Result
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 
@@ -54,40 +54,43 @@ class Caller(ABC):
     async def post(self, body: bytes, headers: dict[str, str]) -> Answer:
         """One try. Raises Unreachable."""
 
-    async def call(self, method: Method[Params, Result], params: Params) -> Result:
+    async def call(self, operation: Operation[Params, Result], params: Params) -> Result:
         """Raises UserMistake, Misconfigured (address or token), or Outage: then it may have been done all the same."""
         request = jsonrpc.packed(
-            {"jsonrpc": "2.0", "id": 1, "method": method.name, "params": params}
+            {"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params}
         )
         try:
             async with asyncio.timeout(self.seconds):
-                return await self._tries(method, *request)
+                return await self._tries(operation, *request)
         except TimeoutError:
             late = f"ecos at {self.address.url} did not answer within {self.seconds:g} s"
             raise Outage(late) from None
 
     async def _tries(
-        self, method: Method[Any, Result], body: bytes, headers: dict[str, str]
+        self, operation: Operation[Any, Result], body: bytes, headers: dict[str, str]
     ) -> Result:
         end = monotonic() + self.seconds
         for nth in range(TRIES):
             await asyncio.sleep(random.uniform(0, PAUSE * nth))  # noqa: S311 jitter
             headers[jsonrpc.DEADLINE_HEADER] = str(max(1, int((end - monotonic()) * 1000)))
             try:
-                return _result(method, await self.post(body, headers))
+                return _result(operation, await self.post(body, headers))
             except Outage as outage:
                 failure = outage
             sent = failure.sent if isinstance(failure, Unreachable) else True
-            if sent and not method.repeatable:
+            if sent and not operation.repeatable:
                 break
         raise failure
 
 
-def _result(method: Method[Any, Result], answer: Answer) -> Result:
+def _result(operation: Operation[Any, Result], answer: Answer) -> Result:
+    """A TypedDict is passed on as it came: a bot of another version may have other keys."""
+    shape: Any = dict if is_typeddict(operation.result) else operation.result
     try:
-        return from_plain(method.result, json.loads(answer.body)["result"])
+        result: Result = from_plain(shape, json.loads(answer.body)["result"])
     except (ValueError, LookupError, TypeError):
         raise refusal(answer) from None
+    return result
 
 
 def refusal(answer: Answer) -> EcosError:

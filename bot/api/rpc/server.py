@@ -1,21 +1,20 @@
-"""``POST /rpc``: checks a request, and calls its method until the caller's deadline passes or the caller is gone."""
+"""``POST /rpc``: checks a request, and runs its operation until the caller's deadline passes or the caller is gone."""
 
 import asyncio
 import json
 import zlib
-from collections.abc import Awaitable, Callable, Iterable
-from dataclasses import dataclass
-from typing import Any, Generic
+from collections.abc import Callable, Coroutine, Iterable
+from typing import Any
 
 from starlette.requests import Request
 from starlette.responses import Response
 
 from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
+from bot.api.operation import Operation, Right
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.group import Group
-from bot.messaging.jsonrpc import Method, Params, Result
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
@@ -26,25 +25,14 @@ SMALL = 256_000
 """Bytes of a request by others than workers."""
 LATE = "the deadline passed before ecos had an answer; it may still do what was asked"
 
-
-@dataclass(frozen=True, slots=True)
-class Right:
-    """Who may call a method. ``words``: for those who may not."""
-
-    allows: Callable[[Grant], bool]
-    words: str
+Run = Callable[[Operation[Any, Any], Grant, Any], Coroutine[Any, Any, Any]]
+"""Runs an operation with its arguments. May raise UserMistake or Outage."""
 
 
-TERMINAL = Right(lambda grant: grant == OPERATOR, "the terminal on the machine of ecos")
-
-
-@dataclass(frozen=True, slots=True)
-class Handler(Generic[Params, Result]):
-    """``run`` may raise UserMistake or Outage."""
-
-    method: Method[Params, Result]
-    run: Callable[[Grant, Params], Awaitable[Result]]
-    who: Right = TERMINAL
+def has_right(grant: Grant, right: Right) -> bool:
+    if right is Right.WORKER:
+        return bool(grant.queues)
+    return grant == OPERATOR or (right is Right.AGENT and grant.agent)
 
 
 class Endpoint:
@@ -52,12 +40,14 @@ class Endpoint:
 
     def __init__(
         self,
-        handlers: Iterable[Handler[Any, Any]],
+        operations: Iterable[Operation[Any, Any]],
+        run: Run,
         caller: Callable[[Request], Grant],
         group: Group,
     ) -> None:
         self._group = group
-        self._handlers = {one.method.name: one for one in handlers}
+        self._operations = {operation.name: operation for operation in operations}
+        self._run = run
         self._caller = caller
 
     async def answer(self, request: Request) -> Response:
@@ -70,8 +60,8 @@ class Endpoint:
                 sent = await _document(
                     request, upload, jsonrpc.BODY_LIMIT if grant.queues else SMALL
                 )
-                handler = self._handlers.get(sent["method"]) if _is_request(sent) else None
-                if handler and handler.method.local:
+                operation = self._operations.get(sent["method"]) if _is_request(sent) else None
+                if operation and operation.local:
                     await self._group.try_catch_up()
                 else:
                     await catch_up(self._group, request, timeout)
@@ -99,17 +89,17 @@ class Endpoint:
             return _error(
                 jsonrpc.INVALID, 'send one object with "jsonrpc": "2.0", "id" and "method"'
             )
-        handler = self._handlers.get(sent["method"])
-        if handler is None:
+        operation = self._operations.get(sent["method"])
+        if operation is None:
             return _error(jsonrpc.NO_METHOD, f"this ecos has no method {quoted(sent['method'])}")
-        if not handler.who.allows(grant):
-            return _error(jsonrpc.FORBIDDEN, f"this needs {handler.who.words}")
+        if not has_right(grant, operation.right):
+            return _error(jsonrpc.FORBIDDEN, f"this needs {operation.right.value}")
         try:
-            params = from_plain(handler.method.params, sent.get("params", {}))
+            params = from_plain(operation.params, sent.get("params", {}))
         except ValueError as error:
             return _error(jsonrpc.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
         try:
-            return {"result": await handler.run(grant, params)}
+            return {"result": await self._run(operation, grant, params)}
         except UserMistake as mistake:
             return _error(jsonrpc.MISTAKE, str(mistake))
         except Outage as outage:

@@ -13,6 +13,7 @@ from bot.cli.client.loopback import speak
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import confirm_erasure, json_option, pass_environment
 from bot.errors import Outage, UserMistake
+from bot.features.sessions import operations
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
@@ -36,7 +37,7 @@ _HERE = {"ECOS_URL": "", "ECOS_TOKEN": ""}
 def preview(environment: Mapping[str, str], sessions: Iterable[str], most: int) -> None:
     for name in sessions:
         try:
-            seen = accepted(call({**environment, **_HERE}, "show", session=name))
+            seen = accepted(call({**environment, **_HERE}, operations.SHOW, session=name))
         except (UserMistake, Outage) as error:
             show(f"Session {name} cannot be shown: {error}")
             continue
@@ -51,7 +52,9 @@ def erase(environment: Mapping[str, str], sessions: Iterable[str]) -> None:
     left = []
     for name in sessions:
         try:
-            result = accepted(call({**environment, **_HERE}, "erase", session=name, note="all"))
+            result = accepted(
+                call({**environment, **_HERE}, operations.ERASE, session=name, note="all")
+            )
         except (UserMistake, Outage) as error:
             left.append(f"Session {name} is not erased: {error}")
         else:

@@ -1,16 +1,13 @@
 """``ecos jobs``: lists what is in the queues, and retries or drops dead letters."""
 
-from collections.abc import Mapping
-
 import click
 
-from bot.api.handlers import DROP_JOB, LIST_JOBS, RETRY_JOB, Named
-from bot.cli.client.remote import as_operator
-from bot.cli.output.formatting import show, show_json
-from bot.cli.terminal import pass_settings
-from bot.messaging.bus.queue import JobState
-from bot.messaging.jobs.board import JobRow
+from bot.api.arguments import JobId
+from bot.cli.operations import subcommand
+from bot.cli.output.formatting import show
+from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.jsonrpc import Nothing
+from bot.operations import DROP_JOB, LIST_JOBS, RETRY_JOB
 
 
 @click.group("jobs", invoke_without_command=True)
@@ -22,36 +19,24 @@ def jobs_command(context: click.Context, as_json: bool) -> None:
         context.invoke(list_command, as_json=as_json)
 
 
-@jobs_command.command("list")
-@click.option("--json", "as_json", is_flag=True, help="One JSON array.")
-@pass_settings
-def list_command(environment: Mapping[str, str], as_json: bool) -> None:
+@subcommand(jobs_command, LIST_JOBS)
+def list_command(_: Nothing, rows: list[JobRow]) -> None:
     """List those that wait, run or are dead."""
-    rows = as_operator(environment, LIST_JOBS, Nothing())
-    if as_json:
-        show_json(rows)
-        return
     show("\n".join(map(_line, rows)) or "There are no jobs.")
     if any(row.state is JobState.DEAD for row in rows):
         show("\nDead jobs wait for `ecos jobs retry ID` or `ecos jobs drop ID`.")
 
 
-@jobs_command.command("retry")
-@click.argument("job", metavar="ID")
-@pass_settings
-def retry_command(environment: Mapping[str, str], job: str) -> None:
+@subcommand(jobs_command, RETRY_JOB)
+def retry_command(job: JobId, _: Nothing) -> None:
     """Give a dead job new attempts."""
-    as_operator(environment, RETRY_JOB, Named(job))
-    show(f"Job {job} is tried again.")
+    show(f"Job {job.name} is tried again.")
 
 
-@jobs_command.command("drop")
-@click.argument("job", metavar="ID")
-@pass_settings
-def drop_command(environment: Mapping[str, str], job: str) -> None:
+@subcommand(jobs_command, DROP_JOB)
+def drop_command(job: JobId, _: Nothing) -> None:
     """Go on without a worker: a draft is matched by titles, and the bot reads a page itself."""
-    as_operator(environment, DROP_JOB, Named(job))
-    show(f"Job {job} is dropped.")
+    show(f"Job {job.name} is dropped.")
 
 
 def _line(row: JobRow) -> str:

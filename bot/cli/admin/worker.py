@@ -6,12 +6,13 @@ import signal
 import socket
 from collections.abc import Callable, Mapping
 from contextlib import AsyncExitStack, aclosing, suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import lru_cache
 
 import click
 
-from bot.api.handlers import QUEUES, RemoteSource
+from bot import __version__
+from bot.api.arguments import TakeJob
 from bot.api.rpc.client import Client
 from bot.cli.client import remote
 from bot.cli.output.formatting import show
@@ -24,8 +25,9 @@ from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import given_token
 from bot.github.client import GithubkitClient
 from bot.messaging.jobs import crews, pages
-from bot.messaging.jobs.worker import SLOTS, Worker, pause
+from bot.messaging.jobs.worker import SLOTS, Assignment, Report, Reported, Worker, pause
 from bot.messaging.jsonrpc import Nothing
+from bot.operations import QUEUES, REPORT_JOB, TAKE_JOB
 
 
 @click.command("worker")
@@ -76,6 +78,19 @@ async def _work(environment: Mapping[str, str], slots: int) -> None:
                     group.create_task(worker.run())
         except ExceptionGroup as failed:
             raise failed.exceptions[0] from None
+
+
+@dataclass(frozen=True, slots=True)
+class RemoteSource:
+    client: Client
+    queue: str
+
+    async def claim(self, worker: str, wait: float) -> Assignment | None:
+        asked = TakeJob(self.queue, worker, min(wait, self.client.seconds / 2), __version__)
+        return (await self.client.call(TAKE_JOB, asked)).assignment
+
+    async def report(self, report: Report) -> bool:
+        return await self.client.call(REPORT_JOB, Reported(self.queue, report))
 
 
 async def _queues(client: Client, tell: Callable[[str], None]) -> list[str]:

@@ -1,16 +1,14 @@
 """``ecos agent``: registers the coding agents that may take work."""
 
-from collections.abc import Mapping
-from typing import Any
-
 import click
 
-from bot.api.handlers import Named
+from bot.api.arguments import Named
 from bot.cli.agents.agent_setup import setup_command
-from bot.cli.client.remote import as_operator
-from bot.cli.output.formatting import show, show_json
-from bot.cli.terminal import pass_settings
-from bot.features.claims.tools.registry import ADD, LIST, REVOKE, AgentRow
+from bot.cli.operations import subcommand
+from bot.cli.output.formatting import show
+from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS, REVOKE_AGENT
+from bot.features.claims.tools.arguments import Added, AgentRow
+from bot.frozen import replace
 from bot.messaging.jsonrpc import Nothing
 
 
@@ -19,40 +17,30 @@ def agent_command() -> None:
     """Register coding agents, and set up their clients."""
 
 
-@agent_command.command("add")
-@click.argument("name")
-@click.option("--repositories", multiple=True, metavar="A,B", help="Where it may work.")
-@click.option("--as", "user", metavar="LOGIN", help="Whose rights it has, once they confirm it.")
-@click.option("--bot", metavar="LOGIN", help="Its own bot account, whose comments then count.")
-@pass_settings
-def add_command(environment: Mapping[str, str], /, **options: Any) -> None:
+def _split(row: AgentRow) -> AgentRow:
+    names = (name.strip() for listed in row.repositories for name in listed.split(","))
+    return replace(row, repositories=tuple(names))
+
+
+@subcommand(agent_command, ADD_AGENT, _split)
+def add_command(_: AgentRow, added: Added) -> None:
     """Register an agent, and print its token this once. One from ecosystem.yml needs no options."""
-    names = tuple(one.strip() for listed in options["repositories"] for one in listed.split(","))
-    added = as_operator(environment, ADD, AgentRow(**options | {"repositories": names}))
     show(added.token)
     click.echo(
         f"{_line(added.agent)}\nGive it the token as ECOS_TOKEN; it is not shown again.", err=True
     )
 
 
-@agent_command.command("list")
-@click.option("--json", "as_json", is_flag=True, help="One JSON array.")
-@pass_settings
-def list_command(environment: Mapping[str, str], as_json: bool) -> None:
+@subcommand(agent_command, LIST_AGENTS)
+def list_command(_: Nothing, rows: list[AgentRow]) -> None:
     """List the agents, and what each may do."""
-    rows = as_operator(environment, LIST, Nothing())
-    if as_json:
-        show_json(rows)
-    else:
-        show("\n".join(map(_line, rows)) or "There are no agents: `ecos agent add` adds one.")
+    show("\n".join(map(_line, rows)) or "There are no agents: `ecos agent add` adds one.")
 
 
-@agent_command.command("revoke")
-@click.argument("name")
-@pass_settings
-def revoke_command(environment: Mapping[str, str], name: str) -> None:
+@subcommand(agent_command, REVOKE_AGENT)
+def revoke_command(_: Named, message: str) -> None:
     """Remove an agent with its token, and end its claims."""
-    show(as_operator(environment, REVOKE, Named(name)))
+    show(message)
 
 
 def _line(row: AgentRow) -> str:

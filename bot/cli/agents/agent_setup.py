@@ -14,6 +14,7 @@ from typing import Any
 import click
 
 from bot.cli.client import local_bot
+from bot.cli.operations import JSON, answer
 from bot.cli.terminal import pass_settings
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
@@ -62,30 +63,40 @@ class Edit:
     change: Callable[[str], str]
 
 
-@click.command("setup")
+@click.command("setup", params=[JSON])
 @click.argument("client", type=click.Choice(list(NEXT_STEP), case_sensitive=False))
 @pass_settings
-def setup_command(environment: Mapping[str, str], client: str) -> None:
+def setup_command(environment: Mapping[str, str], client: str, as_json: bool) -> int:
     """Connect a coding agent in this folder to ecos.
 
     Writes its MCP configuration with the address in ECOS_URL, and a section in AGENTS.md. No token is written.
     """
+    return answer(
+        partial(_set_up, environment, client, quiet=as_json),
+        lambda result: click.echo(result["message"]),
+        as_json,
+    )
+
+
+def _set_up(environment: Mapping[str, str], client: str, *, quiet: bool) -> dict[str, Any]:
     edits = [_configuration(client, _url(environment)), Edit(Path("AGENTS.md"), _with_section)]
     claude, override = Path("CLAUDE.md"), Path("AGENTS.override.md")
     if client == "claude":
         edits.append(Edit(claude, _with_import))
     if client == "codex" and override.exists():  # Codex then reads no AGENTS.md
         edits.append(Edit(override, _with_section))
-    refusals = []
+    refusals, files = [], {}
     for edit in edits:
         try:
-            click.echo(f"{edit.path}: {'written' if _apply(edit) else 'up to date'}")
+            files[str(edit.path)] = status = "written" if _apply(edit) else "up to date"
+            if not quiet:
+                click.echo(f"{edit.path}: {status}")
         except (OSError, ValueError, RuntimeError) as error:
             why = getattr(error, "strerror", error)
             refusals.append(f"{edit.path} is unchanged: {why}. It needs this:\n\n{edit.change('')}")
     if refusals:
         raise UserMistake("\n".join(refusals))
-    click.echo(NEXT_STEP[client])
+    return {"ok": True, "message": NEXT_STEP[client], "files": files}
 
 
 def _url(environment: Mapping[str, str]) -> str:

@@ -8,17 +8,24 @@ from typing import Any
 import click
 from click.core import ParameterSource
 
+from bot.api.arguments import JsonObject
 from bot.cli.agents import performance
 from bot.cli.agents.team import NOBODY, skill_words
-from bot.cli.client.remote import as_operator, with_long_deadline
+from bot.cli.client.remote import as_operator
+from bot.cli.operations import JSON
 from bot.cli.output.formatting import columns, counted, minute, one_line, show, show_json
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import pass_settings
-from bot.features.claims.teams.model import Algorithm, Mix, Reason, Wanted, Weights
-from bot.features.claims.teams.staffing import ASSIGN, FORM, AssignTasks, FormTeam
-from bot.features.claims.tools.arguments import Result
-
-# `ecos crewai --form-team` and `--assign-tasks`: their options and tables.
+from bot.features.claims.teams.model import (
+    Algorithm,
+    AssignTasks,
+    FormTeam,
+    Mix,
+    Reason,
+    Wanted,
+    Weights,
+)
+from bot.features.claims.teams.operations import ASSIGN, FORM
 
 ROWS, TITLE = 10, 50
 """Items that are listed for each reason, and characters of a title."""
@@ -90,15 +97,17 @@ ASSIGN_OPTIONS = (
 
 def form_team(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> None:
     asked = FormTeam(Wanted(Mix(given["skills"]), given["size"], given["weights"]), given["issue"])
-    _print(as_operator(with_long_deadline(environment), FORM, asked), _team, as_json)
+    _print(as_operator(environment, FORM, asked), _team, as_json)
 
 
 def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> None:
     asked = AssignTasks(Algorithm(given["algorithm"]), given["issue"], given["apply"])
-    _print(as_operator(with_long_deadline(environment), ASSIGN, asked), _assignment, as_json)
+    _print(as_operator(environment, ASSIGN, asked), _assignment, as_json)
 
 
-def _print(result: Result, parts: Callable[[Result, str], Iterator[Part]], as_json: bool) -> None:
+def _print(
+    result: JsonObject, parts: Callable[[JsonObject, str], Iterator[Part]], as_json: bool
+) -> None:
     scope = f" of {result['issue']}" if result["issue"] else ""
     if as_json:
         show_json(result)
@@ -120,7 +129,7 @@ def _print(result: Result, parts: Callable[[Result, str], Iterator[Part]], as_js
             show(_TERMS)
 
 
-def _team(team: Result, work: str) -> Iterator[Part]:
+def _team(team: JsonObject, work: str) -> Iterator[Part]:
     members, weights = team["members"], team["weights"]
     if not members:
         yield f"No team for {work}: nobody has rights, a skill and capacity for any."
@@ -165,7 +174,7 @@ def _team(team: Result, work: str) -> Iterator[Part]:
     )
 
 
-def _assignment(result: Result, work: str) -> Iterator[Part]:
+def _assignment(result: JsonObject, work: str) -> Iterator[Part]:
     assigned = result["assigned"]
     total = sum(one["fit"] for one in assigned)
     yield f"{len(assigned):,} of {work} assigned by {result['algorithm']}; total fit {total:.2f}"
@@ -196,7 +205,7 @@ def _assignment(result: Result, work: str) -> Iterator[Part]:
         yield f"The offers end by {minute(max(ends))}."
 
 
-def _item(one: Result) -> tuple[str, str, str]:
+def _item(one: JsonObject) -> tuple[str, str, str]:
     title = one_line(one["title"] or "")
     return (
         one["item"],
@@ -229,7 +238,7 @@ MODES: tuple[Mode, ...] = (
 )
 SHARED = (
     click.Option(["--issue"], metavar="REF", help="Only work for this issue, such as 'WAZAA#29'."),
-    click.Option(["--json", "as_json"], is_flag=True, help="One JSON object."),
+    JSON,
 )
 
 

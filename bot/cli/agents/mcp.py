@@ -5,19 +5,19 @@ import signal
 from collections.abc import Mapping
 from contextlib import aclosing
 from functools import partial
-from typing import Any
 
 import click
 
 from bot.api.mcp_route import TOO_LARGE
+from bot.api.operation import Params, Result, Tool
 from bot.api.rpc.server import SMALL
 from bot.cli.client import remote
 from bot.cli.terminal import pass_environment
 from bot.config.messaging import TOOL_DEADLINE, read_remote
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured, UserMistake
-from bot.features.claims.tools.arguments import Arguments, Result
 from bot.messaging import jsonrpc
+from bot.operations import TOOLS
 
 
 @click.command("mcp")
@@ -31,18 +31,18 @@ def mcp_command(environment: Mapping[str, str]) -> None:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos agent add` on the bot's machine makes one"
         )
-    from bot.api.mcp_server import over_stdio  # noqa: PLC0415 `ecos --help` does not need it
+    from bot.api.mcp_server import McpServer  # noqa: PLC0415 `ecos --help` does not need it
 
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
-    asyncio.run(over_stdio(partial(_forward, environment)))
+    asyncio.run(McpServer(TOOLS).over_stdio(partial(_forward, environment)))
 
 
 async def _forward(
-    environment: Mapping[str, str], method: jsonrpc.Method[Any, Result], arguments: Arguments
+    environment: Mapping[str, str], tool: Tool[Params, Result], arguments: Params
 ) -> Result:
     """Finds the bot again for each call: after a restart it may have another port."""
     if len(jsonrpc.packed(arguments, zipped=False)[0]) > SMALL:
         raise UserMistake(TOO_LARGE)
     async with aclosing(remote.client(environment)) as bot:
         bot.seconds = max(bot.seconds, TOOL_DEADLINE / 1000)
-        return await bot.call(method, arguments)
+        return await bot.call(tool, arguments)

@@ -8,16 +8,17 @@ from typing import Any
 
 import click
 
-from bot.cli.agents.work import read_text
+from bot.api.arguments import JsonObject
+from bot.api.operation import Tool
 from bot.cli.client import remote
 from bot.cli.client.default_issue import chosen, first_master
 from bot.cli.index import LOST_ITEM, starting
-from bot.cli.output.formatting import counted, marked, minute, one_line, show, show_json
+from bot.cli.operations import answer, arguments, read_text
+from bot.cli.output.formatting import counted, marked, minute, one_line, show
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import confirm_erasure, pass_settings
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.claims.tools.arguments import TOOLS, Result, failure
-from bot.record.plain import from_plain
+from bot.features.sessions import operations
 from bot.record.session import NoteKind, Strategy
 from bot.state.feature_tables.sessions import instant_in
 
@@ -39,6 +40,8 @@ GOES_WITH = {
     "yes": ("erase",),
 }
 LARGEST = 10_000_000
+LISTS = ("tasks", "decisions", "findings", "notes")
+_BOARD = ("doing", "todo", "done")
 _NAME = re.compile(r"[0-9a-fA-F]{8}|\S*[#/]\S*")
 _START = "Start one with `ecos session --create-distributed --issue 'REPO#12'`."
 _MEANINGS = {
@@ -95,37 +98,25 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     An agent sets ECOS_TOKEN, and on another machine ECOS_URL.
     """  # noqa: D301 click's mark for lines that stay as they are
     given = _typed(options)
-    if given.keys() - {"json", "session", "replicas"} == {"sync-strategy"}:
-        action, result = "", _explained(environment, given)
-    else:
-        action = _action(given)
-        try:
-            result = _run(environment, action, given)
-        except (UserMistake, Outage) as error:
-            if "json" not in given:
-                raise
-            result = failure(error)
-    if "json" in given:
-        show_json(result)
-    else:
+    explains = given.keys() - {"json", "session", "replicas"} == {"sync-strategy"}
+    action = "" if explains else _action(given)
+
+    def request() -> JsonObject:
+        return _run(environment, action, given) if action else _explained(environment, given)
+
+    def show_text(result: JsonObject) -> None:
         show("\n".join(_lines(environment, action, result)))
         if result.get("sessions"):
             show_sessions(result["sessions"])
-    return 0 if result["ok"] else 1
+
+    return answer(request, show_text, "json" in given)
 
 
-def call(environment: Mapping[str, str], tool: str, **given: Any) -> Result:
-    method = TOOLS[f"session_{tool}"]
-    try:
-        asked = from_plain(
-            method.params, {key: one for key, one in given.items() if one is not None}
-        )
-    except ValueError as error:
-        raise click.UsageError(str(error)) from None
-    return remote.request(environment, method, asked)
+def call(environment: Mapping[str, str], tool: Tool[Any, JsonObject], **given: Any) -> JsonObject:
+    return remote.request(environment, tool, arguments(tool.params, given))
 
 
-def accepted(result: Result) -> Result:
+def accepted(result: JsonObject) -> JsonObject:
     """Raises UserMistake for a refusal."""
     if not result["ok"]:
         raise UserMistake(result["message"])
@@ -192,7 +183,7 @@ def _action(given: Given) -> str:
     return action
 
 
-def _explained(environment: Mapping[str, str], given: Given) -> Result:
+def _explained(environment: Mapping[str, str], given: Given) -> JsonObject:
     """With the open sessions, if a bot runs."""
     strategy, issue = given["sync-strategy"], given.get("session", "")
     replicas = f" --replicas {given['replicas']}" if "replicas" in given else ""
@@ -203,35 +194,41 @@ def _explained(environment: Mapping[str, str], given: Given) -> Result:
         f"--issue '{issue if '#' in issue else 'REPO#12'}'"
     )
     with suppress(Misconfigured, Outage, UserMistake):
-        sessions = accepted(call(environment, "list", item=issue if "#" in issue else None))[
-            "sessions"
-        ]
+        sessions = accepted(
+            call(environment, operations.LIST, item=issue if "#" in issue else None)
+        )["sessions"]
         return {"ok": True, "message": message, "sessions": [*filter(_is_open, sessions)]}
     return {"ok": True, "message": message, "sessions": []}
 
 
-def _is_open(session: Result) -> bool:
+def _is_open(session: JsonObject) -> bool:
     return bool(session["status"] == "open")
 
 
-def _run(environment: Mapping[str, str], action: str, given: Given) -> Result:
+def _run(environment: Mapping[str, str], action: str, given: Given) -> JsonObject:
     name, time, size = map(given.get, ("session", "timestamp", "size"))
     if action == "list":
-        return call(environment, "list", item=name)
+        return call(environment, operations.LIST, item=name)
     if action == CREATE:
         strategy, replicas = given.get("sync-strategy"), given.get("replicas")
         name = name or _default_issue(environment)
-        return call(environment, "create", item=name, sync_strategy=strategy, replicas=replicas)
+        return call(
+            environment, operations.CREATE, item=name, sync_strategy=strategy, replicas=replicas
+        )
     if name is None:
         name = _only(environment, time, reading=action in ("show", RESTORE))
     if action in KINDS:
-        return call(environment, "note", session=name, kind=action, text=read_text(given[action]))
+        return call(
+            environment, operations.NOTE, session=name, kind=action, text=read_text(given[action])
+        )
     if action == "erase":
         name = name if "yes" in given else _confirmed(environment, name, given["erase"])
-        return call(environment, "erase", session=name, note=given["erase"])
+        return call(environment, operations.ERASE, session=name, note=given["erase"])
     if "as-new" in given:
-        return call(environment, "restore", session=name, timestamp=time)
-    tool = "show" if action == RESTORE else action
+        return call(environment, operations.RESTORE, session=name, timestamp=time)
+    if action == "close":
+        return call(environment, operations.CLOSE, session=name)
+    tool = operations.JOIN if action == "join" else operations.SHOW
     return call(environment, tool, session=name, timestamp=time, size=size)
 
 
@@ -247,7 +244,7 @@ def _only(environment: Mapping[str, str], time: str | None, *, reading: bool) ->
 
     For ``reading`` also an only closed one, or that of the first master issue; if it can, one that existed at ``time``.
     """
-    sessions = accepted(call(environment, "list"))["sessions"]
+    sessions = accepted(call(environment, operations.LIST))["sessions"]
     if time and (at := instant_in(time)) is not None:
         sessions = [one for one in sessions if (instant_in(one["opened"]) or 0) <= at] or sessions
     fit = [*filter(_is_open, sessions)] or (sessions if reading else [])
@@ -264,7 +261,7 @@ def _only(environment: Mapping[str, str], time: str | None, *, reading: bool) ->
 
 def _confirmed(environment: Mapping[str, str], name: str, what: str) -> str:
     """Show what would be erased, and ask. Returns the id: an issue may have another session by then."""
-    seen = accepted(call(environment, "show", session=name, size=LARGEST))
+    seen = accepted(call(environment, operations.SHOW, session=name, size=LARGEST))
     texts = {one["id"]: one["text"] for kind in LISTS for one in seen[kind]}
     texts["pad"] = seen.get("pad")
     meant = {"all": contents(seen) or "no notes", "pad": "the pad"}.get(what, f"the note {what}")
@@ -275,7 +272,7 @@ def _confirmed(environment: Mapping[str, str], name: str, what: str) -> str:
     return str(seen["session"])
 
 
-def _lines(environment: Mapping[str, str], action: str, result: Result) -> Iterator[str]:
+def _lines(environment: Mapping[str, str], action: str, result: JsonObject) -> Iterator[str]:
     if result["ok"] and action == "list":
         yield result["message"] if result["sessions"] else f"There is no session. {_START}"
     elif result["ok"] and "tasks" in result:
@@ -288,18 +285,12 @@ def _lines(environment: Mapping[str, str], action: str, result: Result) -> Itera
             yield "\nOpen sessions, with their strategies:"
 
 
-# Sessions as the terminal shows them. No text of a participant can pass for a line of ecos.
-
-LISTS = ("tasks", "decisions", "findings", "notes")
-_BOARD = ("doing", "todo", "done")
-
-
-def said(result: Result) -> Iterator[str]:
+def said(result: JsonObject) -> Iterator[str]:
     yield result["message"]
     yield from _warnings(result)
 
 
-def listed(sessions: list[Result]) -> Iterator[str]:
+def listed(sessions: list[JsonObject]) -> Iterator[str]:
     width = max((len(one["item"]) for one in sessions), default=0)
     for one in sessions:
         yield (
@@ -308,7 +299,7 @@ def listed(sessions: list[Result]) -> Iterator[str]:
         ).rstrip()
 
 
-def show_sessions(sessions: list[Result]) -> None:
+def show_sessions(sessions: list[JsonObject]) -> None:
     keys = ("session", "item", "status", "sync_strategy")
     rows = [
         (*(one[key] for key in keys), one["opened"][:10], ", ".join(one["participants"]))
@@ -318,8 +309,8 @@ def show_sessions(sessions: list[Result]) -> None:
     show_table(head, rows, "\n".join(listed(sessions)))
 
 
-def shown(result: Result, url: str) -> Iterator[str]:
-    """``url``: where the caller reaches ecos."""
+def shown(result: JsonObject, url: str) -> Iterator[str]:
+    """``url``: where the caller reaches ecos. No text of a participant can pass for a line of ecos."""
     end = "open until" if result["status"] == "open" else "closed, kept until"
     status = f"as of {result['as_of']}" if "as_of" in result else f"{end} {result['ends'][:10]}"
     yield f"Session {result['session']} of {result['item']}, {status}"
@@ -344,7 +335,7 @@ def shown(result: Result, url: str) -> Iterator[str]:
         yield "\nNo notes."
 
 
-def contents(result: Result) -> str:
+def contents(result: JsonObject) -> str:
     """How much a session has, such as "2 tasks, 1 note, the pad"; empty if it has nothing."""
     counts = result["counts"]
     parts = [counted(counts[name], name[:-1]) for name in LISTS if counts.get(name)]
@@ -352,7 +343,7 @@ def contents(result: Result) -> str:
     return ", ".join([*parts, "the pad"] if pad else parts)
 
 
-def _head(result: Result, url: str) -> Iterator[tuple[str, str]]:
+def _head(result: JsonObject, url: str) -> Iterator[tuple[str, str]]:
     sync = result.get("sync", {})
     yield "strategy", ": ".join(filter(None, (result["sync_strategy"], sync.get("meaning"))))
     for nth, replica in enumerate(sync.get("replicas", ())):
@@ -363,7 +354,7 @@ def _head(result: Result, url: str) -> Iterator[tuple[str, str]]:
         yield "Yjs", f"ws{url[len('http') :].rstrip('/')}{result['path']}"
 
 
-def _replica(one: Result) -> str:
+def _replica(one: JsonObject) -> str:
     if one["heard_ms"] is None:
         return f"{one['name']}: not heard yet"
     gaps = (f"{counted(one[way], 'update')} {way}" for way in ("ahead", "behind") if one[way])
@@ -373,5 +364,5 @@ def _replica(one: Result) -> str:
     return f"{line} when last heard, {one['heard_ms'] // 1000:,} s ago ({one['health']})"
 
 
-def _warnings(result: Result) -> Iterator[str]:
+def _warnings(result: JsonObject) -> Iterator[str]:
     return (f"Warning: {one}" for one in result.get("warnings", ()))

@@ -1,17 +1,18 @@
 """``ecos team``: the skills and capacity of agents and people."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 import click
 
-from bot.api.handlers import Named
-from bot.cli.client.remote import as_operator, with_long_deadline
-from bot.cli.output.formatting import show, show_json
+from bot.api.arguments import Named
+from bot.cli.operations import subcommand
+from bot.cli.output.formatting import show
 from bot.cli.output.markdown import show_table
-from bot.cli.terminal import pass_settings
-from bot.features.claims.teams.roster import LIST, RESET, SET, ProfileChange
+from bot.features.claims.teams.model import ProfileChange, RosterRow
+from bot.features.claims.teams.operations import LIST, RESET, SET
 from bot.messaging.jsonrpc import Nothing
-from bot.record.policy import TOP_LEVEL
+from bot.record.policy import TOP_LEVEL, Profile
 
 NOBODY = (
     "There are no agents or people to give work to.\n"
@@ -25,50 +26,35 @@ def team_command() -> None:
     """Set the skills and capacity that `ecos crewai` uses."""
 
 
-@team_command.command("set")
-@click.argument("name")
-@click.option(
-    "--skills",
-    multiple=True,
-    metavar="A,B=LEVEL",
-    help="All skills, named like labels; '' for none. Levels: 1 to 5, the default.",
-)
-@click.option("--capacity", metavar="N", help="Issues at a time; 0 for no offers. At first: 1.")
-@pass_settings
-def set_command(
-    environment: Mapping[str, str], name: str, skills: tuple[str, ...], capacity: str | None
-) -> None:
+def _split(change: ProfileChange) -> ProfileChange:
+    skills = change.skills and tuple(filter(str.strip, ",".join(change.skills).split(",")))
+    return replace(change, skills=skills)
+
+
+@subcommand(team_command, SET, _split)
+def set_command(_: ProfileChange, now: Profile) -> None:
     """Change an agent, or add or change a person (@LOGIN). Offers follow, claims stay."""
-    listed = tuple(filter(str.strip, ",".join(skills).split(","))) if skills else None
-    now = as_operator(environment, SET, ProfileChange(name, listed, capacity))
     show(f"{now.name}: capacity {now.capacity}; skills: {skill_words(dict(now.skills))}")
 
 
-@team_command.command("reset")
-@click.argument("name")
-@pass_settings
-def reset_command(environment: Mapping[str, str], name: str) -> None:
+@subcommand(team_command, RESET)
+def reset_command(_: Named, message: str) -> None:
     """Go back to ecosystem.yml. A person who is not in it is removed."""
-    show(as_operator(environment, RESET, Named(name)))
+    show(message)
 
 
-@team_command.command("list")
-@click.option("--json", "as_json", is_flag=True, help="One JSON array.")
-@pass_settings
-def list_command(environment: Mapping[str, str], as_json: bool) -> None:
+@subcommand(team_command, LIST)
+def list_command(_: Nothing, roster: list[RosterRow]) -> None:
     """List agents and people, with how much they have to do."""
-    found = as_operator(with_long_deadline(environment), LIST, Nothing())
     head = ("name", "capacity", "holds", "offers", "repositories", "source")
-    rows = [(*(str(one[key]) for key in head), skill_words(one["skills"])) for one in found]
-    notes = (f"{one['name']} gets no work: {one['trouble']}" for one in found if one["trouble"])
-    if as_json:
-        show_json(found)
-    elif not found:
-        show(NOBODY)
-    else:
+    rows = [(*(str(row.get(key)) for key in head), skill_words(row["skills"])) for row in roster]
+    if rows:
         show_table((*head, "skills"), rows)
-        for note in notes:
-            show(note)
+    else:
+        show(NOBODY)
+    for row in roster:
+        if row["trouble"]:
+            show(f"{row['name']} gets no work: {row['trouble']}")
 
 
 def skill_words(skills: Mapping[str, int]) -> str:

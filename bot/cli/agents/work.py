@@ -5,7 +5,6 @@ An agent starts a process for each call, so what only some of them need is impor
 
 import asyncio
 import json
-import sys
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from textwrap import indent
@@ -13,93 +12,60 @@ from typing import Any
 
 import click
 
+from bot.api.operation import Operation
 from bot.cli.client import remote
-from bot.cli.output.formatting import marked, minute, one_line, show, show_json
+from bot.cli.operations import JSON, answer, arguments, parameters
+from bot.cli.output.formatting import marked, minute, one_line, show
 from bot.cli.output.markdown import on_terminal, show_table
 from bot.cli.terminal import pass_settings
 from bot.config.variables import texts_of
-from bot.errors import Outage, UserMistake
-from bot.features.claims.tools.arguments import TOOLS, Ready, Result, failure
-from bot.messaging.jsonrpc import Method
-from bot.record.plain import from_plain
+from bot.errors import Outage
+from bot.features.claims import operations as claims
+from bot.features.claims.tools.arguments import Ready
 
-READ = 30_000
-"""Characters that are read from standard input; more than any text may have."""
+Result = Mapping[str, Any]
+
 WITHHELD = "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
-
-
-def _text(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
-    return value and read_text(value)
-
-
-def read_text(value: str) -> str:
-    """``value``, or standard input for ``-``."""
-    text = (
-        sys.stdin.buffer.read(4 * READ + 1).decode("utf-8-sig", "replace")
-        if value == "-"
-        else value
-    )
-    if len(text) > READ:
-        raise UserMistake(
-            f"nothing was done: this text has over {READ:,} characters; send a summary"
-        )
-    return text
-
-
-ITEM = click.Argument(["item"])
-TOKEN = click.Option(["--token"], type=click.IntRange(1, 2**53), help="From `next` or `claim`.")
-FOR = click.Option(["--for", "lasting"], metavar="TIME", help="Longest silence: 30m, 2h, 3d.")
-NOTE = click.Option(["--note"], callback=_text, help="For the next worker; - reads standard input.")
-SCOPE = (
-    click.Argument(["plan"], required=False),
-    click.Option(["--repository"], metavar="REPO", help="Only work in this repository."),
-    click.Option(["--label"], metavar="NAME", multiple=True, help="Only issues with all of these."),
-    click.Option(
-        ["--without-label"], metavar="NAME", multiple=True, help="None with one of these."
-    ),
+FOLLOW = click.Option(
+    ["-f", "--follow"], is_flag=True, help="Wait for new events. No sign of life."
 )
 
 
-def _command(
-    name: str, lines: Callable[[Result], Iterator[str]], *parameters: click.Parameter
-) -> click.Command:
-    method = TOOLS[name]
+def tool_command(name: str) -> click.Command | None:
+    """The command for the operation ``work.NAME``, if there is one."""
+    tool = next((tool for tool in LINES if tool.name == f"work.{name}"), None) or _other(name)
+    if tool is None:
+        return None
 
     def run(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> int:
         if given.pop("follow", False):
             _follow(environment, given["after"], as_json)
-        try:
-            asked = from_plain(
-                method.params, {key: one for key, one in given.items() if one not in (None, ())}
-            )
-        except ValueError as error:
-            raise click.UsageError(str(error)) from None
-        try:
-            result = _asked(environment, method, asked)
-        except (UserMistake, Outage) as error:
-            if not as_json:
-                raise
-            result = failure(error)
-        if as_json:
-            show_json(result)
-        else:
-            rows = result["ready"] if isinstance(asked, Ready) and _is_operator(environment) else []
-            if on_terminal():
-                _add_titles(environment, rows)
-            if on_terminal() and isinstance(asked, Ready):
-                _ready_table(result)
-            else:
-                show("\n".join(lines(result)))
-            if not on_terminal() and any(one["title"] is None for one in rows):
-                show(WITHHELD, err=True)
-        return 0 if result["ok"] else 1
+        request = partial(_asked, environment, tool, arguments(tool.params, given))
+        return answer(request, partial(_show, environment, tool), as_json)
 
-    as_json = click.Option(["--json", "as_json"], is_flag=True, help="One JSON object.")
-    plan = "With PLAN, an issue, only work for it. " if SCOPE[0] in parameters else ""
-    about = f"{method.params.__doc__}\n\n{plan}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
-    return click.Command(
-        name, callback=pass_settings(run), params=[*parameters, as_json], help=about
+    params = [*parameters(tool.params), *([FOLLOW] if tool is claims.INBOX else []), JSON]
+    plan = "With PLAN, an issue, only work for it. " if params[0].name == "plan" else ""
+    about = (
+        f"{tool.params.__doc__}\n\n{plan}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
     )
+    return click.Command(name, callback=pass_settings(run), params=params, help=about)
+
+
+def _other(name: str) -> Operation[Any, Any] | None:
+    from bot.operations import OPERATIONS  # noqa: PLC0415
+
+    return OPERATIONS.get(f"work.{name}")
+
+
+def _show(environment: Mapping[str, str], tool: Operation[Any, Any], result: Result) -> None:
+    rows = result["ready"] if tool is claims.READY and _is_operator(environment) else []
+    if on_terminal() and tool is claims.READY:
+        _add_titles(environment, rows)
+        _ready_table(result)
+        return
+    show("\n".join(LINES.get(tool, _said)(result)))
+    if any(row["title"] is None for row in rows):
+        show(WITHHELD, err=True)
 
 
 def _is_operator(environment: Mapping[str, str]) -> bool:
@@ -107,10 +73,10 @@ def _is_operator(environment: Mapping[str, str]) -> bool:
     return not any(texts_of(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN"))
 
 
-def _asked(environment: Mapping[str, str], method: Method[Any, Result], asked: object) -> Result:
+def _asked(environment: Mapping[str, str], tool: Operation[Any, Result], asked: object) -> Result:
     """The bot's answer; for ``ready`` after a scan, that of the data folder."""
     try:
-        return remote.request(environment, method, asked)
+        return remote.request(environment, tool, asked)
     except Outage:
         from bot.cli.client.ledger import is_scanned, opened  # noqa: PLC0415
 
@@ -122,7 +88,7 @@ def _asked(environment: Mapping[str, str], method: Method[Any, Result], asked: o
         return ready_in(found, asked)
 
 
-def _add_titles(environment: Mapping[str, str], rows: list[Result]) -> None:
+def _add_titles(environment: Mapping[str, str], rows: list[dict[str, Any]]) -> None:
     """A person may read the titles of outsiders, which are withheld from agents."""
     if untitled := [one for one in rows if one["title"] is None]:
         from bot.cli.client.ledger import opened  # noqa: PLC0415
@@ -248,42 +214,13 @@ def _event(one: Result) -> str:
     return f"{minute(one['time'])}  {one['type']}  {one['item']}  {' '.join(rest)}  {one.get('message', '')}".rstrip()
 
 
-ready_command = _command(
-    "ready",
-    _ready,
-    *SCOPE,
-    click.Option(["--limit"], type=click.IntRange(1, 100), help="Lines: 10."),
-)
-next_command = _command("next", _said, *SCOPE, FOR)
-claim_command = _command("claim", _said, ITEM, FOR, TOKEN)
-release_command = _command("release", _said, ITEM, TOKEN, NOTE)
-done_command = _command(
-    "done",
-    _said,
-    ITEM,
-    TOKEN,
-    NOTE,
-    click.Option(["--pull-request"], metavar="ITEM", help="The one that does the work."),
-)
-note_command = _command("note", _said, ITEM, click.Argument(["text"], callback=_text), TOKEN)
-context_command = _command(
-    "context",
-    _context,
-    ITEM,
-    click.Option(["--size"], type=click.IntRange(2_000, 1_000_000), help="Characters: 16000."),
-    click.Option(["--untrusted"], is_flag=True, help="Add texts of people without triage rights."),
-)
-discovered_command = _command(
-    "discovered",
-    _said,
-    click.Argument(["title"]),
-    click.Option(["--body"], callback=_text, help="Its description; - reads standard input."),
-    click.Option(["--item"], help="Where you found it, if that is not your only claim."),
-    TOKEN,
-)
-inbox_command = _command(
-    "inbox",
-    _inbox,
-    click.Option(["--after"], metavar="ID", help="Read again after this event; 0 for all."),
-    click.Option(["-f", "--follow"], is_flag=True, help="Wait for new events. No sign of life."),
-)
+LINES: dict[Operation[Any, Any], Callable[[Result], Iterator[str]]] = {
+    claims.READY: _ready,
+    claims.CONTEXT: _context,
+    claims.INBOX: _inbox,
+    **dict.fromkeys(
+        (claims.NEXT, claims.CLAIM, claims.NOTE, claims.DISCOVERED, claims.RELEASE, claims.DONE),
+        _said,
+    ),
+}
+"""How results are printed. For a tool that is not listed, the whole table is imported."""

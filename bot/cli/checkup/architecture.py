@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from bot.api.handlers import LIST_JOBS
 from bot.cli.agents.session import accepted, call
 from bot.cli.checkup.design.model import Finding, Group, Queues, Setup, unchecked
 from bot.cli.checkup.design.plans import divergent
@@ -28,12 +27,14 @@ from bot.config.policy import read_policy
 from bot.config.settings import misspelt
 from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.sessions import operations
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.messaging.bus.queue import JobState
 from bot.messaging.bus.sqlite import unread_in
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import KEY, Grants, tokens_of_file
+from bot.operations import LIST_JOBS
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
@@ -217,7 +218,7 @@ def _deciders(
 ) -> Iterator[tuple[SessionId, frozenset[str]]]:
     with suppress(Outage, UserMistake):  # the check names the sessions that are missing
         for name in divergent(setup):
-            shown = accepted(call(environment, "show", session=name, size=200_000))
+            shown = accepted(call(environment, operations.SHOW, session=name, size=200_000))
             doing = [one for one in shown["tasks"] if one["status"] != NoteKind.TODO]
             writers = frozenset(one["by"] for one in (*doing, *shown["decisions"]))
             if len(writers) > 1 or not {"tasks", "decisions"} & {*shown.get("left_out", ())}:

@@ -8,13 +8,13 @@ from collections.abc import Mapping
 from contextlib import aclosing
 from typing import TYPE_CHECKING
 
+from bot.api.operation import Operation, Params, Result
 from bot.api.rpc.caller import Address
 from bot.api.rpc.local import LocalCaller
 from bot.cli.client import local_bot
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import EcosError, Misconfigured, UserMistake
-from bot.messaging.jsonrpc import Method, Params, Result
 
 if TYPE_CHECKING:
     from bot.api.rpc.client import Client
@@ -54,28 +54,31 @@ def with_long_deadline(environment: Mapping[str, str]) -> Mapping[str, str]:
 
 
 def request(
-    environment: Mapping[str, str], method: Method[Params, Result], params: Params
+    environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
 ) -> Result:
     async def elsewhere() -> Result:
         async with aclosing(client(environment)) as bot:
-            return await bot.call(method, params)
+            return await bot.call(operation, params)
 
     given = read_remote(texts_of(environment))
     if given.url:
         return asyncio.run(elsewhere())
     try:
-        return asyncio.run(LocalCaller(address(environment), given.deadline).call(method, params))
+        return asyncio.run(
+            LocalCaller(address(environment), given.deadline).call(operation, params)
+        )
     except EcosError:
         _refuse_replica(environment)  # which has no /rpc
         raise
 
 
 def as_operator(
-    environment: Mapping[str, str], method: Method[Params, Result], params: Params
+    environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
 ) -> Result:
     """To the bot of the data folder."""
     if texts_of(environment)["ECOS_TOKEN"]:
         raise Misconfigured(
             "ECOS_TOKEN is set, and this is for the operator: use a terminal without it"
         )
-    return request({**environment, "ECOS_URL": ""}, method, params)
+    environment = with_long_deadline(environment) if operation.slow else environment
+    return request({**environment, "ECOS_URL": ""}, operation, params)

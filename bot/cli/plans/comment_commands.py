@@ -7,16 +7,16 @@ import re
 import shlex
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 import click
 
 from bot.cli.client.ledger import app_of, opened_or_empty
-from bot.cli.client.loopback import speak
 from bot.cli.index import FIRST_STEPS, LOST_ITEM
+from bot.cli.operations import JSON, answer
 from bot.cli.output.formatting import show
-from bot.cli.output.markdown import show_markdown
-from bot.cli.plans.drafting import docs
+from bot.cli.plans.drafting import Reply, docs, send, show_reply
 from bot.cli.terminal import pass_environment
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import catalogue
@@ -28,10 +28,10 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
 from bot.orchestrator.inputs.quoted_input import TYPED, noted, with_typed
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.rules.command_table import answer
+from bot.orchestrator.rules import command_table
 from bot.orchestrator.say import replies
 from bot.record.link import Provenance
-from bot.record.message import Message
+from bot.record.message import Message, MistakeNoted
 from bot.record.observed import Observed
 from bot.system.clock import wall_clock
 from bot.vocabulary import Permission, UserId
@@ -67,12 +67,14 @@ def _elsewhere(row: CommandSpec[Any]) -> click.Command:
 
 
 def _command(row: CommandSpec[Any]) -> click.Command:
-    def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
-        say = _act if row.acting else _answer
-        if not _ITEMS & {*row.slots}:
-            return say(environment, (row.name, *words))
-        code = say(environment, (row.name, *(_STOP.sub("", word) for word in words)))
-        if code and not any("#" in word or "/" in word for word in words):
+    def run(environment: Mapping[str, str], words: Sequence[str], as_json: bool) -> int:
+        has_items = bool(_ITEMS & {*row.slots})
+        line = (row.name, *(_STOP.sub("", word) if has_items else word for word in words))
+        act = partial(docs, quiet=as_json) if row.name == "docs" else send
+        code = answer(
+            partial(act if row.acting else _answer, environment, line), show_reply, as_json
+        )
+        if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(LOST_ITEM, err=True)
         return code
 
@@ -85,7 +87,7 @@ def _command(row: CommandSpec[Any]) -> click.Command:
     return click.Command(
         row.name,
         callback=pass_environment(run),
-        params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
+        params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED), JSON],
         help=f"{row.help()}\n\n\b\necos {usage}",
         epilog=f"\b\nExamples:\n{examples}",
         options_metavar="",
@@ -102,15 +104,7 @@ def _typed(example: str, slots: Container[Slot]) -> str:
     return f"ecos {shlex.join(words)}"
 
 
-def _act(environment: Mapping[str, str], words: Sequence[str]) -> int:
-    if words[0] == "docs":
-        return docs(environment, words)
-    told = speak(environment, {"words": list(words)})
-    show_markdown(str(told.get("text", "")))
-    return 0 if told.get("done") else 1
-
-
-def _answer(environment: Mapping[str, str], words: Sequence[str]) -> int:
+def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
     with opened_or_empty(environment) as found:
         app = app_of(found.state)
         meant = parse_line(words, name_lookup.grammar_of(found.state, app, None))
@@ -122,10 +116,12 @@ def _answer(environment: Mapping[str, str], words: Sequence[str]) -> int:
             situation = Situation("terminal", observed, found.state)
             by = Provenance(UserId(0), "operator", Permission.ADMIN)
             speaker = Speaker(by, observed.at, TYPED)
-            message = answer(meant, speaker, situation).message
+            message = command_table.answer(meant, speaker, situation).message
         assert message is not None, "what only answers says something"
         audience = replace(found.audience(), words=with_typed(words, found.history.text))
-        show_markdown(replies.reply((message,), audience))
+        reply: Reply = {"ok": not message.failed, "message": replies.reply((message,), audience)}
+        if isinstance(message, MistakeNoted):
+            reply["reason"] = message.kind.value
         if not found.state.applied:
             show(f"ecos has no data here: {FIRST_STEPS}.", err=True)
-        return 1 if message.failed else 0
+        return reply

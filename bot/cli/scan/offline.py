@@ -28,10 +28,10 @@ class _Recorded(Access):
         return Permission.TRIAGE if trusted(user, repo, self.state()) else Permission.UNKNOWN
 
 
-def ready_in(found: Opened, asked: tools.Ready) -> tools.Result:
+def ready_in(found: Opened, asked: tools.Ready) -> tools.ReadyList:
     """Raises UserMistake."""
 
-    async def answer() -> tools.Result:
+    async def answer() -> tools.ReadyList:
         unused = Solo(Memory(), ReplicaId("none"), wall_clock)
         ports = Ports(wall_clock, found.history, unused, _NoGitHub())
         access = _Recorded(lambda: found.state, ports.github, wall_clock)

@@ -16,7 +16,7 @@ from bot.dashboard.pages.deliveries import address, may_open, reads_all
 from bot.dashboard.paging import ROWS, paged
 from bot.dashboard.threads import in_thread
 from bot.errors import Outage
-from bot.messaging.jobs.board import JobRow
+from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.why.waits import Wait, waits
 from bot.state.pending import Refusal

@@ -9,9 +9,10 @@ from bot.dashboard.similar import Trials, trial_of
 from bot.dashboard.threads import in_thread
 from bot.errors import Outage, UserMistake
 from bot.features.suggestions import ranking
-from bot.features.suggestions.ranking import Match, Trial, may_link, record_of, still_open, words_of
+from bot.features.suggestions.ranking import Match, Trial, record_of, still_open, words_of
 from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.record.link import Link
+from bot.state.visibility import may_link
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, Relation
 
@@ -94,7 +95,7 @@ async def _answer(viewer: Viewer, request: Request) -> None:
     link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
     said = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
     try:
-        _, refusals = await wait_for(request.parts.calls.answered(said, ()), TIMEOUT)
+        _, refusals = await wait_for(request.parts.calls.decide(said), TIMEOUT)
     except TimeoutError:
         raise Outage("Your answer is not decided yet. Load the suggestions again later.") from None
     if refusals:

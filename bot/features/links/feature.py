@@ -3,7 +3,7 @@
 from bot.features.links.commands import ROWS
 from bot.features.links.events import EVENTS
 from bot.features.links.later import NamedEarly
-from bot.features.links.meanings import MEANINGS
+from bot.features.links.meanings import CALLED, MEANINGS, NEEDS, called
 from bot.features.links.texts import WORDINGS
 from bot.features.links.undo import FOLDS, REVERSALS, SENTENCES, UNLINKED
 from bot.features.links.watching import Watcher
@@ -15,8 +15,10 @@ LINKS = Feature(
     folds=FOLDS,
     tables=(UNLINKED,),
     wordings=WORDINGS,
-    sentences=SENTENCES,
+    sentences=(*SENTENCES, CALLED),
     reversals=REVERSALS,
+    rules=(called,),
+    needs=(NEEDS,),
     works=(NamedEarly, Watcher),
     events=EVENTS,
 )

@@ -1,12 +1,13 @@
-"""What ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm`` do."""
+"""What ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm`` do, and the tool ``link``."""
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import row_of
 from bot.features.links import commands as said
 from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, UnlinkConfirmed
 from bot.features.links.undo import LinksRemoved, declined
+from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     Answer,
@@ -15,15 +16,57 @@ from bot.orchestrator.inputs.command_answer import (
     item_meant,
     item_named,
 )
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.guesses import guesses
-from bot.record.inbound import RepositorySnapshot
-from bot.record.link import Link, LinkDeclared, LinkVouched
+from bot.orchestrator.say.log_text import LogDescription, who
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
+from bot.record.kind import kind
+from bot.record.link import Link, LinkDeclared, LinkVouched, Origin, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.text import Span
+from bot.state.keys import item_key
 from bot.state.model import Proof, State
+from bot.state.visibility import may_link
 from bot.text.mentions import Mention
-from bot.vocabulary import IssueId, Relation, TextId
+from bot.vocabulary import Instant, IssueId, Relation, RepoId, TextId
+
+
+@kind("link-called")
+@dataclass(frozen=True, slots=True)
+class LinkCalled(FeatureInbound):
+    """A call by somebody who may work on ``item``, an end of ``link``. It counts as a command in that thread."""
+
+    item: IssueId
+    link: Link
+    provenance: Provenance
+
+
+def called(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, LinkCalled):
+        return NOTHING
+    answer = answer_to(inbound, situation.known, situation.now)
+    return Decision((*answer.facts, OperatorAnswered((answer.message,) if answer.message else ())))
+
+
+def answer_to(call: LinkCalled, state: State, now: Instant) -> Answer:
+    """Without a thread, ``closes`` would count as the holder's ``done``."""
+    if thread_for(call.link, {call.item.repo}, state) is None:
+        return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
+    return _declare(LinkDeclared(call.link, Origin(call.item), call.provenance, now), state)
+
+
+def thread_for(link: Link, repos: Container[RepoId], state: State) -> IssueId | None:
+    """The end in whose thread somebody with triage rights in ``repos`` could state ``link``."""
+    awaited = link.target if link.relation is Relation.DEPENDS_ON else None
+    for here, there in ((link.source, link.target), (link.target, link.source)):
+        linkable = there == awaited or not is_upstream(there, state)
+        if linkable and here.repo in repos and may_link(state, here, there):
+            return here
+    return None
 
 
 def _link(command: said.Link, speaker: Speaker, situation: Situation) -> Answer:
@@ -36,8 +79,12 @@ def _link(command: said.Link, speaker: Speaker, situation: Situation) -> Answer:
         if mention and name_lookup.foreign(mention, speaker.repository, situation.known):
             words = Span(speaker.text, mention.start, mention.end)
             return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM, words))
-    record = situation.known.links.get(link)
     declared = LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at)
+    return _declare(declared, situation.known)
+
+
+def _declare(declared: LinkDeclared, state: State) -> Answer:
+    link, record = declared.link, state.links.get(declared.link)
     if record is not None and record.declaration is not None and not record.taken_back:
         # if GitHub does not show the link yet, repeating the command makes ecos try again
         again = (declared,) if record.native.unmirrored else ()
@@ -151,6 +198,14 @@ def _ends(
     return source, target
 
 
+NEEDS = Needs(
+    lambda call, _: (
+        map(item_key, (call.link.source, call.link.target)) if isinstance(call, LinkCalled) else ()
+    )
+)
+CALLED = LogDescription(
+    LinkCalled, lambda call, log: f"{who(call.provenance)} called link: {log.link(call.link)}"
+)
 MEANINGS = (
     CommandHandler(said.Link, _link, awaits=_awaited),
     CommandHandler(said.Unlink, _unlink, removes=_named),

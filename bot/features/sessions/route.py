@@ -15,6 +15,7 @@ from bot.api.calls import Calls
 from bot.api.http import ADVICE
 from bot.errors import Outage, UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
+from bot.features.sessions.tools.service import commit_call
 from bot.features.sessions.yjs.binary import Malformed
 from bot.features.sessions.yjs.editor import Editor, notice, unowned
 from bot.features.sessions.yjs.service import Sessions
@@ -137,7 +138,7 @@ class _Rights:
                 session, _ = await self.check()
                 call = SessionCalled(session.item, SessionVerb.JOIN, self.session, holder)
                 editors = tuple(sorted(unowned(clients, session)))
-                await endpoint.calls.in_session(replace(call, editors=editors))
+                await commit_call(endpoint.calls, replace(call, editors=editors))
         except TimeoutError:
             raise Outage("the group does not answer") from None
 

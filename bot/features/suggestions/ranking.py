@@ -13,7 +13,7 @@ from math import sqrt
 from bot.orchestrator.say.audience import Audience, other_end
 from bot.record.inbound import ItemSnapshot
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_link
 from bot.text.section import without_sections
 from bot.vocabulary import HOUR, Instant, IssueId
 
@@ -97,16 +97,6 @@ def words_of(item: ItemSnapshot, audience: Audience) -> list[str]:
     parts = (*title, *body[:CHARACTERS].lower().splitlines())
     text = " ".join(part for part in parts if not _REFERENCE.search(part))
     return [*dict.fromkeys(_WORD.findall(text.replace("_", " ")))][:WORDS]
-
-
-def may_link(state: State, item: IssueId, other: IssueId) -> bool:
-    """Whether ``/ecos link`` in the thread of ``item`` could name ``other``."""
-    return (
-        item in state.items
-        and other in state.items
-        and may_know(state, other.repo, item.repo)
-        and state.repositories[item.repo].installation is not None
-    )
 
 
 def lower_bound(right: int, count: int) -> float:

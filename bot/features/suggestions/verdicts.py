@@ -1,6 +1,6 @@
 """A person's answer to a suggestion, from the form to the state."""
 
-from bot.features.suggestions.ranking import Verdict, may_link
+from bot.features.suggestions.ranking import Verdict
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
@@ -16,6 +16,7 @@ from bot.state.fold.facts import Fold
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.state.tables import FeatureTable
+from bot.state.visibility import may_link
 from bot.vocabulary import Index, Instant, IssueId, Permission
 
 

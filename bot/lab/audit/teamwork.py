@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
+from bot.api.arguments import Arguments, JsonObject
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.model.records import Issue
@@ -19,8 +20,8 @@ class Answer:
     """``store`` and ``position``: the sandbox and the length of its journal when ``agent`` asked."""
 
     agent: str
-    asked: tools.Arguments
-    result: tools.Result
+    asked: Arguments
+    result: JsonObject
     store: Store
     position: int
 

@@ -7,14 +7,15 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, TypeVar
 
-from bot.api.handlers import Named
+from bot.api.arguments import JsonObject, Named
 from bot.config.folder import token_in
 from bot.errors import Outage, UserMistake
-from bot.features.claims.tools.arguments import TOOLS, Result
-from bot.features.claims.tools.registry import ADD, REVOKE, AgentRow
+from bot.features.claims.operations import ADD_AGENT, REVOKE_AGENT
+from bot.features.claims.tools.arguments import AgentRow
 from bot.lab.demo.run import GLANCE_S, DemoRun
 from bot.lab.sandbox.stage import NamedIssue
 from bot.lab.sandbox.stories.story import AGENT_VERBS, StoryAct
+from bot.operations import TOOLS
 from bot.record.session import TASK_KINDS
 from bot.state.feature_tables.agents import agent_named
 from bot.vocabulary import Instant
@@ -106,13 +107,15 @@ class Cast:
         token = token_in(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
         operator = self.stage.client(token)
         with suppress(UserMistake):
-            return (await operator.call(ADD, AgentRow(agent))).token
-        await operator.call(REVOKE, Named(agent))  # the answer with its token was lost
-        return (await operator.call(ADD, AgentRow(agent))).token
+            return (await operator.call(ADD_AGENT, AgentRow(agent))).token
+        await operator.call(REVOKE_AGENT, Named(agent))  # the answer with its token was lost
+        return (await operator.call(ADD_AGENT, AgentRow(agent))).token
 
-    async def _call(self, agent: str, tool: str, **asked: Any) -> Result:
+    async def _call(self, agent: str, tool: str, **asked: Any) -> JsonObject:
         method = TOOLS[tool]
-        result = await self.stage.client(self._tokens[agent]).call(method, method.params(**asked))
+        result: JsonObject = await self.stage.client(self._tokens[agent]).call(
+            method, method.params(**asked)
+        )
         if not result["ok"]:
             raise (Outage if result["reason"] == "unavailable" else UserMistake)(result["message"])
         return result

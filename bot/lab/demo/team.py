@@ -7,16 +7,18 @@ import asyncio
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
+from bot.api.arguments import Arguments, JsonObject
 from bot.config.folder import token_in
+from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.arguments import TOOLS, Result
-from bot.features.claims.tools.registry import ADD, AgentRow
+from bot.features.claims.tools.arguments import AgentRow
 from bot.lab.audit.teamwork import Answer, audit_team, issue_named, ref_named
 from bot.lab.demo.invitation import team_invitation
 from bot.lab.demo.run import DemoRun
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stories.story import StoryAct
+from bot.operations import TOOLS
 from bot.vocabulary import Instant
 
 PLAN, FOR_GUESTS = "shop/api#1", "shop/docs#2"
@@ -49,7 +51,9 @@ class Team:
             await self.stage.rest()
         operator = token_in(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
         for name in (*AGENTS, "guest"):
-            self.tokens[name] = (await self.stage.client(operator).call(ADD, AgentRow(name))).token
+            self.tokens[name] = (
+                await self.stage.client(operator).call(ADD_AGENT, AgentRow(name))
+            ).token
         if self.watched:
             self.stage.clock.run()
             self.tell(self.invitation(PLAN) + "\n")
@@ -201,9 +205,9 @@ class Team:
             await asyncio.sleep(self.pace)
             await self.stage.rest()
 
-    async def _call(self, name: str, asked: tools.Arguments) -> Result:
+    async def _call(self, name: str, asked: Arguments) -> JsonObject:
         world, method = self.stage.world, TOOLS[type(asked).__name__.lower()]
         before = world.store, len(world.journal)
-        result = await self.stage.client(self.tokens[name]).call(method, asked)
+        result: JsonObject = await self.stage.client(self.tokens[name]).call(method, asked)
         self.answers.append(Answer(name, asked, result, *before))
         return result

@@ -36,6 +36,17 @@ class JobState(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
+class JobRow:
+    id: str
+    queue: str
+    key: str
+    state: JobState
+    attempts: int
+    worker: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
 class Job:
     """Names work, and does not contain its input. Jobs with the same ``key`` run one at a time, the oldest first.
 

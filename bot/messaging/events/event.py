@@ -8,7 +8,6 @@ from bot.frozen import dataclass
 from bot.state.events import EVENT_SOURCES, Scalar
 from bot.vocabulary import Instant, ItemKind, ItemState, RepoId
 
-TOPIC = "ecosystem_events"
 PREFIX = "ecos."
 
 

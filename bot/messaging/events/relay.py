@@ -6,9 +6,9 @@ from time import monotonic
 
 import structlog
 
+from bot.config.messaging import TOPIC
 from bot.errors import Outage
 from bot.messaging.bus.port import Bus, Message
-from bot.messaging.events.event import TOPIC
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
 from bot.messaging.tokens import OPERATOR

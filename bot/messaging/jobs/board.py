@@ -8,26 +8,15 @@ from dataclasses import dataclass, replace
 from bot import __version__
 from bot.config.values import quoted
 from bot.errors import EcosError, Outage, UserMistake
-from bot.messaging.bus.queue import JobState
+from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.group import LOOK, Group
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.spread import Taker
-from bot.messaging.jobs.worker import PAUSE, Assignment, Report, Stage
+from bot.messaging.jobs.worker import PAUSE, Assignment, Claimed, Report, Reported, Stage
 from bot.messaging.jsonrpc import Nothing
 
 LOCAL = "(ecos serve)"
 """The name of the worker in a bot that runs alone. No token can have it."""
-
-
-@dataclass(frozen=True, slots=True)
-class JobRow:
-    id: str
-    queue: str
-    key: str
-    state: JobState
-    attempts: int
-    worker: str
-    reason: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,17 +25,6 @@ class Take:
     taker: Taker
     wait: float
     version: str
-
-
-@dataclass(frozen=True, slots=True)
-class Claimed:
-    assignment: Assignment | None
-
-
-@dataclass(frozen=True, slots=True)
-class Reported:
-    queue: str
-    report: Report
 
 
 class Board:

@@ -46,6 +46,17 @@ class Report:
     reason: str = ""
 
 
+@dataclass(frozen=True, slots=True)
+class Claimed:
+    assignment: Assignment | None
+
+
+@dataclass(frozen=True, slots=True)
+class Reported:
+    queue: str
+    report: Report
+
+
 class Source(Protocol):
     """Leads to a ``Dispatcher``, here or on another machine."""
 

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 import uvloop
 
+from bot.api.arguments import JsonObject
 from bot.cli.lab.stories import TEAM, read_story, story_path
 from bot.cli.main import main
 from bot.features.claims.tools import arguments as tools
@@ -15,6 +16,7 @@ from bot.lab.demo.demo_report import scene_of
 from bot.lab.demo.run import demo_run
 from bot.lab.demo.team import PLAN, Team
 from bot.lab.sandbox import acts
+from bot.operations import TOOLS
 from tests.cli.lab.test_auditor import effects, failing
 from tests.cli.played import Line, Played
 
@@ -34,7 +36,7 @@ async def visit(folder: Path) -> Visited:
         await team.gather(story.acts)
         token = lines[0].partition("ECOS_TOKEN=")[2].partition(";")[0]
         guest = stage.client(token)
-        assert (await guest.call(tools.TOOLS["next"], tools.Next()))["item"] == HELD[0]
+        assert (await guest.call(TOOLS["next"], tools.Next()))["item"] == HELD[0]
         stage.world.act(
             acts.Assign("visitor", ref_named(HELD[1]).repo, 2, "visitor"), stage.clock()
         )
@@ -79,7 +81,7 @@ def test_the_report_on_performance(visited: Visited, capfd: pytest.CaptureFixtur
     ],
 )
 def test_a_wrong_answer_is_found(
-    visited: Visited, tool: type, wrong: tools.Result, finding: str
+    visited: Visited, tool: type, wrong: JsonObject, finding: str
 ) -> None:
     team, _ = visited
     answers = [

@@ -3,14 +3,20 @@
 import asyncio
 from collections.abc import Awaitable
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
-from bot.api.calls import Calls
+from bot.api.arguments import Arguments, JsonObject, Named
+from bot.api.calls import Calls, OperationRunner
+from bot.api.operation import Operation, Parts
+from bot.features.claims.teams.operations import RESET
 from bot.features.claims.teams.planner import Planner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.staffing import Staffing
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.service import Desk
+from bot.features.claims.tools.service import ClaimTools
+from bot.features.sessions.tools.service import SessionTools
+from bot.features.sessions.tools.view import nearest
 from bot.features.sessions.yjs import store
 from bot.features.sessions.yjs.service import Sessions
 from bot.lab.sandbox import acts
@@ -19,6 +25,7 @@ from bot.messaging.events.feed import Feed
 from bot.messaging.events.store import Store
 from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR
+from bot.operations import OPERATIONS
 from bot.record.clients import Grant
 from bot.record.policy import Agent, Policy
 from bot.state.feature_tables.claims import taken
@@ -33,6 +40,12 @@ AGENTS = (
     Agent("toms", user="tom"),
     Agent("reno", OPEN[:1], bot="renobot"),
 )
+
+
+def operation_of(asked: object) -> Operation[Any, Any]:
+    """``Named`` stands for ``team.reset``."""
+    operations = (each for each in OPERATIONS.values() if each.params is type(asked))
+    return RESET if isinstance(asked, Named) else next(operations)
 
 
 class AgentHarness(ReplicaHarness):
@@ -51,33 +64,39 @@ class AgentHarness(ReplicaHarness):
         ports = replace(ports, folded=self._folded, session=self.sessions.contents)
         with self._life._events.running():
             self._following = asyncio.create_task(self.sessions.documents.follow())
-        calls = Calls(self.replica, ports, self.salt)
-        self.desk = Desk(calls, access, self.feed, self.sessions, Group())
-        self.staffing = Staffing(Roster(calls, access, self.desk.released), Planner())
+        self.log_calls = calls = Calls(self.replica, ports, self.salt)
+        self.claims = ClaimTools(calls, self.feed, partial(nearest, self.sessions))
+        self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
+        sessions = SessionTools(calls, self.sessions, Group())
+        parts = Parts(calls, self.claims, self.staffing, sessions)
+        self._runner = OperationRunner(parts, access, ports, self.claims.renew)
         self.replica._context._ports = ports
         self.replica._context.session = ports.session
 
     def _folded(self, *around: Any) -> None:
-        self.desk.folded(*around)
+        self.claims.folded(*around)
         self.sessions.folded(*around)
 
-    def begin(self, who: str, arguments: tools.Arguments) -> "asyncio.Task[tools.Result]":
+    async def request(self, grant: Grant, asked: object) -> Any:
+        return await self._runner.run(operation_of(asked), grant, asked)
+
+    def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         while isinstance(arguments, tools.Inbox) and self.feed.behind:
             self.feed._advance()
         grant = OPERATOR if who == "terminal" else Grant(who, agent=True)
         with self._life._events.running():
-            task = asyncio.create_task(self.desk.call(grant, arguments))
+            task = asyncio.create_task(self.request(grant, arguments))
         self._life._events.turn()
         return task
 
-    def result(self, task: "asyncio.Task[tools.Result]") -> tools.Result:
+    def result(self, task: "asyncio.Task[JsonObject]") -> JsonObject:
         while not task.done():
             assert self.step()
             while self.feed._at.applied and self.feed.behind:
                 self.feed._advance()
         return task.result()
 
-    def call(self, who: str, arguments: tools.Arguments) -> tools.Result:
+    def call(self, who: str, arguments: Arguments) -> JsonObject:
         return self.result(self.begin(who, arguments))
 
     def run(self, work: Awaitable[Any]) -> Any:
@@ -88,8 +107,7 @@ class AgentHarness(ReplicaHarness):
 
     def staff(self, asked: object) -> Any:
         """A request of `ecos team` or `ecos crewai`, after which offers follow."""
-        (handler,) = (one for one in self.staffing.handlers() if one.method.params is type(asked))
-        answer = self.run(handler.run(OPERATOR, asked))
+        answer = self.run(self.request(OPERATOR, asked))
         self.run(self.staffing.follow())
         return answer
 

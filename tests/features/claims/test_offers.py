@@ -5,15 +5,13 @@ from typing import Any
 
 import pytest
 
-from bot.api.handlers import Named
+from bot.api.arguments import Named
 from bot.cli.agents.crewai import _team
 from bot.config.policy import policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.teams.fit import ordered
-from bot.features.claims.teams.model import Task, Wanted
+from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange, Task, Wanted
 from bot.features.claims.teams.offers import OFFERS, ROUNDS
-from bot.features.claims.teams.roster import ProfileChange
-from bot.features.claims.teams.staffing import AssignTasks, FormTeam
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import Outcome, replay

@@ -157,7 +157,7 @@ def test_the_late_decision_of_a_former_leader_is_not_the_token() -> None:
     harness.propose(decided, decided.cause)
     harness.flow()
 
-    assert harness.desk._calls.token(decided.cause, harness.id(CHORE)) == token
+    assert harness.claims._calls.token(decided.cause, harness.id(CHORE)) == token
 
 
 def test_a_call_whose_outcome_is_unknown_is_sent_again_and_counts_once(

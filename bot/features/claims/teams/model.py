@@ -3,6 +3,9 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
+from typing import Annotated, TypedDict
+
+from bot.api.arguments import Option
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,3 +133,43 @@ class Assignment:
     unassigned: tuple[Unassigned, ...]
     algorithm: Algorithm
     trouble: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class FormTeam:
+    wanted: Wanted = Wanted()
+    issue: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class AssignTasks:
+    algorithm: Algorithm = Algorithm.HUNGARIAN
+    issue: str | None = None
+    apply: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ProfileChange:
+    """``None`` keeps a value. ``skills``: such as ``docs=2``."""
+
+    name: str
+    skills: Annotated[
+        tuple[str, ...] | None,
+        Option(
+            "All skills, named like labels; '' for none. Levels: 1 to 5, the default.", "A,B=LEVEL"
+        ),
+    ] = None
+    capacity: Annotated[
+        str | None, Option("Issues at a time; 0 for no offers. At first: 1.", "N")
+    ] = None
+
+
+class RosterRow(TypedDict):
+    name: str
+    skills: dict[str, int]
+    capacity: int
+    holds: int
+    offers: int
+    repositories: int
+    source: str
+    trouble: str | None

@@ -4,20 +4,19 @@ import asyncio
 from collections import Counter
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
-from typing import Any
 
-from bot.api.caller import caller_of
+from bot.api.arguments import Named
+from bot.api.caller import Caller, caller_of
 from bot.api.calls import Calls
-from bot.api.handlers import Named
-from bot.api.rpc.server import Handler
 from bot.config.profiles import capacity_of, skills_of, with_level
 from bot.config.values import quoted
 from bot.errors import UserMistake
+from bot.features.claims.teams.model import ProfileChange, RosterRow
 from bot.features.claims.teams.offers import OFFERS, ProfileSet, StaffingChanged
 from bot.features.claims.teams.team_input import Candidate, loads
 from bot.frozen import replace
 from bot.messaging.access import Access
-from bot.messaging.jsonrpc import Method, Nothing
+from bot.messaging.jsonrpc import Nothing
 from bot.record.clients import Grant
 from bot.record.policy import LOGIN, Profile
 from bot.record.snapshots import Actor
@@ -26,28 +25,11 @@ from bot.vocabulary import IssueId, Permission
 
 
 @dataclass(frozen=True, slots=True)
-class ProfileChange:
-    """``None`` keeps a value. ``skills``: such as ``docs=2``."""
-
-    name: str
-    skills: tuple[str, ...] | None = None
-    capacity: str | None = None
-
-
-SET = Method("team.set", ProfileChange, Profile, repeatable=True)
-RESET = Method("team.reset", Named, str)
-LIST = Method("team.list", Nothing, list[dict[str, Any]], repeatable=True)
-
-
-@dataclass(frozen=True, slots=True)
 class Roster:
     calls: Calls
     access: Access
     released: Callable[[str], Collection[IssueId]]
     _users: dict[str, Actor] = field(default_factory=dict)
-
-    def handlers(self) -> tuple[Handler[Any, Any], ...]:
-        return Handler(SET, self._set), Handler(RESET, self._reset), Handler(LIST, self._list)
 
     async def candidates(self) -> list[Candidate]:
         """Raises Outage."""
@@ -87,7 +69,7 @@ class Roster:
             )
         return name
 
-    async def _set(self, _: Grant, change: ProfileChange) -> Profile:
+    async def set(self, _: Caller, change: ProfileChange) -> Profile:
         name = self._name(change.name)
         if name.startswith("@"):
             await self._user(name[1:])
@@ -101,7 +83,7 @@ class Roster:
             await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, profile),)))
         return profile
 
-    async def _reset(self, _: Grant, named: Named) -> str:
+    async def reset(self, _: Caller, named: Named) -> str:
         name = named.name.strip().lower()
         if name not in PROFILES.of(self.access.state()):
             raise UserMistake(
@@ -111,7 +93,7 @@ class Roster:
         stays = name in profiles(self.access.state())
         return f"{name} is reset." if stays else f"{name} is removed. Their claims stay."
 
-    async def _list(self, _: Grant, __: Nothing) -> list[dict[str, Any]]:
+    async def rows(self, _: Caller, __: Nothing) -> list[RosterRow]:
         candidates, state = await self.candidates(), self.access.state()
         held = loads(state, candidates)
         offers = Counter(one.worker for one in OFFERS.of(state).values())

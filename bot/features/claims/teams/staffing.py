@@ -3,15 +3,14 @@
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, replace
 from hashlib import sha256
-from typing import Any
 
-from bot.api.caller import Caller, caller_of
-from bot.api.rpc.server import Handler
+from bot.api.arguments import JsonObject
+from bot.api.caller import Caller
 from bot.errors import Outage, UserMistake
 from bot.features.claims.teams.fit import MOST_SKILLS
-from bot.features.claims.teams.model import Algorithm, Assignment, Wanted
+from bot.features.claims.teams.model import Assignment, AssignTasks, FormTeam
 from bot.features.claims.teams.offers import (
     ALL_WORK,
     OFFERS,
@@ -26,12 +25,9 @@ from bot.features.claims.teams.offers import (
 from bot.features.claims.teams.planner import Planner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.team_input import TeamInput, overbooked
-from bot.features.claims.tools.arguments import Result
 from bot.github import reader
 from bot.messaging.events.formats import timestamp
-from bot.messaging.jsonrpc import Method
 from bot.record import codec
-from bot.record.clients import Grant
 from bot.state.feature_tables.agents import all_agents, profiles, user_of
 from bot.state.model import State
 from bot.text.skills import digest, skill_in
@@ -48,31 +44,11 @@ LOOK, PAUSE = 1, 30
 """Seconds between two looks at the offers, and after one that failed."""
 
 
-@dataclass(frozen=True, slots=True)
-class FormTeam:
-    wanted: Wanted = Wanted()
-    issue: str | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class AssignTasks:
-    algorithm: Algorithm = Algorithm.HUNGARIAN
-    issue: str | None = None
-    apply: bool = False
-
-
-FORM = Method("team.form", FormTeam, Result, repeatable=True)
-ASSIGN = Method("team.assign", AssignTasks, Result, repeatable=True)
-
-
 class Staffing:
     def __init__(self, roster: Roster, planner: Planner) -> None:
-        self._roster, self._planner = roster, planner
+        self.roster, self._planner = roster, planner
         self._access, self._ports = roster.access, roster.calls.ports
         self._offering = asyncio.Lock()
-
-    def handlers(self) -> tuple[Handler[Any, Any], ...]:
-        return Handler(FORM, self._form), Handler(ASSIGN, self._assign), *self._roster.handlers()
 
     async def run(self, leading: Callable[[], bool]) -> None:
         """Until it is cancelled. It looks only at the state, so a new leader goes on where the last one stopped."""
@@ -115,16 +91,15 @@ class Staffing:
     async def _record(self, offers: Sequence[OfferSet], *rounds: RoundSet) -> None:
         """The rounds come last, so that after a crash they still show that offers have to follow."""
         for at in range(0, len(offers), CHUNK):
-            await self._roster.calls.decide(StaffingChanged(tuple(offers[at : at + CHUNK])))
+            await self.roster.calls.decide(StaffingChanged(tuple(offers[at : at + CHUNK])))
         if rounds:
-            await self._roster.calls.decide(StaffingChanged(rounds=rounds))
+            await self.roster.calls.decide(StaffingChanged(rounds=rounds))
 
     async def _input(self, *plans: IssueId) -> TeamInput:
-        candidates = await self._roster.candidates()
+        candidates = await self.roster.candidates()
         return TeamInput(self._access.state(), candidates, *plans)
 
-    async def _form(self, grant: Grant, asked: FormTeam) -> Result:
-        caller = await caller_of(grant, self._access, self._ports)
+    async def form(self, caller: Caller, asked: FormTeam) -> JsonObject:
         plan = ALL_WORK if asked.issue is None else caller.item(asked.issue)
         given = await self._input(plan)
         workers = given.workers_with(offered=())
@@ -141,8 +116,7 @@ class Staffing:
         }
         return _about(caller, plan, given) | asdict(team) | skills | {"members": members}
 
-    async def _assign(self, grant: Grant, asked: AssignTasks) -> Result:
-        caller = await caller_of(grant, self._access, self._ports)
+    async def assign(self, caller: Caller, asked: AssignTasks) -> JsonObject:
         plan = ALL_WORK if asked.issue is None else caller.item(asked.issue)
         async with self._offering:
             if asked.apply:
@@ -162,7 +136,7 @@ class Staffing:
                 await self._record([*changes, *renewed], RoundSet(plan, this))
         names, tasks = await self._names(given), {one.name: one for one in given.tasks}
 
-        def row(task: str) -> Result:
+        def row(task: str) -> JsonObject:
             item = given.items[task]
             known, offer = caller.state.items.get(item), OFFERS.of(caller.state).get(item)
             return {
@@ -203,7 +177,7 @@ class Staffing:
         return names | given.names
 
 
-def _about(caller: Caller, plan: IssueId, given: TeamInput) -> Result:
+def _about(caller: Caller, plan: IssueId, given: TeamInput) -> JsonObject:
     return {
         "issue": None if plan == ALL_WORK else str(caller.name(plan)),
         "ready": len(given.tasks),

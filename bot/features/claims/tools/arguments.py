@@ -1,23 +1,33 @@
-"""The tools of agents. ``/rpc``, MCP and the terminal offer these same ones; a docstring is a tool's description.
+"""The arguments and results of the tools for claims, and of ``ecos agent``."""
 
-Each returns one JSON object. ``"ok": false`` in it is a refusal, which ``message`` explains.
-"""
+from typing import Annotated, TypedDict
 
-from typing import Annotated, Any
+from msgspec import Meta, Struct
 
-from msgspec import Meta
+from bot.api.arguments import Arguments, Item, ItemRow, JsonObject, Option, Outcome
 
-from bot.api.arguments import Arguments as Arguments  # noqa: PLC0414 used as tools.Arguments
-from bot.api.arguments import Item
-from bot.errors import UserMistake
-from bot.features.sessions.tools import arguments as session_tools
-from bot.messaging.jsonrpc import Method
-
-Plan = Annotated[str, Meta(max_length=300, description="only work for this issue")]
-Repository = Annotated[str, Meta(max_length=200, description="only work in this repository")]
+Plan = Annotated[
+    str,
+    Meta(max_length=300, description="only work for this issue"),
+    Option(positional=True),
+]
+Repository = Annotated[
+    str,
+    Meta(max_length=200, description="only work in this repository"),
+    Option("Only work in this repository.", "REPO"),
+]
 Labels = Annotated[tuple[str, ...], Meta(max_length=20)]
-Token = Annotated[int, Meta(ge=1, le=2**53, description="from next or claim")]
-DurationText = Annotated[str, Meta(max_length=20, description="longest silence: 30m, 2h, 3d")]
+WithLabels = Annotated[Labels, Option("Only issues with all of these.", "NAME")]
+WithoutLabels = Annotated[Labels, Option("None with one of these.", "NAME")]
+Token = Annotated[
+    int, Meta(ge=1, le=2**53, description="from next or claim"), Option("From `next` or `claim`.")
+]
+DurationText = Annotated[
+    str,
+    Meta(max_length=20, description="longest silence: 30m, 2h, 3d"),
+    Option("Longest silence: 30m, 2h, 3d.", "TIME", "--for"),
+]
+NoteText = Annotated[str, Option("For the next worker; - reads standard input.", stdin=True)]
 
 
 class Ready(Arguments, frozen=True):
@@ -25,9 +35,16 @@ class Ready(Arguments, frozen=True):
 
     plan: Plan | None = None
     repository: Repository | None = None
-    limit: Annotated[int, Meta(ge=1, le=100)] = 10
-    label: Labels = ()
-    without_label: Labels = ()
+    limit: Annotated[int, Meta(ge=1, le=100), Option("Lines: 10.")] = 10
+    label: WithLabels = ()
+    without_label: WithoutLabels = ()
+
+
+class ReadyList(TypedDict):
+    ok: bool
+    taken: list[ItemRow]
+    counts: dict[str, int]
+    ready: list[ItemRow]
 
 
 class Next(Arguments, frozen=True):
@@ -36,8 +53,15 @@ class Next(Arguments, frozen=True):
     plan: Plan | None = None
     repository: Repository | None = None
     lasting: DurationText | None = None
-    label: Labels = ()
-    without_label: Labels = ()
+    label: WithLabels = ()
+    without_label: WithoutLabels = ()
+
+
+class NextOutcome(Outcome, total=False):
+    """If nothing is ready: how many issues are ``taken`` and ``blocked``."""
+
+    taken: int
+    blocked: int
 
 
 class Claim(Arguments, frozen=True):
@@ -52,15 +76,21 @@ class Context(Arguments, frozen=True):
     """Read an issue with its plan, blockers, decisions, notes and pull requests."""
 
     item: Item
-    size: Annotated[int, Meta(ge=2_000, le=1_000_000, description="characters")] = 16_000
-    untrusted: Annotated[bool, Meta(description="add texts of people without rights")] = False
+    size: Annotated[
+        int, Meta(ge=2_000, le=1_000_000, description="characters"), Option("Characters: 16000.")
+    ] = 16_000
+    untrusted: Annotated[
+        bool,
+        Meta(description="add texts of people without rights"),
+        Option("Add texts of people without triage rights."),
+    ] = False
 
 
 class Note(Arguments, frozen=True):
     """Leave a note for whoever works on the issue next."""
 
     item: Item
-    text: str
+    text: Annotated[str, Option(stdin=True)]
     token: Token | None = None
 
 
@@ -68,8 +98,10 @@ class Discovered(Arguments, frozen=True):
     """File a new issue that you found, linked to the one that you work on."""
 
     title: str
-    body: str = ""
-    item: Item | None = None
+    body: Annotated[str, Option("Its description; - reads standard input.", stdin=True)] = ""
+    item: Annotated[Item | None, Option("Where you found it, if that is not your only claim.")] = (
+        None
+    )
     token: Token | None = None
 
 
@@ -78,7 +110,7 @@ class Release(Arguments, frozen=True):
 
     item: Item
     token: Token | None = None
-    note: str = ""
+    note: NoteText = ""
 
 
 class Done(Arguments, frozen=True):
@@ -86,34 +118,40 @@ class Done(Arguments, frozen=True):
 
     item: Item
     token: Token | None = None
-    note: str = ""
-    pull_request: Item | None = None
+    note: NoteText = ""
+    pull_request: Annotated[Item | None, Option("The one that does the work.", "ITEM")] = None
 
 
 class Inbox(Arguments, frozen=True):
     """List your claims and offers, and what happened to them since you last looked."""
 
-    after: Annotated[str, Meta(max_length=40, description="an event's id, or 0")] | None = None
+    after: Annotated[
+        Annotated[str, Meta(max_length=40, description="an event's id, or 0")] | None,
+        Option("Read again after this event; 0 for all.", "ID"),
+    ] = None
 
 
-Result = dict[str, Any]
-READING = (Ready, Context, session_tools.SessionShow, session_tools.SessionList)
-"""They change nothing, except that each call is a sign of life."""
-TOOLS: dict[str, Method[Any, Result]] = {
-    one.__name__.lower(): Method(f"work.{one.__name__.lower()}", one, Result, one in READING)
-    for one in (Ready, Next, Claim, Context, Note, Discovered, Release, Done, Inbox)
-} | {
-    f"session_{name}": Method(
-        f"session.{name}", one, Result, one in READING, one in session_tools.LOCAL
-    )
-    for one in session_tools.ALL
-    for name in [one.__name__.removeprefix("Session").lower()]
-}
-FINAL = (Done, session_tools.SessionErase, session_tools.SessionClose)
-"""They cannot be taken back."""
+class InboxContents(TypedDict):
+    ok: bool
+    claims: list[ItemRow]
+    offers: list[ItemRow]
+    events: list[JsonObject]
+    more: bool
 
 
-def failure(error: Exception) -> Result:
-    """An error in the form of a refusal."""
-    reason = "wrong-input" if isinstance(error, UserMistake) else "unavailable"
-    return {"ok": False, "reason": reason, "message": str(error)}
+class AgentRow(Struct, frozen=True):
+    name: str
+    repositories: Annotated[tuple[str, ...], Option("Where it may work.", "A,B")] = ()
+    user: Annotated[
+        str | None, Option("Whose rights it has, once they confirm it.", "LOGIN", "--as")
+    ] = None
+    bot: Annotated[
+        str | None, Option("Its own bot account, whose comments then count.", "LOGIN")
+    ] = None
+    confirmed: bool = False
+    has_token: bool = False
+
+
+class Added(Struct, frozen=True):
+    token: str
+    agent: AgentRow

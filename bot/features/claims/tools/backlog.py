@@ -7,10 +7,13 @@ from contextlib import contextmanager
 from heapq import nsmallest
 from operator import itemgetter
 
+from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.facts import ClaimEnded, End
-from bot.features.claims.teams.offers import OFFERS
+from bot.features.claims.teams.offers import OFFERS, obstacle
+from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
+from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
 from bot.state.model import State
@@ -19,7 +22,7 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.board import Board
 from bot.work.changes import touched
 from bot.work.order import Ranked, Selection, Sorted
-from bot.work.status import TAKEN, Work
+from bot.work.status import TAKEN, Status, Work
 
 KEPT = 64
 """Boards that are kept up to date."""
@@ -103,13 +106,11 @@ class Backlog:
                 del self._asked[item]
 
 
-# The tool `ready`. It only reads, so it also answers from the data folder of a scan.
-
-
-async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.Result:
+async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.ReadyList:
+    """It only reads, so it also answers from the data folder of a scan."""
     found, claims = backlog.sorted(caller, *await scope(caller, asked)), CLAIMS.of(caller.state)
     free, counts = [*found.ready], found.counts()
-    if own := {*caller.offers()}:
+    if own := {*offers_to(caller)}:
         free.sort(key=lambda one: one.item not in own)
     work = backlog.work(caller)
     held = nsmallest(asked.limit, found.having(*TAKEN), key=lambda one: (one not in claims, one))
@@ -117,7 +118,7 @@ async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.R
         "ok": True,
         "taken": [caller.status(one, work) for one in held],
         "counts": counts,
-        "ready": await asyncio.gather(*map(caller.ranked, free[: asked.limit])),
+        "ready": await asyncio.gather(*(described(caller, rank) for rank in free[: asked.limit])),
     }
 
 
@@ -131,3 +132,31 @@ async def scope(
     labels, without = (tuple(map(label_digest, one)) for one in (asked.label, asked.without_label))
     wanted = Selection(None if repos == caller.sees else repos, labels, without)
     return caller.item(asked.plan) if asked.plan else None, wanted
+
+
+async def described(caller: Caller, rank: Ranked) -> ItemRow:
+    return {
+        **await offered(caller, rank.item),
+        "why": str(why(rank, caller.name)),
+        "status": Status.READY.value,
+        "reasons": [],
+    }
+
+
+async def offered(caller: Caller, item: IssueId) -> ItemRow:
+    """The item with its title, and with its offer if it has one."""
+    row = await caller.titled(item)
+    if offer := OFFERS.of(caller.state).get(item):
+        row |= {"offered_to": offer.worker, "offered_until": timestamp(offer.until)}
+    return row
+
+
+def offers_to(caller: Caller) -> list[IssueId]:
+    """Those that it can take now."""
+    state, work = caller.state, caller.work()
+    return sorted(
+        item
+        for item, offer in OFFERS.of(state).items()
+        if offer.worker == str(caller.holder) and item.repo in caller.works
+        if work.status(item) is Status.READY and not obstacle(item, state)
+    )

@@ -1,24 +1,21 @@
 """What a new worker needs to know of an issue, within a given size."""
 
 import asyncio
-from collections.abc import Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field
 from itertools import islice
 
+from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.fitting import Entry, fitted
+from bot.api.fitting import fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
-from bot.features.sessions.tools import view
-from bot.features.sessions.yjs.service import Sessions
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
 from bot.github.port import Call
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
-from bot.record.session import TASK_KINDS, Note, NoteKind
-from bot.state.feature_tables.sessions import SESSIONS, board, sessions_at
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached
 
@@ -38,20 +35,23 @@ LISTS = (
     "untrusted",
 )
 
+SessionsNear = Callable[[Caller, list[IssueId], int, dict[str, int | str]], Awaitable[JsonObject]]
+"""For these items and this size: ``sessions`` and ``session_notes``. It notes in the last what it leaves out."""
+
 
 @dataclass(slots=True)
 class _Collector:
     """``untrusted``: the texts of people without triage rights. ``left_out``: how many entries of each list."""
 
     caller: Caller
-    untrusted: list[Entry] = field(default_factory=list)
+    untrusted: list[JsonObject] = field(default_factory=list)
     left_out: dict[str, int | str] = field(default_factory=dict)
 
-    async def item(self, item: IssueId, *, text: bool = False) -> Entry:
+    async def item(self, item: IssueId, *, text: bool = False) -> JsonObject:
         caller, known = self.caller, self.caller.state.items.get(item)
         if known is None:
             return {"item": str(caller.name(item))}
-        entry: Entry = {"item": str(caller.name(item)), "by": known.author.login}
+        entry: JsonObject = {"item": str(caller.name(item)), "by": known.author.login}
         words = {"title": caller.words(known.title)}
         if text:
             words["text"] = caller.words(known.body) or ""
@@ -60,14 +60,14 @@ class _Collector:
         self.untrusted.append(entry | words)
         return entry | {"state": known.state.value} | dict.fromkeys(words)
 
-    async def items(self, name: str, items: Iterable[IssueId]) -> list[Entry]:
+    async def items(self, name: str, items: Iterable[IssueId]) -> list[JsonObject]:
         listed = [*dict.fromkeys(items)]
         self.left_out[name] = len(listed[MOST:])
         return [await self.item(one) for one in listed[:MOST]]
 
-    async def decisions(self, item: IssueId) -> list[Entry]:
+    async def decisions(self, item: IssueId) -> list[JsonObject]:
         """The comments, the newest first, without those of ecos and mere commands."""
-        app, found = self.caller.state.app, list[Entry]()
+        app, found = self.caller.state.app, list[JsonObject]()
         comments = [
             one
             for one in reversed(await self._comments(item))
@@ -81,28 +81,6 @@ class _Collector:
             entry = {"by": one.author.login, "at": timestamp(one.created_at), "text": one.body}
             (found if trusts else self.untrusted).append(entry)
         return found
-
-    async def sessions(self, documents: Sessions, items: list[IssueId], size: int) -> Entry:
-        """The nearest ones. Plain notes and finished tasks are last, so they are left out first."""
-        caller = self.caller
-        having = {one.item for one in SESSIONS.of(caller.state).values()}
-        found = [sessions_at(one, caller.state)[0] for one in items if one in having]
-        each, self.left_out["sessions"] = list[tuple[str, Note]](), len(found[PLANS:])
-        try:
-            for name, _ in found[:PLANS]:
-                notes = (await documents.contents(name)).notes
-                shown = (*board(notes), *(one for one in notes[::-1] if one.kind not in TASK_KINDS))
-                each += ((name, one) for one in shown)
-        except Outage:
-            self.left_out["session_documents"] = "ecos cannot read them at present"
-        each.sort(key=lambda pair: (pair[1].kind is NoteKind.DONE, pair[1].kind is NoteKind.NOTE))
-        entries = [
-            {"session": name, "kind": one.kind.value} | view.entry(one)
-            for name, one in each[: size // 20]
-        ]
-        self.left_out["session_notes"] = len(each) - len(entries)
-        heads = [view.head(caller, *one) for one in found[:PLANS]]
-        return {"sessions": heads, "session_notes": entries}
 
     async def _comments(self, item: IssueId) -> list[CommentRead]:
         home, found = self.caller.state.repositories.get(item.repo), list[CommentRead]()
@@ -123,7 +101,7 @@ class _Collector:
         return found
 
 
-async def context(sessions: Sessions, caller: Caller, asked: tools.Context) -> tools.Result:
+async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) -> JsonObject:
     item, state, collect = caller.item(asked.item), caller.state, _Collector(caller)
     ends = (
         (link, other_end(link, item))
@@ -136,7 +114,7 @@ async def context(sessions: Sessions, caller: Caller, asked: tools.Context) -> t
     pulls = (end for _, end in near if state.items[end].kind is ItemKind.PULL_REQUEST)
     above = [*islice(reached(item, lambda one: (*work.served(one), *work.dependents(one))), 1_000)]
     plans, parents = [*filter(work.masters.__contains__, above)], sorted(work.parents(item))
-    result = {"ok": True} | await collect.item(item, text=True) | caller.status(item)
+    result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
     result |= {
         "plan": [
             await collect.item(one, text=True) for one in [*dict.fromkeys(parents + plans)][:PLANS]
@@ -149,8 +127,8 @@ async def context(sessions: Sessions, caller: Caller, asked: tools.Context) -> t
             for one in reversed(NOTES.of(state).get(item, ()))
             if (words := caller.words(one.text)) is not None
         ],
-        **await collect.sessions(
-            sessions, [*dict.fromkeys((item, *parents, *plans, *above))], asked.size
+        **await sessions(
+            caller, [*dict.fromkeys((item, *parents, *plans, *above))], asked.size, collect.left_out
         ),
         "untrusted": collect.untrusted if asked.untrusted else [],
     }

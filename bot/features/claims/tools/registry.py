@@ -1,41 +1,20 @@
 """Adds, lists and revokes agents for the terminal."""
 
 from dataclasses import dataclass
-from typing import Any
 
+from bot.api.arguments import Named
+from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.handlers import Named
-from bot.api.rpc.server import Handler
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import AgentChanged
+from bot.features.claims.tools.arguments import Added, AgentRow
 from bot.messaging.access import Access
-from bot.messaging.jsonrpc import Method, Nothing
+from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
 from bot.record.policy import AGENT_NAME, LOGIN, Agent
 from bot.state.feature_tables.agents import agent_named, agent_of_bot, all_agents, user_of
-
-
-@dataclass(frozen=True, slots=True)
-class AgentRow:
-    name: str
-    repositories: tuple[str, ...] = ()
-    user: str | None = None
-    bot: str | None = None
-    confirmed: bool = False
-    has_token: bool = False
-
-
-@dataclass(frozen=True, slots=True)
-class Added:
-    token: str
-    agent: AgentRow
-
-
-ADD = Method("agents.add", AgentRow, Added)
-LIST = Method("agents.list", Nothing, list[AgentRow], repeatable=True)
-REVOKE = Method("agents.revoke", Named, str)
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,10 +23,7 @@ class Registry:
     access: Access
     tokens: Tokens
 
-    def handlers(self) -> tuple[Handler[Any, Any], ...]:
-        return Handler(ADD, self._add), Handler(LIST, self._list), Handler(REVOKE, self._revoke)
-
-    async def _add(self, _: Grant, row: AgentRow) -> Added:
+    async def add(self, _: Caller, row: AgentRow) -> Added:
         """An agent that exists without a token gets one."""
         name, agent = row.name, agent_named(row.name, self.access.state())
         if agent is not None and row != AgentRow(name):
@@ -86,11 +62,11 @@ class Registry:
         names = sorted(self.access.state().repositories[one].snapshot.name for one in repos)
         return Agent(row.name, tuple(names), user.login if user else None, row.bot)
 
-    async def _list(self, _: Grant, __: Nothing) -> list[AgentRow]:
+    async def rows(self, _: Caller, __: Nothing) -> list[AgentRow]:
         tokens = {one.name for one in self.tokens.grants() if one.agent}
         return [self._row(one, tokens) for one in all_agents(self.access.state())]
 
-    async def _revoke(self, _: Grant, named: Named) -> str:
+    async def revoke(self, _: Caller, named: Named) -> str:
         name = named.name
         if Grant(name, agent=True) in self.tokens.grants():
             await self.tokens.revoke(name)

@@ -1,50 +1,35 @@
-"""Carries out the tools. It checks rights and sizes; who gets a claim is decided in the log."""
+"""The handlers of the tools for claims. They check rights and sizes; who gets a claim is decided in the log."""
 
 import asyncio
 import re
-from collections.abc import Awaitable, Callable, Mapping
-from contextlib import suppress
+from collections.abc import Mapping
 from functools import partial
-from typing import Any
+from typing import cast
 
-from bot.api.caller import Caller, caller_of, claims_of
+from bot.api.arguments import ItemRow, Outcome, checked, success
+from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.rpc.server import Handler, Right
 from bot.config.values import quoted
-from bot.errors import Outage, UserMistake
+from bot.errors import UserMistake
 from bot.features.claims.acts import LONGEST, act, forbidden, hindrances
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.arguments import Result
-from bot.features.claims.tools.backlog import Backlog, ready, scope
-from bot.features.claims.tools.context import context
-from bot.features.sessions.tools.arguments import LOCAL
-from bot.features.sessions.tools.service import SessionDesk
-from bot.features.sessions.yjs.service import Sessions
+from bot.features.claims.tools.backlog import Backlog, described, offered, offers_to, ready, scope
+from bot.features.claims.tools.calls import ClaimCalls
+from bot.features.claims.tools.context import SessionsNear, context
 from bot.frozen import replace
-from bot.messaging.access import Access
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.inbox import unread
-from bot.messaging.group import BRIEFLY, Group
-from bot.messaging.tokens import OPERATOR
-from bot.record.clients import Grant
 from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
 from bot.state.visibility import may_know
-from bot.system.tasks import wait_for
 from bot.vocabulary import DAY, HOUR, Duration, Index, IssueId, Relation
 from bot.work.order import Selection
 from bot.work.texts import reasons_words
 
-# Checks the arguments of tools beyond their types. Each function raises UserMistake.
-
 MINUTE = Duration(60_000)
-SIZES = {"note": 4_000, "title": 256, "body": 20_000}
-"""Characters, at most."""
-
-
 MOST_CLAIMS = 20
 """That one agent works on at a time; those in review do not count."""
 FILING_LOOKS, FILING_PAUSE = 25, 0.1
@@ -52,65 +37,33 @@ FILING_LOOKS, FILING_PAUSE = 25, 0.1
 SAME_NAME = (
     " That is your name: unless another process works under it, go on with the token in `inbox`."
 )
-AGENTS = Right(lambda grant: grant.agent or grant == OPERATOR, "a token from `ecos agent add`")
 
 
-class Desk:
-    def __init__(
-        self, calls: Calls, access: Access, feed: Feed, sessions: Sessions, group: Group
-    ) -> None:
-        self._calls = calls
-        self._access = access
+class ClaimTools:
+    def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear) -> None:
+        self._calls = ClaimCalls(calls)
         self._feed = feed
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
-        self._tools: dict[type, Callable[[Caller, Any], Awaitable[Result]]] = {
-            tools.Ready: partial(ready, self._backlog),
-            tools.Next: self._next,
-            tools.Claim: self._claim,
-            tools.Context: partial(context, sessions),
-            tools.Note: self._note,
-            tools.Discovered: self._discovered,
-            tools.Release: self._release,
-            tools.Done: self._done,
-            tools.Inbox: self._inbox,
-            **SessionDesk(calls, sessions, group).tools,
-        }
+        self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
 
-    def handlers(self) -> tuple[Handler[Any, Any], ...]:
-        return tuple(Handler(one, self.call, AGENTS) for one in tools.TOOLS.values())
-
-    async def call(self, grant: Grant, arguments: tools.Arguments) -> Result:
-        """Raises UserMistake or Outage."""
-        try:
-            caller = await caller_of(grant, self._access, self._calls.ports)
-        except Outage:  # its rights are not known, but it is alive
-            await self._renew(claims_of(grant.name, self._access.state()))
-            raise
-        if isinstance(arguments, LOCAL):
-            with suppress(Outage, TimeoutError):  # these work without the log
-                await wait_for(self._renew(caller.claims()), BRIEFLY)
-        else:
-            await self._renew(caller.claims())
-        return await self._tools[type(arguments)](caller, arguments)
-
-    async def _renew(self, claims: Mapping[IssueId, Claim]) -> None:
+    async def renew(self, claims: Mapping[IssueId, Claim]) -> None:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
         now = self._calls.ports.now()
         for item, claim in claims.items():
             if claim.until is not None and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
 
-    async def _next(self, caller: Caller, asked: tools.Next) -> Result:
+    async def next(self, caller: Caller, asked: tools.Next) -> tools.NextOutcome:
         (plan, wanted), lasting = await scope(caller, asked), duration_of(asked.lasting)
         tried = set[IssueId]()
         while (best := self._backlog.best(caller, plan, wanted, tried)) is not None:
             tried.add(best.item)
             with self._backlog.asking(best.item):
-                described = await caller.ranked(best)  # first, so that GitHub delays no token
+                row = await described(caller, best)  # first, so that GitHub delays no token
                 result = await self._take(caller, best.item, lasting)
             if not isinstance(result, WorkRefused):
-                return described | result
+                return cast("tools.NextOutcome", {**row, **result})
         counts = self._backlog.sorted(caller, plan, wanted).counts()
         held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
         message = (
@@ -124,7 +77,7 @@ class Desk:
             "blocked": blocked,
         }
 
-    async def _claim(self, caller: Caller, asked: tools.Claim) -> Result:
+    async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
         item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
         if asked.token is not None:
             renewal = WorkCalled(item, Verb.RENEW, caller.holder, Index(asked.token), lasting)
@@ -135,7 +88,7 @@ class Desk:
 
     async def _take(
         self, caller: Caller, item: IssueId, lasting: Duration | None
-    ) -> Result | WorkRefused:
+    ) -> Outcome | WorkRefused:
         others = [one for one, claim in caller.claims().items() if claim.until]
         if caller.holder != TERMINAL and len(others) >= MOST_CLAIMS:
             raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; `inbox` lists them")
@@ -151,19 +104,19 @@ class Desk:
         if caller.holder == TERMINAL and (reasons := hindrances(item, caller.work())):
             also += f" It is not ready: {reasons_words(reasons, caller.name)}."
         message = f"You hold {caller.name(item)} with token {token}.{also}"
-        return {"ok": True, "message": message, "token": token} | caller.status(item)
+        return success(message, {"token": token, **caller.status(item)})
 
-    async def _note(self, caller: Caller, asked: tools.Note) -> Result:
+    async def note(self, caller: Caller, asked: tools.Note) -> Outcome:
         call = _call(caller, Verb.NOTE, caller.workable(asked.item), asked.token)
         return await self._answer(caller, call, "Noted at {}.", checked("note", asked.text))
 
-    async def _release(self, caller: Caller, asked: tools.Release) -> Result:
+    async def release(self, caller: Caller, asked: tools.Release) -> Outcome:
         call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
         return await self._answer(
             caller, call, "{} is released.", asked.note and checked("note", asked.note)
         )
 
-    async def _done(self, caller: Caller, asked: tools.Done) -> Result:
+    async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
         pull = pull_for(caller, item, asked.pull_request)
         call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull)
@@ -171,7 +124,7 @@ class Desk:
         message = "{} is left to its pull request." if waits else "{} is closed in a moment."
         return await self._answer(caller, call, message, note)
 
-    async def _discovered(self, caller: Caller, asked: tools.Discovered) -> Result:
+    async def discovered(self, caller: Caller, asked: tools.Discovered) -> Outcome:
         held = [one for one, claim in caller.claims().items() if claim.until]
         if asked.item is None and len(held) != 1:
             raise UserMistake("name the item at which you found it: you hold none, or several")
@@ -196,24 +149,22 @@ class Desk:
         later = "It is filed as soon as GitHub allows; do not send it again."
         return {"ok": True, "message": later, "item": None}
 
-    async def _inbox(self, caller: Caller, asked: tools.Inbox) -> Result:
+    async def inbox(self, caller: Caller, asked: tools.Inbox) -> tools.InboxContents:
         events, more = await unread(
-            self._feed, self._access, caller.ports.log, caller.grant, asked.after
+            self._feed, caller.access, caller.ports.log, caller.grant, asked.after
         )
-        claims = [
-            caller.status(one) | {"token": claim.token} for one, claim in caller.claims().items()
+        claims: list[ItemRow] = [
+            {**caller.status(item), "token": claim.token} for item, claim in caller.claims().items()
         ]
-        offers = [await caller.titled(one) | caller.offer(one) for one in caller.offers()]
+        offers = [await offered(caller, item) for item in offers_to(caller)]
         return {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
 
     async def _answer(
         self, caller: Caller, call: WorkCalled, message: str, note: str = ""
-    ) -> Result:
+    ) -> Outcome:
         done = await self._decide(caller, call, note)
         if not isinstance(done, WorkRefused):
-            return {"ok": True, "message": message.format(caller.name(call.item))} | caller.status(
-                call.item
-            )
+            return success(message.format(caller.name(call.item)), caller.status(call.item))
         result = await self._refused(caller, done)
         if note and done.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
@@ -234,7 +185,7 @@ class Desk:
             await self._calls.note_refusal(refused, call.by)
         return refused or await self._calls.decide(call, *texts)
 
-    async def _refused(self, caller: Caller, said: WorkRefused) -> Result:
+    async def _refused(self, caller: Caller, said: WorkRefused) -> Outcome:
         lost = said.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
         best = self._backlog.best(caller, None, Selection(caller.works)) if lost else None
         own = SAME_NAME if lost and said.item in caller.claims() else ""
@@ -243,7 +194,7 @@ class Desk:
             "reason": said.reason.value,
             "message": str(refusal(said, caller.work(), caller.name)) + own,
             **caller.status(said.item),
-            "next": await caller.ranked(best) if best else None,
+            "next": await described(caller, best) if best else None,
         }
 
 
@@ -253,14 +204,6 @@ def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkC
     return WorkCalled(
         item, verb, caller.holder, own.token if own else Index(token) if token else None
     )
-
-
-def checked(what: str, words: str) -> str:
-    if not words.strip() or len(words) > SIZES[what]:
-        raise UserMistake(
-            f"nothing was done: a {what} has 1 to {SIZES[what]:,} characters, and this one has {len(words.strip()):,}"
-        )
-    return words.encode(errors="replace").decode()
 
 
 def duration_of(words: str | None) -> Duration | None:

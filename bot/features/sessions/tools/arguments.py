@@ -1,4 +1,4 @@
-"""The tools for sessions. ``tools.py`` lists them with the others."""
+"""The arguments of the tools for sessions."""
 
 from typing import Annotated, Literal
 
@@ -67,17 +67,3 @@ class SessionClose(Arguments, frozen=True):
     """Close a session for everybody. Its findings are proposed for the issue."""
 
     session: Named
-
-
-ALL = (
-    SessionCreate,
-    SessionJoin,
-    SessionNote,
-    SessionShow,
-    SessionList,
-    SessionRestore,
-    SessionErase,
-    SessionClose,
-)
-LOCAL = (SessionNote, SessionShow, SessionList)
-"""A replica also answers them while it is cut off from its group."""

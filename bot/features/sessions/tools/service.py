@@ -1,27 +1,29 @@
-"""Carries out the tools for sessions. The rights are those on the session's issue."""
+"""The handlers of the tools for sessions. The rights are those on the session's issue."""
 
 import asyncio
 import re
-from collections.abc import Awaitable, Callable
-from typing import Any
 
+from bot.api.arguments import JsonObject, checked
 from bot.api.caller import Caller
-from bot.api.calls import Calls
+from bot.api.calls import POLL, Calls
 from bot.api.fitting import fitted
 from bot.config.values import quoted
 from bot.errors import UserMistake
-from bot.features.claims.tools.arguments import Result
-from bot.features.claims.tools.service import checked
+from bot.features.sessions.acts import act
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
+from bot.features.sessions.messages import SessionRefused
+from bot.features.sessions.texts import refusal
 from bot.features.sessions.tools import arguments as tools
 from bot.features.sessions.tools import view
 from bot.features.sessions.yjs.service import Sessions
 from bot.features.sessions.yjs.warnings import CLOSED, MISSING, warnings
 from bot.frozen import replace
 from bot.messaging.events.formats import timestamp
-from bot.messaging.group import Group
+from bot.messaging.group import Group, commit
+from bot.record import codec
+from bot.record.payload import Erased
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
-from bot.record.text import Span
+from bot.record.text import Span, Text
 from bot.state.feature_tables.claims import TERMINAL
 from bot.state.feature_tables.sessions import (
     SESSIONS,
@@ -33,28 +35,19 @@ from bot.state.feature_tables.sessions import (
     sessions_at,
     task_name,
 )
-from bot.vocabulary import Instant, Permission
+from bot.vocabulary import Instant, Permission, TextId
 
 LISTED = 200
+WHOLE = {"all": "Everything", "pad": "The pad"}
 
 
-class SessionDesk:
+class SessionTools:
     def __init__(self, calls: Calls, sessions: Sessions, group: Group) -> None:
         self._calls = calls
         self._sessions = sessions
         self._group = group
-        self.tools: dict[type, Callable[[Caller, Any], Awaitable[Result]]] = {
-            tools.SessionCreate: self._create,
-            tools.SessionJoin: self._join,
-            tools.SessionNote: self._note,
-            tools.SessionShow: self._show,
-            tools.SessionList: self._list,
-            tools.SessionRestore: self._restore,
-            tools.SessionErase: self._erase,
-            tools.SessionClose: self._close,
-        }
 
-    async def _create(self, caller: Caller, asked: tools.SessionCreate) -> Result:
+    async def create(self, caller: Caller, asked: tools.SessionCreate) -> JsonObject:
         item, new = caller.workable(asked.item), self._new_id()
         running = 1 + len(self._sessions.standings(new))
         too_few = f"{asked.replicas} replicas were asked for, and this ecos has {running}"
@@ -64,8 +57,9 @@ class SessionDesk:
                 f"{too_few}: leave the number out, or start a group with `ecos orchestrate`"
             )
         strategy = Strategy(asked.sync_strategy or Strategy.EVENTUAL)
-        await self._calls.in_session(
-            SessionCalled(item, SessionVerb.OPEN, new, caller.holder, strategy, asked.replicas)
+        await commit_call(
+            self._calls,
+            SessionCalled(item, SessionVerb.OPEN, new, caller.holder, strategy, asked.replicas),
         )
         name, session = _named(caller, asked.item)
         message = f"Session {name} is open for {caller.name(item)}."
@@ -78,13 +72,13 @@ class SessionDesk:
         self._sessions.saw(name, str(caller.holder))
         return await self._shown(caller, name, {"message": message})
 
-    async def _join(self, caller: Caller, asked: tools.SessionJoin) -> Result:
-        await self._calls.in_session(call := _call(caller, asked.session, SessionVerb.JOIN))
+    async def join(self, caller: Caller, asked: tools.SessionJoin) -> JsonObject:
+        await commit_call(self._calls, call := _call(caller, asked.session, SessionVerb.JOIN))
         self._sessions.saw(call.session, str(caller.holder))
         message = f"You joined session {call.session} of {caller.name(call.item)}."
         return await self._shown(caller, call.session, {"message": message}, asked.size)
 
-    async def _note(self, caller: Caller, asked: tools.SessionNote) -> Result:
+    async def note(self, caller: Caller, asked: tools.SessionNote) -> JsonObject:
         name, session = await self._current(caller, asked.session)
         call, by = _call(caller, name, SessionVerb.NOTE), str(caller.holder)
         kind, words = NoteKind(asked.kind), checked("note", asked.text)
@@ -96,7 +90,7 @@ class SessionDesk:
         if session.strategy is Strategy.STRONG:
             text = self._calls.text(words, session.item)
             span = Span(text.id, 0, len(words))
-            await self._calls.in_session(replace(call, note_kind=kind, words=span), text)
+            await commit_call(self._calls, replace(call, note_kind=kind, words=span), text)
             note = Logged(by, caller.ports.now(), kind, span).note(lambda _: words)
             assert note is not None
         else:
@@ -105,7 +99,7 @@ class SessionDesk:
         message = f"Noted as {note.id} in session {name} of {caller.name(session.item)}.{before}"
         return self._done(caller, name, message) | {"id": note.id}
 
-    async def _show(self, caller: Caller, asked: tools.SessionShow) -> Result:
+    async def show(self, caller: Caller, asked: tools.SessionShow) -> JsonObject:
         name, session = await self._current(caller, asked.session)
         if asked.timestamp is None:
             message = f"Session {name} of {caller.name(session.item)}."
@@ -120,7 +114,7 @@ class SessionDesk:
         )
         return fitted(result, asked.size, view.LISTS, ("pad",))
 
-    async def _list(self, caller: Caller, asked: tools.SessionList) -> Result:
+    async def rows(self, caller: Caller, asked: tools.SessionList) -> JsonObject:
         item = caller.item(asked.item) if asked.item else None
         found = sorted(
             (one.closed is not None, -one.index, name, one)
@@ -134,13 +128,13 @@ class SessionDesk:
         more = f"; the first {LISTED} are listed, so name an issue" if found[LISTED:] else ""
         return {"ok": True, "message": f"Sessions: {len(found)}{more}.", "sessions": listed}
 
-    async def _restore(self, caller: Caller, asked: tools.SessionRestore) -> Result:
+    async def restore(self, caller: Caller, asked: tools.SessionRestore) -> JsonObject:
         (name, session, at), new = _then(caller, asked.session, asked.timestamp), self._new_id()
         call = replace(_call(caller, name, SessionVerb.OPEN), session=new, source=Source(name, at))
         then, now = await self._sessions.contents(name, at), await self._sessions.contents(name)
 
         async def copy() -> None:
-            await self._calls.in_session(replace(call, replicas=session.replicas))
+            await commit_call(self._calls, replace(call, replicas=session.replicas))
             await self._sessions.copy(name, at, new)
 
         await asyncio.shield(copy())  # if the caller leaves, the new session must not stay empty
@@ -152,13 +146,13 @@ class SessionDesk:
         more = {"message": message, "since": view.since(session, at, then, now)}
         return await self._shown(caller, new, more)
 
-    async def _erase(self, caller: Caller, asked: tools.SessionErase) -> Result:
+    async def erase(self, caller: Caller, asked: tools.SessionErase) -> JsonObject:
         call, what = _call(caller, asked.session, SessionVerb.ERASE), asked.note.strip().lower()
-        message = await erase(caller, call, what, self._calls, self._sessions)
+        message = await _erase(caller, call, what, self._calls, self._sessions)
         return self._done(caller, call.session, message)
 
-    async def _close(self, caller: Caller, asked: tools.SessionClose) -> Result:
-        await self._calls.in_session(call := _call(caller, asked.session, SessionVerb.CLOSE))
+    async def close(self, caller: Caller, asked: tools.SessionClose) -> JsonObject:
+        await commit_call(self._calls, call := _call(caller, asked.session, SessionVerb.CLOSE))
         notes = (await self._sessions.contents(call.session)).notes
         result = "It has no findings or decisions to propose."
         if any(one.kind in (NoteKind.FINDING, NoteKind.DECISION) for one in notes):
@@ -179,8 +173,8 @@ class SessionDesk:
         return _named(caller, words)
 
     async def _shown(
-        self, caller: Caller, name: SessionId, more: Result, size: int = tools.SIZE
-    ) -> Result:
+        self, caller: Caller, name: SessionId, more: JsonObject, size: int = tools.SIZE
+    ) -> JsonObject:
         contents, session = await self._sessions.contents(name), _named(caller, name)[1]
         result = self._done(caller, name, "") | more
         result["sync"] = view.sync(name, session, self._sessions)
@@ -190,7 +184,7 @@ class SessionDesk:
         result |= view.body(contents, joined, self._sessions.present(name), size)
         return fitted(result, size, view.LISTS, ("pad",))
 
-    def _done(self, caller: Caller, name: SessionId, message: str) -> Result:
+    def _done(self, caller: Caller, name: SessionId, message: str) -> JsonObject:
         session = _named(caller, name)[1]
         warned = [*warnings(session, self._sessions.filled(name), caller.ports.now())]
         warned += [MISSING] if self._sessions.is_missing(name) else []
@@ -203,6 +197,15 @@ class SessionDesk:
 
     def _new_id(self) -> SessionId:
         return SessionId(self._calls.salt()[-4:].hex())
+
+
+async def commit_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:
+    """Raises UserMistake if it is refused, and Outage. A call that changes nothing does not enter the log."""
+    tried = act(call, calls.replica.state, calls.ports.now())
+    changes = tried and isinstance(tried, tuple)
+    for message in (await calls.decide(call, *texts))[1] if changes else (tried,):
+        if isinstance(message, SessionRefused):
+            raise UserMistake(str(refusal(message)))
 
 
 def _meant(caller: Caller, words: str) -> list[tuple[SessionId, Session]]:
@@ -240,12 +243,7 @@ def _call(caller: Caller, words: str, verb: SessionVerb) -> SessionCalled:
     return SessionCalled(caller.may_work_on(session.item), verb, name, caller.holder)
 
 
-# Erases notes or the pad of a session, and of the sessions that were restored from it.
-
-WHOLE = {"all": "Everything", "pad": "The pad"}
-
-
-async def erase(
+async def _erase(
     caller: Caller, call: SessionCalled, what: str, calls: Calls, sessions: Sessions
 ) -> str:
     """``what``: a key of ``WHOLE``, or the id of a note, which goes from all sessions. Returns a message."""
@@ -256,7 +254,7 @@ async def erase(
         one for one in contents.notes if one.kind in TASK_KINDS and task_name(one.text) in tasks
     }
     every = dict(sessions_at(call.item, caller.state))
-    await _check(caller, call, what, notes, every)
+    await _check_erasure(caller, call, what, notes, every)
     meant = _with_copies(call.session, every) if what in WHOLE else {*every}
     kept = {one.words.text for name in every.keys() - meant for one in every[name].logged}
     pad = await sessions.erasures(call.session, (), pad=what in WHOLE)
@@ -267,9 +265,9 @@ async def erase(
     }
     for name in sorted(meant):
         if erasures := (*await sessions.erasures(name, notes, pad=False), *pad):
-            await calls.in_session(replace(call, session=name, erasures=erasures))
+            await commit_call(calls, replace(call, session=name, erasures=erasures))
         if gone := texts[name] - kept:
-            await calls.erase(sorted(gone), f"{call.by} erased it in session {name}")
+            await _erase_texts(calls, sorted(gone), f"{call.by} erased it in session {name}")
         if (erasures or gone) and name != call.session:
             changed.append(name)
         shared = shared or gone != texts[name]
@@ -285,7 +283,15 @@ async def erase(
     return " ".join(str(one) for one in said if one)
 
 
-async def _check(
+async def _erase_texts(calls: Calls, texts: list[TextId], why: str) -> None:
+    """Returns when this replica has erased them."""
+    entry = codec.encode(Erased(tuple(texts), why), f"call:{calls.salt().hex()}")
+    index = await commit(calls.ports.log, entry)
+    while calls.replica.state.applied < index:  # noqa: ASYNC110 erasing is rare
+        await asyncio.sleep(POLL)
+
+
+async def _check_erasure(
     caller: Caller,
     call: SessionCalled,
     what: str,

@@ -3,18 +3,28 @@
 from collections import Counter
 from collections.abc import Iterable
 
+from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.fitting import Entry
+from bot.errors import Outage
 from bot.features.sessions.yjs.service import Sessions, is_heard
 from bot.messaging.events.formats import timestamp
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
-from bot.state.feature_tables.sessions import Contents, Session, board, task_name
-from bot.vocabulary import Instant
+from bot.state.feature_tables.sessions import (
+    SESSIONS,
+    Contents,
+    Session,
+    board,
+    sessions_at,
+    task_name,
+)
+from bot.vocabulary import Instant, IssueId
 
 LISTS = ("tasks", "decisions", "findings", "notes", "participants")
+NEAREST = 3
+"""Sessions in the context of an issue."""
 
 
-def head(caller: Caller, name: SessionId, session: Session) -> Entry:
+def head(caller: Caller, name: SessionId, session: Session) -> JsonObject:
     return {
         "session": name,
         "item": str(caller.name(session.item)),
@@ -25,11 +35,11 @@ def head(caller: Caller, name: SessionId, session: Session) -> Entry:
     }
 
 
-def entry(note: Note) -> Entry:
+def entry(note: Note) -> JsonObject:
     return {"id": note.id, "by": note.by, "at": timestamp(note.at), "text": note.text}
 
 
-def body(contents: Contents, joined: list[str], present: set[str], size: int) -> Entry:
+def body(contents: Contents, joined: list[str], present: set[str], size: int) -> JsonObject:
     """In each list, what matters least is last. What cannot fit into ``size`` is left out already."""
     tasks = sorted(board(contents.notes), key=lambda one: one.kind is NoteKind.DONE)
     names = dict.fromkeys((*joined, *(one.by for one in contents.notes), *sorted(present)))
@@ -48,6 +58,33 @@ def body(contents: Contents, joined: list[str], present: set[str], size: int) ->
     }
 
 
+async def nearest(
+    sessions: Sessions,
+    caller: Caller,
+    items: list[IssueId],
+    size: int,
+    left_out: dict[str, int | str],
+) -> JsonObject:
+    """The sessions of the first of ``items``. Plain notes and finished tasks are last, so they are left out first."""
+    having = {session.item for session in SESSIONS.of(caller.state).values()}
+    near = [sessions_at(item, caller.state)[0] for item in items if item in having]
+    each, left_out["sessions"] = list[tuple[str, Note]](), len(near[NEAREST:])
+    try:
+        for name, _ in near[:NEAREST]:
+            notes = (await sessions.contents(name)).notes
+            shown = (*board(notes), *(note for note in notes[::-1] if note.kind not in TASK_KINDS))
+            each += ((name, note) for note in shown)
+    except Outage:
+        left_out["session_documents"] = "ecos cannot read them at present"
+    each.sort(key=lambda pair: (pair[1].kind is NoteKind.DONE, pair[1].kind is NoteKind.NOTE))
+    entries = [
+        {"session": name, "kind": note.kind.value} | entry(note)
+        for name, note in each[: size // 20]
+    ]
+    left_out["session_notes"] = len(each) - len(entries)
+    return {"sessions": [head(caller, *pair) for pair in near[:NEAREST]], "session_notes": entries}
+
+
 def task_before(text: str, notes: Iterable[Note]) -> str:
     """So that the writer notices a mistyped task, or one that another works on."""
     name = task_name(text)
@@ -55,7 +92,7 @@ def task_before(text: str, notes: Iterable[Note]) -> str:
     return f" The task was {max(same).kind}, by {max(same).by}." if same else " This is a new task."
 
 
-def sync(name: SessionId, session: Session, sessions: Sessions) -> Entry:
+def sync(name: SessionId, session: Session, sessions: Sessions) -> JsonObject:
     if session.strategy is Strategy.STRONG:
         meaning = "Notes go through the log, so this has every note that was confirmed anywhere."
         return {"meaning": meaning, "replicas": []}

@@ -1,0 +1,80 @@
+"""An operation: one request that the running bot answers. ``/rpc``, MCP and the terminal are made from these.
+
+``bot/operations.py`` has the table. Each command of the terminal imports a part of it, so keep it quick to import.
+"""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import TYPE_CHECKING, Generic, TypeVar, cast
+
+if TYPE_CHECKING:
+    from bot.api.caller import Caller
+
+Params = TypeVar("Params")
+Result = TypeVar("Result")
+Part = TypeVar("Part")
+
+Handler = Callable[["Caller", Params], Awaitable[Result]]
+"""May raise UserMistake or Outage."""
+
+
+class Right(Enum):
+    """Who may call an operation. The value says what the others lack. The terminal also has the right of agents."""
+
+    TERMINAL = "the terminal on the machine of ecos"
+    AGENT = "a token from `ecos agent add`"
+    WORKER = "a token from `ecos token add NAME --work crews`"
+
+
+class Effect(Enum):
+    READS = auto()
+    IDEMPOTENT = auto()
+    CHANGES = auto()
+    IRREVERSIBLE = auto()
+
+
+class Parts:
+    """The objects of the running bot that handlers use, by their class."""
+
+    def __init__(self, *parts: object) -> None:
+        self._parts = {type(part): part for part in parts}
+
+    def __getitem__(self, kind: type[Part]) -> Part:
+        return cast("Part", self._parts[kind])
+
+
+@dataclass(frozen=True, eq=False)
+class Operation(Generic[Params, Result]):
+    """``handler`` imports and returns the function that does the work.
+
+    ``local``: it needs no majority of a group. ``slow``: the terminal waits a minute for it.
+    """
+
+    name: str
+    params: type[Params]
+    result: type[Result]
+    handler: Callable[[Parts], Handler[Params, Result]]
+    effect: Effect = Effect.CHANGES
+    right: Right = Right.TERMINAL
+    local: bool = False
+    slow: bool = False
+
+    @property
+    def repeatable(self) -> bool:
+        return self.effect in (Effect.READS, Effect.IDEMPOTENT)
+
+
+@dataclass(frozen=True, eq=False)
+class Tool(Operation[Params, Result]):
+    """An operation for agents, which MCP lists too. The docstring of ``params`` is its description.
+
+    It returns one JSON object. ``"ok": false`` in it is a refusal, which ``message`` explains.
+    """
+
+    right: Right = Right.AGENT
+
+    @property
+    def tool_name(self) -> str:
+        """``claim`` for ``work.claim``, ``session_join`` for ``session.join``."""
+        return self.name.removeprefix("work.").replace(".", "_")

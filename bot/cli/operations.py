@@ -1,0 +1,150 @@
+"""Makes commands from operations: their options from the fields of the arguments, ``--json`` from the result."""
+
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from inspect import signature
+from types import UnionType
+from typing import Annotated, Any, TypeVar, Union, get_args, get_origin, get_type_hints
+
+import click
+
+from bot.api.arguments import Option, failure
+from bot.api.operation import Operation, Params, Result
+from bot.cli.client.remote import as_operator
+from bot.cli.output.formatting import show_json
+from bot.cli.terminal import pass_settings
+from bot.errors import Outage, UserMistake
+from bot.record.plain import from_plain, to_plain
+
+Answer = TypeVar("Answer", bound=Mapping[str, Any])
+
+READ = 30_000
+"""Characters that are read from standard input; more than any text may have."""
+JSON = click.Option(["--json", "as_json"], is_flag=True, help="One JSON object.")
+JSON_ARRAY = click.Option(["--json", "as_json"], is_flag=True, help="One JSON array.")
+USAGE = {
+    "unknown-option",
+    "unknown-relation",
+    "missing-argument",
+    "too-many-arguments",
+    "unclosed-quote",
+    "bad-duration",
+}
+"""The reasons of a refusal that are wrong usage."""
+
+
+def parameters(params: type) -> Iterator[click.Parameter]:
+    hints = get_type_hints(params, include_extras=True)
+    for name, field in signature(params).parameters.items():
+        kind, notes = _unwrapped(hints[name])
+        option = next((note for note in notes if isinstance(note, Option)), None)
+        required = field.default is field.empty
+        if option is None and not required:
+            continue
+        option = option or Option()
+        settings: dict[str, Any] = {"metavar": option.metavar, "type": _type(kind, option, notes)}
+        if option.stdin:
+            settings["callback"] = lambda _, __, value: value and read_text(value)
+        if required or option.positional:
+            yield click.Argument([name], required=required, **settings)
+        else:
+            flag = option.flag or f"--{name.replace('_', '-')}"
+            settings |= {"is_flag": kind is bool, "multiple": get_origin(kind) is tuple}
+            yield click.Option([flag, name], help=option.help, **settings)
+
+
+def _unwrapped(hint: Any) -> tuple[Any, list[object]]:
+    """The type without ``| None``, and its annotations."""
+    origin = get_origin(hint)
+    if origin not in (Annotated, Union, UnionType):
+        return hint, []
+    first, *rest = get_args(hint)
+    kind, notes = _unwrapped(first)
+    return kind, notes + rest if origin is Annotated else notes
+
+
+def _type(kind: type, option: Option, notes: list[object]) -> Any:
+    if kind is int:
+        meta = notes[0] if notes else None
+        return click.IntRange(getattr(meta, "ge", None), getattr(meta, "le", None))
+    return click.Choice(option.choices) if option.choices else None
+
+
+def read_text(value: str) -> str:
+    """``value``, or standard input for ``-``."""
+    text = (
+        sys.stdin.buffer.read(4 * READ + 1).decode("utf-8-sig", "replace")
+        if value == "-"
+        else value
+    )
+    if len(text) > READ:
+        raise UserMistake(
+            f"nothing was done: this text has over {READ:,} characters; send a summary"
+        )
+    return text
+
+
+def arguments(params: type[Params], given: Mapping[str, Any]) -> Params:
+    """From what click parsed. Raises UsageError."""
+    try:
+        return from_plain(
+            params, {name: one for name, one in given.items() if one not in (None, ())}
+        )
+    except ValueError as error:
+        raise click.UsageError(str(error)) from None
+
+
+def answer(
+    request: Callable[[], Answer], show_text: Callable[[Answer], None], as_json: bool
+) -> int:
+    """Print the result of ``request``, which has ``ok``, and return the exit code. In JSON an error is a refusal."""
+    try:
+        result = request()
+    except (UserMistake, Outage) as error:
+        if not as_json:
+            raise
+        show_json(failure(error))
+        return 1
+    (show_json if as_json else show_text)(result)
+    return 0 if result["ok"] else 2 if result.get("reason") in USAGE else 1
+
+
+def subcommand(
+    group: click.Group,
+    operation: Operation[Params, Result],
+    prepare: Callable[[Params], Params] = lambda asked: asked,
+    key: str = "message",
+) -> Callable[[Callable[[Params, Result], None]], click.Command]:
+    """Add an operation of the operator to ``group``. It decorates what prints the result, whose docstring is the help.
+
+    ``prepare`` checks or changes the arguments. ``key``: the field of the JSON object for a result that is a text.
+    """
+    is_list = get_origin(operation.result) is list
+
+    def add(show_text: Callable[[Params, Result], None]) -> click.Command:
+        def run(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> int:
+            asked = prepare(arguments(operation.params, given))
+
+            def document() -> dict[str, Any]:
+                result = to_plain(as_operator(environment, operation, asked))
+                return {"ok": True} | ({key: result} if isinstance(result, str) else result)
+
+            if as_json and not is_list:
+                return answer(document, show_json, as_json)
+            result = as_operator(environment, operation, asked)
+            if as_json:
+                show_json(to_plain(result))
+            else:
+                show_text(asked, result)
+            return 0
+
+        command = click.Command(
+            operation.name.rpartition(".")[2],
+            callback=pass_settings(run),
+            params=[*parameters(operation.params), JSON_ARRAY if is_list else JSON],
+            help=show_text.__doc__,
+        )
+        group.add_command(command)
+        return command
+
+    return add

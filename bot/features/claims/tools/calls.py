@@ -1,0 +1,105 @@
+"""Puts the calls about claims into the log, and finds their tokens, refusals and filed issues there."""
+
+import asyncio
+from contextlib import suppress
+from hashlib import sha256
+
+from bot.api.calls import POLL, Calls
+from bot.errors import Outage
+from bot.features.claims.filing import IssueFiled
+from bot.features.claims.inbounds import ClaimRefused, WorkCalled
+from bot.features.claims.messages import WorkRefused
+from bot.messaging.group import BRIEFLY
+from bot.orchestrator.runtime.recovery import received
+from bot.record import codec
+from bot.record.fact import OperatorAnswered
+from bot.record.payload import Decided, Done, Failed, ParkedChoice, Unparked
+from bot.record.text import Text
+from bot.state.feature_tables.claims import CLAIMS, Holder
+from bot.system.tasks import wait_for
+from bot.vocabulary import Index, IssueId
+
+
+class ClaimCalls:
+    def __init__(self, calls: Calls) -> None:
+        self.replica, self.ports, self.text = calls.replica, calls.ports, calls.text
+        self._calls = calls
+        self._noting = set[str]()
+
+    async def decide(self, call: WorkCalled, *texts: Text) -> str | WorkRefused:
+        """Returns its cause if it was done. Raises Outage."""
+        cause, messages = await self._calls.decide(call, *texts)
+        return next((message for message in messages if isinstance(message, WorkRefused)), cause)
+
+    async def note_refusal(self, said: WorkRefused, by: Holder) -> None:
+        """Logs it once for each claim and asker. If the log is away, the refusal is not counted."""
+        claim = CLAIMS.of(self.replica.state).get(said.item)
+        name = sha256(codec.dump((said.item, by.agent, claim.token if claim else said.taken)))
+        cause = f"call:{name.hexdigest()[:32]}"
+        if cause in self._noting or self.ports.history.by_key(cause):
+            return
+        self._noting.add(cause)
+        try:
+            with suppress(Outage, TimeoutError):
+                await wait_for(self._calls.send(cause, ClaimRefused(said.item, by), ()), BRIEFLY)
+        finally:
+            self._noting.discard(cause)
+
+    def token(self, cause: str, item: IssueId) -> Index:
+        """The index of the decision that took effect. After a change of leader, one without effect may follow it."""
+        entries = (one.entry for one in self.ports.history.by_key(cause))
+        decisions = [one.index for one in entries if one.kind == codec.kind_of(Decided)]
+        claim = CLAIMS.of(self.replica.state).get(item)
+        return claim.token if claim and claim.token in decisions else decisions[-1]
+
+    async def file(
+        self, call: WorkCalled, texts: tuple[Text, ...], refused: WorkRefused | None
+    ) -> str | WorkRefused:
+        """As :meth:`decide`, but a repeated call gets the cause of the first. ``refused``: the answer to a new one.
+
+        The filings of an agent at an item are numbered, so that all members give the next one the same cause.
+        """
+        history, nth = self.ports.history, 0
+        while True:
+            name = sha256(codec.dump((call.by.agent, call.item, nth))).hexdigest()
+            cause, nth = f"call:{name[:32]}", nth + 1
+            if new := not history.by_key(cause):
+                if refused:
+                    return refused
+                await self._calls.send(cause, call, texts)
+            first = received(history, cause)
+            assert isinstance(first, WorkCalled)
+            words = [history.text(one) for one in (first.text, first.title) if one]
+            if words != [one.content for one in texts]:
+                continue
+            refusal = await self._refusal(cause)
+            if new or not (refusal or isinstance(self.filed(cause), str)):
+                return refusal or cause
+
+    async def _refusal(self, cause: str) -> WorkRefused | None:
+        """Waits until ``cause`` is decided."""
+        while True:
+            state, life = self.replica.state, self.ports.history.by_key(cause)
+            if life and life[0].entry.index <= state.applied and cause not in state.waiting:
+                break
+            await asyncio.sleep(POLL)
+        payloads = (codec.decode(one.entry) for one in reversed(life))
+        match next((one.facts for one in payloads if isinstance(one, Decided)), ()):
+            case (OperatorAnswered((WorkRefused() as refused,)), *_):
+                return refused
+            case _:
+                return None
+
+    def filed(self, cause: str) -> int | str | None:
+        """The number of the issue that it filed, why that was given up, or ``None`` while it is under way."""
+        for one in self.ports.history.by_key(cause):
+            match codec.decode(one.entry):
+                case Done(details=details) if filed := details.get(IssueFiled):
+                    return filed.number
+                case Failed(reason=reason, retry_at=None):
+                    return reason
+                case Unparked(verdict=ParkedChoice.DROP):
+                    return "the operator dropped the call"
+                case _:
+                    pass
+        return None

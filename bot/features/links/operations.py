@@ -1,0 +1,53 @@
+"""The tool ``link``: what ``/ecos link`` does, for agents."""
+
+from typing import TYPE_CHECKING
+
+from bot.api.arguments import Arguments, Item, Outcome, success
+from bot.api.operation import Effect, Handler, Parts, Tool
+from bot.errors import UserMistake
+from bot.vocabulary import Relation
+
+if TYPE_CHECKING:
+    from bot.api.caller import Caller
+
+
+class Link(Arguments, frozen=True):
+    """Link two items: source depends-on target, and so on."""
+
+    source: Item
+    relation: Relation
+    target: Item
+
+
+def _handler(parts: Parts) -> Handler[Link, Outcome]:
+    from bot.api.calls import Calls
+    from bot.features.links.meanings import LinkCalled, answer_to, thread_for
+    from bot.record import link as record
+
+    async def link(caller: "Caller", asked: Link) -> Outcome:
+        source, target = caller.item(asked.source), caller.item(asked.target)
+        if source == target:
+            raise UserMistake(f"{caller.name(source)} cannot be linked to itself")
+        if target.repo not in caller.works:
+            caller.may_work_on(source)
+        wanted = record.Link(source, asked.relation, target)
+        words = f"{caller.name(source)} {asked.relation} {caller.name(target)}"
+        refusal = UserMistake(
+            f"{words} is not possible: you must work on one of the two, and its readers must see the other. "
+            "An item outside the ecosystem can only be depended on"
+        )
+        if (thread := thread_for(wanted, caller.works, caller.state)) is None:
+            raise refusal
+        call = LinkCalled(thread, wanted, await caller.provenance(thread.repo))
+        if not answer_to(call, caller.state, caller.ports.now()).facts:
+            message = f"Nothing to do: {words} already."
+        elif any(message.failed for message in (await parts[Calls].decide(call))[1]):
+            raise refusal
+        else:
+            message = f"Linked: {words}."
+        return success(message, caller.status(source))
+
+    return link
+
+
+LINK = Tool("work.link", Link, Outcome, _handler, Effect.IDEMPOTENT)

@@ -1,0 +1,90 @@
+"""The table of all operations: those of the core, and those in each ``operations.py`` below ``bot/features``."""
+
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from bot.api import arguments as types
+from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
+from bot.api.operation import Effect, Handler, Operation, Parts, Right, Tool
+from bot.messaging.bus.queue import JobRow
+from bot.messaging.jobs.worker import Claimed, Reported
+from bot.messaging.jsonrpc import Nothing
+
+if TYPE_CHECKING:
+    from bot.api.handlers import MessagingHandlers, OperatorActs
+
+
+def _messaging(parts: Parts) -> "MessagingHandlers":
+    from bot.api.handlers import MessagingHandlers
+
+    return parts[MessagingHandlers]
+
+
+def _acts(parts: Parts) -> "OperatorActs":
+    from bot.api.handlers import OperatorActs
+
+    return parts[OperatorActs]
+
+
+def _status(_: Parts) -> Handler[types.Status, types.StatusReport]:
+    from bot.api.handlers import status
+
+    return status
+
+
+READS, IDEMPOTENT, CHANGES = Effect.READS, Effect.IDEMPOTENT, Effect.CHANGES
+
+STATUS = Tool("work.status", types.Status, types.StatusReport, _status, READS)
+
+ADD_TOKEN = Operation("tokens.add", TokenRow, str, lambda bot: _messaging(bot).add_token)
+LIST_TOKENS = Operation(
+    "tokens.list", Nothing, list[TokenRow], lambda bot: _messaging(bot).tokens, READS
+)
+REVOKE_TOKEN = Operation("tokens.revoke", Named, Nothing, lambda bot: _messaging(bot).revoke)
+LIST_JOBS = Operation("jobs.list", Nothing, list[JobRow], lambda bot: _messaging(bot).jobs, READS)
+RETRY_JOB = Operation("jobs.retry", JobId, Nothing, lambda bot: _messaging(bot).retry)
+DROP_JOB = Operation("jobs.drop", JobId, Nothing, lambda bot: _messaging(bot).drop)
+
+QUEUES = Operation(
+    "worker.queues", Nothing, list[str], lambda bot: _messaging(bot).queues, READS, Right.WORKER
+)
+TAKE_JOB = Operation(
+    "worker.claim", types.TakeJob, Claimed, lambda bot: _messaging(bot).take, CHANGES, Right.WORKER
+)
+REPORT_JOB = Operation(
+    "worker.report", Reported, bool, lambda bot: _messaging(bot).report, IDEMPOTENT, Right.WORKER
+)
+
+ACTS: dict[str, Operation[Any, Any]] = {
+    "words": Operation(
+        "operator.command", types.CommandLine, ActResult, lambda bot: _acts(bot).run
+    ),
+    "ask": Operation("operator.ask", types.AskGitHub, JsonObject, lambda bot: _acts(bot).ask),
+    "report": Operation("operator.report", Nothing, JsonObject, lambda bot: _acts(bot).report),
+    "unpark": Operation("operator.unpark", types.Unpark, ActResult, lambda bot: _acts(bot).unpark),
+    "erase": Operation("operator.erase", types.EraseTexts, ActResult, lambda bot: _acts(bot).erase),
+    "leave": Operation(
+        "operator.leave", types.LeaveThread, ActResult, lambda bot: _acts(bot).leave
+    ),
+}
+"""What ``/operator`` does, by the key that a request has."""
+
+MESSAGING: tuple[Operation[Any, Any], ...] = (
+    *(ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN, LIST_JOBS, RETRY_JOB, DROP_JOB),
+    *(QUEUES, TAKE_JOB, REPORT_JOB),
+)
+"""Also a replica of a PBFT group answers these."""
+
+
+def _of_features() -> Iterator[Operation[Any, Any]]:
+    """Found by the name of their file, since importing the list of features takes longer than most commands."""
+    root = Path(__file__).parent
+    for file in sorted((root / "features").rglob("operations.py")):
+        module = import_module(".".join(("bot", *file.relative_to(root).with_suffix("").parts)))
+        yield from (value for value in vars(module).values() if isinstance(value, Operation))
+
+
+OPERATIONS = {each.name: each for each in (*_of_features(), STATUS, *MESSAGING, *ACTS.values())}
+TOOLS = {each.tool_name: each for each in OPERATIONS.values() if isinstance(each, Tool)}
