@@ -4,6 +4,7 @@ The feature of ``tests/example/`` is added to a copy of the project; what follow
 its own.
 """
 
+import json
 import os
 import pickle
 import re
@@ -11,15 +12,20 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from typing import Any
 
+import httpx
 import pytest
 
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.inbound import OperatorSpoke
+from tests.cli.living import sandbox
+from tests.end_to_end.process import Served, begin, serving, until
 from tests.orchestrator.decider import Decider
 
 ROOT = Path(__file__).parents[1]
 FOLDER = "bot/features/wave"
+SLOW = {"ecos-deadline": "60000"}
 
 EDITS = (
     (
@@ -63,6 +69,7 @@ WRITTEN = {
     "docs/reference/commands.md",
     "tests/orchestrator/conversations/commands.txt",
     "tests/orchestrator/conversations/french.txt",
+    "tests/record/golden/wave-called.json",
     "tests/record/golden/waved.json",
     "tests/record/golden/waves-shown.json",
 }
@@ -122,11 +129,8 @@ def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
         shutil.copytree(ROOT / name, copy / name, ignore=shutil.ignore_patterns("__pycache__"))
     for name in ("pyproject.toml", "CHANGELOG.md"):
         shutil.copy(ROOT / name, copy)
-    (copy / FOLDER).mkdir()
-    shutil.copy(ROOT / "tests/example/wave.py", copy / FOLDER / "feature.py")
+    shutil.copytree(copy / "tests/example", copy / FOLDER)
     (copy / FOLDER / "__init__.py").touch()
-    for texts in (ROOT / "tests/example").glob("texts.*.md"):
-        shutil.copy(texts, copy / FOLDER)
     for name, old, new in EDITS:
         text = (copy / name).read_text("utf-8")
         assert text.count(old) == 1, f"{name}: {old}"
@@ -180,8 +184,11 @@ def test_the_page_names_every_edit_and_no_other_file() -> None:
         "bot/features/mute/",
         "bot/orchestrator/feature.py",
         "docs/reference/commands.md",
-        "tests/example/wave.py",
         "tests/promises/surface/",
+        "tests/example/",
+        "operations.py",
+        "feature.py",
+        "work.wave",
         "tests/test_contributing.py",
         "tests/features/test_rows.py",
     }
@@ -229,5 +236,42 @@ def test_a_log_from_before_is_not_held_against_rules_that_know_more(
 
 
 @pytest.mark.long
-def test_the_terminal_follows(copy: Path) -> None:
-    assert "Greet this item, or another." in python(copy, "-m", "bot", "help", "wave")
+@pytest.mark.anyio
+async def test_it_is_in_a_comment_on_the_terminal_at_rpc_and_over_mcp(
+    copy: Path, tmp_path: Path
+) -> None:
+    """Each of them waves to the same issue, so the count goes up."""
+    command = (sys.executable, "-P", "-m", "bot")
+
+    async def ecos(*words: str) -> str:
+        run = Served(await begin(environment, *words, command=command), "")
+        assert await run.ends() == 0, run.err
+        return run.out.strip()
+
+    async def post(path: str, method: str, params: object) -> Any:
+        headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
+        request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+        async with httpx.AsyncClient(trust_env=False, timeout=None) as client:
+            answer = await client.post(f"{bot.url}{path}", json=request, headers=headers | SLOW)
+        return answer.json()["result"]
+
+    async with sandbox(tmp_path) as life:
+        environment = life.environment | {"PYTHONPATH": str(copy)}
+        async with serving(environment, command) as bot:
+            life.box.webhook_url = f"{bot.url}/webhooks"
+            life.say("anna", "/ecos wave")
+            await until(lambda: any("so far: 1." in text for text in life.comments()), bot.process)
+
+            assert await ecos("wave", "WAZAA#29") == "Waves to gerivdb/WAZAA#29: 2."
+            assert json.loads(await ecos("wave", "WAZAA#29", "--json"))["waves"] == 3
+            assert "Greet an issue." in await ecos("help", "wave")
+
+            token = await ecos("agent", "add", "ada", "--repositories", "WAZAA")
+            item = {"item": "WAZAA#29"}
+            assert (await post("/rpc", "work.wave", item))["waves"] == 4
+
+            assert "wave" in [
+                tool["name"] for tool in (await post("/mcp", "tools/list", {}))["tools"]
+            ]
+            called = await post("/mcp", "tools/call", {"name": "wave", "arguments": item})
+            assert called["structuredContent"]["waves"] == 5

@@ -11,8 +11,8 @@ import click
 from bot.api.arguments import Option, failure
 from bot.api.operation import Operation, Params, Result
 from bot.cli.client.remote import as_operator
-from bot.cli.output.formatting import show_json
-from bot.cli.terminal import pass_settings
+from bot.cli.output.formatting import show_json, wants_json
+from bot.cli.terminal import json_option, pass_settings
 from bot.errors import Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
 
@@ -20,8 +20,6 @@ Answer = TypeVar("Answer", bound=Mapping[str, Any])
 
 READ = 30_000
 """Characters that are read from standard input; more than any text may have."""
-JSON = click.Option(["--json", "as_json"], is_flag=True, help="One JSON object.")
-JSON_ARRAY = click.Option(["--json", "as_json"], is_flag=True, help="One JSON array.")
 USAGE = {
     "unknown-option",
     "unknown-relation",
@@ -94,19 +92,22 @@ def arguments(params: type[Params], given: Mapping[str, Any]) -> Params:
         raise click.UsageError(str(error)) from None
 
 
-def answer(
-    request: Callable[[], Answer], show_text: Callable[[Answer], None], as_json: bool
-) -> int:
-    """Print the result of ``request``, which has ``ok``, and return the exit code. In JSON an error is a refusal."""
+def exit_code(result: Answer, show_text: Callable[[Answer], None]) -> int:
+    """Prints ``result``, which has ``ok``."""
+    (show_json if wants_json() else show_text)(result)
+    return 0 if result["ok"] else 2 if result.get("reason") in USAGE else 1
+
+
+def answer(request: Callable[[], Answer], show_text: Callable[[Answer], None]) -> int:
+    """As :func:`exit_code`, for a tool: in its JSON an error is a refusal, as over MCP."""
     try:
         result = request()
     except (UserMistake, Outage) as error:
-        if not as_json:
+        if not wants_json():
             raise
         show_json(failure(error))
         return 1
-    (show_json if as_json else show_text)(result)
-    return 0 if result["ok"] else 2 if result.get("reason") in USAGE else 1
+    return exit_code(result, show_text)
 
 
 def subcommand(
@@ -119,32 +120,19 @@ def subcommand(
 
     ``prepare`` checks or changes the arguments. ``key``: the field of the JSON object for a result that is a text.
     """
-    is_list = get_origin(operation.result) is list
+    kind = "array" if get_origin(operation.result) is list else "object"
 
     def add(show_text: Callable[[Params, Result], None]) -> click.Command:
-        def run(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> int:
+        def run(environment: Mapping[str, str], /, **given: Any) -> None:
             asked = prepare(arguments(operation.params, given))
-
-            def document() -> dict[str, Any]:
-                result = to_plain(as_operator(environment, operation, asked))
-                return {"ok": True} | ({key: result} if isinstance(result, str) else result)
-
-            if as_json and not is_list:
-                return answer(document, show_json, as_json)
             result = as_operator(environment, operation, asked)
-            if as_json:
-                show_json(to_plain(result))
+            if wants_json():
+                show_json({key: result} if isinstance(result, str) else to_plain(result))
             else:
                 show_text(asked, result)
-            return 0
 
-        command = click.Command(
-            operation.name.rpartition(".")[2],
-            callback=pass_settings(run),
-            params=[*parameters(operation.params), JSON_ARRAY if is_list else JSON],
-            help=show_text.__doc__,
-        )
-        group.add_command(command)
-        return command
+        name, params = operation.name.rpartition(".")[2], [*parameters(operation.params)]
+        command = group.command(name, params=params, help=show_text.__doc__)(pass_settings(run))
+        return json_option(f"One JSON {kind}.")(command)
 
     return add

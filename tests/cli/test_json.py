@@ -24,13 +24,6 @@ WITHOUT_JSON = {
     "completion": "prints a script",
     "help": "prints text for people",
 }
-OPERATIONS = {
-    *("adopt", "approve", "confirm", "digest", "docs", "drafts", "link", "plan", "reject"),
-    *("research", "silence", "silenced", "track", "undo", "unlink", "unsilence", "untrack"),
-    *("agent add", "agent revoke", "agent setup", "jobs drop", "jobs retry", "parked drop"),
-    *("parked retry", "team reset", "team set", "token add", "token revoke"),
-}
-"""They get ``--json`` from the table of operations."""
 
 
 @pytest.fixture(autouse=True)
@@ -52,7 +45,7 @@ def without_json(context: click.Context) -> Iterator[str]:
 def test_every_command_has_json_or_a_reason() -> None:
     lacking = {*without_json(click.Context(main.ecos, info_name="ecos"))}
 
-    assert lacking - OPERATIONS == WITHOUT_JSON.keys()
+    assert lacking == WITHOUT_JSON.keys()
 
 
 @pytest.mark.parametrize(

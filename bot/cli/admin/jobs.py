@@ -5,18 +5,19 @@ import click
 from bot.api.arguments import JobId
 from bot.cli.operations import subcommand
 from bot.cli.output.formatting import show
+from bot.cli.terminal import json_option
 from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import DROP_JOB, LIST_JOBS, RETRY_JOB
 
 
 @click.group("jobs", invoke_without_command=True)
-@click.option("--json", "as_json", is_flag=True, help="One JSON array.")
+@json_option("One JSON array.")
 @click.pass_context
-def jobs_command(context: click.Context, as_json: bool) -> None:
+def jobs_command(context: click.Context) -> None:
     """List the jobs for crews and imports, and retry or drop dead ones."""
     if context.invoked_subcommand is None:
-        context.invoke(list_command, as_json=as_json)
+        context.invoke(list_command)
 
 
 @subcommand(jobs_command, LIST_JOBS)

@@ -4,34 +4,32 @@ from collections.abc import Mapping
 
 import click
 
-from bot.api.arguments import Outcome
 from bot.cli.client.ledger import opened
 from bot.cli.client.loopback import speak
-from bot.cli.operations import JSON, answer
-from bot.cli.output.formatting import bare, show, show_json
-from bot.cli.terminal import pass_environment
+from bot.cli.output.formatting import bare, show, show_json, show_result, wants_json
+from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
 from bot.record.payload import ParkedChoice
 from bot.state.views import WaitingRow, parked
 
 
 @click.group("parked", invoke_without_command=True)
-@click.option("--json", "as_json", is_flag=True, help="One JSON array.")
+@json_option("One JSON array.")
 @click.pass_context
-def parked_command(context: click.Context, as_json: bool) -> None:
+def parked_command(context: click.Context) -> None:
     """List the webhooks that could not be handled, and retry or drop them."""
     if context.invoked_subcommand is None:
-        context.invoke(list_command, as_json=as_json)
+        context.invoke(list_command)
 
 
 @parked_command.command("list")
-@click.option("--json", "as_json", is_flag=True, help="One JSON array.")
+@json_option("One JSON array.")
 @pass_environment
-def list_command(environment: Mapping[str, str], as_json: bool) -> None:
+def list_command(environment: Mapping[str, str]) -> None:
     """List them, the oldest first."""
     with opened(environment) as found:
         rows = parked(found.state)
-    if as_json:
+    if wants_json():
         show_json(rows)
         return
     if not rows:
@@ -41,32 +39,29 @@ def list_command(environment: Mapping[str, str], as_json: bool) -> None:
     show("\n`ecos why CAUSE` shows more; then `ecos parked retry CAUSE`, or drop.")
 
 
-@parked_command.command("retry", params=[JSON])
+@parked_command.command("retry")
 @click.argument("cause")
+@json_option()
 @pass_environment
-def retry_command(environment: Mapping[str, str], cause: str, as_json: bool) -> int:
+def retry_command(environment: Mapping[str, str], cause: str) -> None:
     """Decide CAUSE again: its id, or the GUID of its delivery."""
-    return _settle(environment, cause, ParkedChoice.RETRY, as_json)
+    _settle(environment, cause, ParkedChoice.RETRY)
 
 
-@parked_command.command("drop", params=[JSON])
+@parked_command.command("drop")
 @click.argument("cause")
+@json_option()
 @pass_environment
-def drop_command(environment: Mapping[str, str], cause: str, as_json: bool) -> int:
+def drop_command(environment: Mapping[str, str], cause: str) -> None:
     """Drop CAUSE: it is not tried again, but stays in the log."""
-    return _settle(environment, cause, ParkedChoice.DROP, as_json)
+    _settle(environment, cause, ParkedChoice.DROP)
 
 
-def _settle(
-    environment: Mapping[str, str], cause: str, verdict: ParkedChoice, as_json: bool
-) -> int:
-    def request() -> Outcome:
-        with opened(environment) as ledger:
-            row = _named(bare(cause), parked(ledger.state))
-        result = speak(environment, {"unpark": row.cause, "verdict": verdict.value})
-        return {"ok": True, "message": result["text"]}
-
-    return answer(request, lambda outcome: show(outcome["message"]), as_json)
+def _settle(environment: Mapping[str, str], cause: str, verdict: ParkedChoice) -> None:
+    with opened(environment) as found:
+        row = _named(bare(cause), parked(found.state))
+    told = speak(environment, {"unpark": row.cause, "verdict": verdict.value})
+    show_result({"message": told["text"]}, [told["text"]])
 
 
 def _named(cause: str, rows: tuple[WaitingRow, ...]) -> WaitingRow:

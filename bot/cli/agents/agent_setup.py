@@ -14,8 +14,8 @@ from typing import Any
 import click
 
 from bot.cli.client import local_bot
-from bot.cli.operations import JSON, answer
-from bot.cli.terminal import pass_settings
+from bot.cli.output.formatting import show, show_result
+from bot.cli.terminal import json_option, pass_settings
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -63,22 +63,15 @@ class Edit:
     change: Callable[[str], str]
 
 
-@click.command("setup", params=[JSON])
+@click.command("setup")
 @click.argument("client", type=click.Choice(list(NEXT_STEP), case_sensitive=False))
+@json_option()
 @pass_settings
-def setup_command(environment: Mapping[str, str], client: str, as_json: bool) -> int:
+def setup_command(environment: Mapping[str, str], client: str) -> None:
     """Connect a coding agent in this folder to ecos.
 
     Writes its MCP configuration with the address in ECOS_URL, and a section in AGENTS.md. No token is written.
     """
-    return answer(
-        partial(_set_up, environment, client, quiet=as_json),
-        lambda result: click.echo(result["message"]),
-        as_json,
-    )
-
-
-def _set_up(environment: Mapping[str, str], client: str, *, quiet: bool) -> dict[str, Any]:
     edits = [_configuration(client, _url(environment)), Edit(Path("AGENTS.md"), _with_section)]
     claude, override = Path("CLAUDE.md"), Path("AGENTS.override.md")
     if client == "claude":
@@ -88,15 +81,14 @@ def _set_up(environment: Mapping[str, str], client: str, *, quiet: bool) -> dict
     refusals, files = [], {}
     for edit in edits:
         try:
-            files[str(edit.path)] = status = "written" if _apply(edit) else "up to date"
-            if not quiet:
-                click.echo(f"{edit.path}: {status}")
+            files[edit.path] = "written" if _apply(edit) else "up to date"
+            show(f"{edit.path}: {files[edit.path]}")
         except (OSError, ValueError, RuntimeError) as error:
             why = getattr(error, "strerror", error)
             refusals.append(f"{edit.path} is unchanged: {why}. It needs this:\n\n{edit.change('')}")
     if refusals:
         raise UserMistake("\n".join(refusals))
-    return {"ok": True, "message": NEXT_STEP[client], "files": files}
+    show_result({"files": files, "next": NEXT_STEP[client]}, [NEXT_STEP[client]])
 
 
 def _url(environment: Mapping[str, str]) -> str:

@@ -12,7 +12,6 @@ from bot.api.arguments import JsonObject
 from bot.cli.agents import performance
 from bot.cli.agents.team import NOBODY, skill_words
 from bot.cli.client.remote import as_operator
-from bot.cli.operations import JSON
 from bot.cli.output.formatting import columns, counted, minute, one_line, show, show_json
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import pass_settings
@@ -238,7 +237,7 @@ MODES: tuple[Mode, ...] = (
 )
 SHARED = (
     click.Option(["--issue"], metavar="REF", help="Only work for this issue, such as 'WAZAA#29'."),
-    JSON,
+    click.Option(["--json", "as_json"], is_flag=True, help="One JSON object."),
 )
 
 

@@ -16,7 +16,7 @@ from bot.cli.index import LOST_ITEM, starting
 from bot.cli.operations import answer, arguments, read_text
 from bot.cli.output.formatting import counted, marked, minute, one_line, show
 from bot.cli.output.markdown import show_table
-from bot.cli.terminal import confirm_erasure, pass_settings
+from bot.cli.terminal import confirm_erasure, json_option, pass_settings
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.sessions import operations
 from bot.record.session import NoteKind, Strategy
@@ -79,7 +79,7 @@ _MEANINGS = {
 @click.option(f"--{RESTORE}", is_flag=True, help="Read it as it was at --timestamp.")
 @click.option("--timestamp", metavar="TIME", help="Such as 2025-11-05T20:00:00Z.")
 @click.option("--as-new", is_flag=True, help="Copy what is restored into a new session.")
-@click.option("--json", is_flag=True, help="One JSON object.")
+@json_option()
 @pass_settings
 def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     """Share notes, findings, decisions and tasks with all who work on one goal.
@@ -98,7 +98,7 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     An agent sets ECOS_TOKEN, and on another machine ECOS_URL.
     """  # noqa: D301 click's mark for lines that stay as they are
     given = _typed(options)
-    explains = given.keys() - {"json", "session", "replicas"} == {"sync-strategy"}
+    explains = given.keys() - {"session", "replicas"} == {"sync-strategy"}
     action = "" if explains else _action(given)
 
     def request() -> JsonObject:
@@ -109,7 +109,7 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
         if result.get("sessions"):
             show_sessions(result["sessions"])
 
-    return answer(request, show_text, "json" in given)
+    return answer(request, show_text)
 
 
 def call(environment: Mapping[str, str], tool: Tool[Any, JsonObject], **given: Any) -> JsonObject:

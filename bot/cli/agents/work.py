@@ -14,10 +14,10 @@ import click
 
 from bot.api.operation import Operation
 from bot.cli.client import remote
-from bot.cli.operations import JSON, answer, arguments, parameters
-from bot.cli.output.formatting import marked, minute, one_line, show
+from bot.cli.operations import answer, arguments, parameters
+from bot.cli.output.formatting import marked, minute, one_line, show, wants_json
 from bot.cli.output.markdown import on_terminal, show_table
-from bot.cli.terminal import pass_settings
+from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import texts_of
 from bot.errors import Outage
 from bot.features.claims import operations as claims
@@ -37,18 +37,24 @@ def tool_command(name: str) -> click.Command | None:
     if tool is None:
         return None
 
-    def run(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> int:
+    def run(environment: Mapping[str, str], /, **given: Any) -> int:
         if given.pop("follow", False):
-            _follow(environment, given["after"], as_json)
+            _follow(environment, given["after"])
         request = partial(_asked, environment, tool, arguments(tool.params, given))
-        return answer(request, partial(_show, environment, tool), as_json)
+        return answer(request, partial(_show, environment, tool))
 
-    params = [*parameters(tool.params), *([FOLLOW] if tool is claims.INBOX else []), JSON]
-    plan = "With PLAN, an issue, only work for it. " if params[0].name == "plan" else ""
+    params = [*parameters(tool.params), *([FOLLOW] if tool is claims.INBOX else [])]
+    plan = (
+        "With PLAN, an issue, only work for it. "
+        if any(each.name == "plan" for each in params)
+        else ""
+    )
     about = (
         f"{tool.params.__doc__}\n\n{plan}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
     )
-    return click.Command(name, callback=pass_settings(run), params=params, help=about)
+    return json_option()(
+        click.Command(name, callback=pass_settings(run), params=params, help=about)
+    )
 
 
 def _other(name: str) -> Operation[Any, Any] | None:
@@ -98,13 +104,16 @@ def _add_titles(environment: Mapping[str, str], rows: list[dict[str, Any]]) -> N
                 one["title"] = found.audience().title_words(found.meant(one["item"]))
 
 
-def _follow(environment: Mapping[str, str], after: str | None, as_json: bool) -> None:
+def _follow(environment: Mapping[str, str], after: str | None) -> None:
     from bot.api.event_client import Follower  # noqa: PLC0415
     from bot.messaging.events.event import Event  # noqa: PLC0415
     from bot.messaging.events.inbox import brief  # noqa: PLC0415
 
     def handle(event: Event) -> None:
-        show(json.dumps(brief(event)) if as_json else _event(brief(event)))
+        if wants_json():
+            click.echo(json.dumps(brief(event)))
+        else:
+            show(_event(brief(event)))
 
     follower = Follower(handle, partial(click.echo, err=True), follow=True)
     query = (("inbox", "true"), ("after", after or "now"))

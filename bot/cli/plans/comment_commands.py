@@ -7,17 +7,16 @@ import re
 import shlex
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 from typing import Any
 
 import click
 
 from bot.cli.client.ledger import app_of, opened_or_empty
 from bot.cli.index import FIRST_STEPS, LOST_ITEM
-from bot.cli.operations import JSON, answer
+from bot.cli.operations import exit_code
 from bot.cli.output.formatting import show
 from bot.cli.plans.drafting import Reply, docs, send, show_reply
-from bot.cli.terminal import pass_environment
+from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import catalogue
 from bot.commands.command import Mistake
@@ -28,7 +27,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
 from bot.orchestrator.inputs.quoted_input import TYPED, noted, with_typed
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.rules import command_table
+from bot.orchestrator.rules.command_table import answer
 from bot.orchestrator.say import replies
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
@@ -67,13 +66,11 @@ def _elsewhere(row: CommandSpec[Any]) -> click.Command:
 
 
 def _command(row: CommandSpec[Any]) -> click.Command:
-    def run(environment: Mapping[str, str], words: Sequence[str], as_json: bool) -> int:
+    def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         has_items = bool(_ITEMS & {*row.slots})
         line = (row.name, *(_STOP.sub("", word) if has_items else word for word in words))
-        act = partial(docs, quiet=as_json) if row.name == "docs" else send
-        code = answer(
-            partial(act if row.acting else _answer, environment, line), show_reply, as_json
-        )
+        act = docs if row.name == "docs" else send
+        code = exit_code((act if row.acting else _answer)(environment, line), show_reply)
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(LOST_ITEM, err=True)
         return code
@@ -84,15 +81,16 @@ def _command(row: CommandSpec[Any]) -> click.Command:
         *(_typed(one, row.slots) for one in row.examples),
     )
     examples = "\n".join(f"  {line}" for line in lines)
-    return click.Command(
+    command = click.Command(
         row.name,
         callback=pass_environment(run),
-        params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED), JSON],
+        params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
         help=f"{row.help()}\n\n\b\necos {usage}",
         epilog=f"\b\nExamples:\n{examples}",
         options_metavar="",
         context_settings={"ignore_unknown_options": True},
     )
+    return json_option()(command)
 
 
 def _typed(example: str, slots: Container[Slot]) -> str:
@@ -116,7 +114,7 @@ def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
             situation = Situation("terminal", observed, found.state)
             by = Provenance(UserId(0), "operator", Permission.ADMIN)
             speaker = Speaker(by, observed.at, TYPED)
-            message = command_table.answer(meant, speaker, situation).message
+            message = answer(meant, speaker, situation).message
         assert message is not None, "what only answers says something"
         audience = replace(found.audience(), words=with_typed(words, found.history.text))
         reply: Reply = {"ok": not message.failed, "message": replies.reply((message,), audience)}

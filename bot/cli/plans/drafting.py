@@ -2,7 +2,6 @@
 
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 import click
 
@@ -12,10 +11,10 @@ from bot.cli.client.ledger import app_of, opened, opened_ledger, opened_or_empty
 from bot.cli.client.local_bot import address
 from bot.cli.client.loopback import ready, speak
 from bot.cli.client.remote import as_operator, with_long_deadline
-from bot.cli.operations import JSON, answer
-from bot.cli.output.formatting import bare, show, unmarked
+from bot.cli.operations import exit_code
+from bot.cli.output.formatting import bare, show, unmarked, wants_json
 from bot.cli.output.markdown import on_terminal, show_markdown
-from bot.cli.terminal import pass_environment
+from bot.cli.terminal import json_option, pass_environment
 from bot.commands.parser import parse_line
 from bot.config.messaging import CREWS
 from bot.errors import Outage, UserMistake
@@ -75,15 +74,15 @@ def show_reply(reply: Reply) -> None:
         show_markdown(whole if on_terminal() else unmarked(whole))
 
 
-def docs(environment: Mapping[str, str], words: Sequence[str], *, quiet: bool = False) -> Reply:
-    """``words`` begin with ``docs``. Unless it is ``quiet``, it prints the bot's first answer at once."""
+def docs(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
+    """``words`` begin with ``docs``. The bot's first answer is printed at once."""
     address(environment)  # raises if no bot runs, before anything is said
     if _lacks_issue(environment, words) and (master := first_master(environment)):
         words = (*words, "--issue", chosen(master))
     reply = send(environment, words)
     if (draft := _begun(environment, reply)) is None:
         return reply
-    if not quiet:
+    if not wants_json():
         show_markdown(reply["message"])
     show("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
     reply["draft"] = draft
@@ -155,14 +154,13 @@ def _outcome(end: SyncOutcome, draft: str) -> str:
     return TEXTS[Language.ENGLISH].outcome(outcome=end.value, draft=draft)
 
 
-@click.command("research", params=[JSON])
+@click.command("research")
 @click.option("--papers-sync", is_flag=True, expose_value=False, help="The default and only task.")
 @click.option("--domain", metavar="WORDS", help="Also suggest papers about this.")
 @click.option("--issue", metavar="ITEM", help="Without it, each master issue that cites papers.")
+@json_option()
 @pass_environment
-def research_command(
-    environment: Mapping[str, str], domain: str | None, issue: str | None, as_json: bool
-) -> int:
+def research_command(environment: Mapping[str, str], domain: str | None, issue: str | None) -> int:
     """Check an issue's references, and propose a bibliography.
 
     The running bot sends their titles, authors and ids to arXiv and Crossref. The exit code is 1 if it could not check.
@@ -170,17 +168,6 @@ def research_command(
     \b
     ecos research --papers-sync --domain multi-agent-systems --issue 'WAZAA#29'
     """  # noqa: D301 click's mark for lines that stay as they are
-
-    def request() -> dict[str, Any]:
-        words = ["research", *(() if domain is None else ("--domain", domain))]
-        issues = _issues(environment, domain, issue)
-        results = [_sync(environment, words, item, quiet=as_json) for item in issues]
-        return {"ok": all(result["ok"] for result in results), "results": results}
-
-    return answer(request, lambda _: None, as_json)
-
-
-def _issues(environment: Mapping[str, str], domain: str | None, issue: str | None) -> list[str]:
     issues = [*_citing(environment)] if issue is None else [bare(issue)]
     if not issues and domain and (master := first_master(environment)):
         issues = [chosen(master)]
@@ -188,7 +175,10 @@ def _issues(environment: Mapping[str, str], domain: str | None, issue: str | Non
         raise UserMistake(
             'no master issue cites papers: list them under a heading "References", or name an issue with --issue'
         )
-    return issues
+    words = ["research", *(() if domain is None else ("--domain", domain))]
+    results = [_sync(environment, words, item) for item in issues]
+    passed = all(result["ok"] for result in results)
+    return exit_code({"ok": passed, "results": results}, lambda _: None)
 
 
 def _citing(environment: Mapping[str, str]) -> Iterator[str]:
@@ -200,14 +190,13 @@ def _citing(environment: Mapping[str, str]) -> Iterator[str]:
                 yield str(ref_of(found.state, item))
 
 
-def _sync(environment: Mapping[str, str], words: list[str], issue: str, *, quiet: bool) -> Reply:
+def _sync(environment: Mapping[str, str], words: list[str], issue: str) -> Reply:
     reply = send(environment, [*words, "--issue", issue])
     reply["item"] = issue
     if (draft := _begun(environment, reply)) is None:
         show(unmarked(reply["message"]), err=True)
         return {**reply, "ok": False}
-    if not quiet:
-        show(f"Checking {issue}; each reference may take a few seconds.")
+    show(f"Checking {issue}; each reference may take a few seconds.")
     report, _ = _awaited(environment, draft) or (None, None)
     if not isinstance(report, PapersChecked):
         raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
@@ -215,6 +204,6 @@ def _sync(environment: Mapping[str, str], words: list[str], issue: str, *, quiet
         text = (report.body and history.text(report.body)) or ""
     message = _outcome(report.outcome, draft)
     reply |= {"ok": report.complete, "message": message, "draft": draft, "text": text}
-    if not quiet:
+    if not wants_json():
         show_reply(reply)
     return reply

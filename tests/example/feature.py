@@ -7,10 +7,12 @@ from bot.commands.row import CommandSpec, Group
 from bot.frozen import dataclass
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
+from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
-from bot.record.fact import Fact
+from bot.record.fact import Fact, OperatorAnswered
+from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
@@ -40,6 +42,15 @@ class Waved(Fact):
     provenance: Provenance
 
 
+@kind("wave-called")
+@dataclass(frozen=True, slots=True)
+class WaveCalled(FeatureInbound):
+    """What the tool puts into the log."""
+
+    item: IssueId
+    provenance: Provenance
+
+
 @kind("waves-shown")
 @dataclass(frozen=True, slots=True)
 class WavesShown(Message):
@@ -53,11 +64,17 @@ def _wave(said: Wave, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(WavesShown(greeted), (Waved(greeted, speaker.provenance),))
 
 
+def _called(call: Inbound, situation: Situation) -> Decision:
+    if not isinstance(call, WaveCalled):
+        return NOTHING
+    return Decision((Waved(call.item, call.provenance), OperatorAnswered(())))
+
+
 def _count(branch: State, fact: Waved, index: Index, now: Instant) -> None:
     WAVES.put(branch, fact.item, WAVES.of(branch).get(fact.item, 0) + 1, index)
 
 
-def _told(fact: Waved, log: LogText) -> str:
+def _told(fact: Waved | WaveCalled, log: LogText) -> str:
     return f"{who(fact.provenance)} waved to {log.item(fact.item)}"
 
 
@@ -76,6 +93,7 @@ WAVE = Feature(
         ),
     ),
     meanings=(CommandHandler(Wave, _wave),),
+    rules=(_called,),
     folds=(Fold(Waved, _count),),
     tables=(WAVES,),
     wordings=(
@@ -86,5 +104,5 @@ WAVE = Feature(
             ),
         ),
     ),
-    sentences=(LogDescription(Waved, _told),),
+    sentences=(LogDescription(Waved, _told), LogDescription(WaveCalled, _told)),
 )

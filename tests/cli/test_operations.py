@@ -1,0 +1,39 @@
+"""The commands that are made from operations, and those of comments, with ``--json`` and a running bot."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.cli.living import lived_in, sandbox, settled
+from tests.end_to_end.process import ecos
+
+pytestmark = pytest.mark.anyio
+COMMANDS: tuple[tuple[str, int, dict[str, Any]], ...] = (
+    ("link FLUENCE#20 depends-on FLUENCE#21", 0, {"ok": True}),
+    ("link FLUENCE#20 depends-on FLUENCE#99", 1, {"ok": False, "reason": "no-such-item"}),
+    ("link", 2, {"ok": False, "reason": "missing-argument"}),
+    ("drafts", 0, {"ok": True}),
+    ("silenced --loudly", 2, {"ok": False, "reason": "unknown-option"}),
+    ("agent add ada --repositories WAZAA,FLUENCE", 0, {}),
+    ("team set ada --skills a,b=2", 0, {"skills": [["a", 5], ["b", 2]]}),
+    ("team set ada --skills=", 0, {"skills": []}),
+    ("agent revoke ada", 0, {"message": "ada is revoked, and its claims end."}),
+)
+
+
+async def test_a_result_is_one_object_with_its_exit_code(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+        await settled(life, replica)
+        for command, expected, fields in COMMANDS:
+            code, out, _ = await ecos(life.environment, *command.split(), "--json")
+            result = json.loads(out)
+            assert (code, {name: result[name] for name in fields}) == (expected, fields), command
+
+        _, out, _ = await ecos(life.environment, "token", "add", "ci", "--everything", "--json")
+        assert replica.bot.messaging.tokens.holder(json.loads(out)["token"])
+
+        _, out, _ = await ecos(life.environment, "docs", "--summary", "--issue=WAZAA#29", "--json")
+        _, listed, _ = await ecos(life.environment, "drafts")
+        assert json.loads(out)["draft"] in listed

@@ -1,0 +1,82 @@
+"""The tools ``link`` and ``status``. What they hide is tested in ``tests/properties/test_rights_of_agents.py``."""
+
+import pytest
+
+from bot.api.arguments import Status
+from bot.errors import UserMistake
+from bot.features.links.operations import Link
+from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.record import link as record
+from bot.state.feature_tables.claims import is_promised
+from bot.vocabulary import Relation
+from tests.features.claims.harness import AgentHarness
+
+PLAN, PULL, CHORE, OTHER = "WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20"
+
+
+@pytest.fixture
+def harness() -> AgentHarness:
+    harness = AgentHarness()
+    harness.says("tom", PLAN, "/ecos agent toms")
+    return harness
+
+
+@pytest.mark.parametrize(("agent", "login"), [("ada", "ada"), ("toms", "tom"), ("reno", "renobot")])
+def test_an_agent_links_in_its_own_name(harness: AgentHarness, agent: str, login: str) -> None:
+    linked = harness.call(agent, Link(CHORE, Relation.DEPENDS_ON, OTHER))
+
+    assert linked["message"] == f"Linked: gerivdb/{CHORE} depends-on gerivdb/{OTHER}."
+    assert linked["work_status"] == "blocked"
+    link = record.Link(harness.id(CHORE), Relation.DEPENDS_ON, harness.id(OTHER))
+    declaration = harness.state.links[link].declaration
+    assert declaration is not None
+    assert declaration.provenance.login == login
+    assert declaration.provenance.by != OPERATOR
+
+
+def test_a_repeated_link_adds_nothing_to_the_log(harness: AgentHarness) -> None:
+    harness.says("anna", CHORE, f"/ecos link {OTHER} as uses")
+    entries = len(harness.payloads())
+
+    again = harness.call("ada", Link(CHORE, Relation.USES, OTHER))
+
+    assert again["message"].startswith("Nothing to do")
+    assert len(harness.payloads()) == entries
+
+
+def test_closes_does_not_make_ecos_close_the_issue_as_done_does(harness: AgentHarness) -> None:
+    harness.call("ada", Link(PULL, Relation.CLOSES, CHORE))
+
+    link = record.Link(harness.id(PULL), Relation.CLOSES, harness.id(CHORE))
+    assert harness.state.links[link].confirmed
+    assert not is_promised(link, harness.state)
+
+
+@pytest.mark.parametrize(
+    ("agent", "source", "target", "why"),
+    [
+        ("ada", CHORE, CHORE, "to itself"),
+        ("ada", CHORE, "Vault#7", "no issue that you can see"),
+        ("reno", OTHER, "DevTools#162", "may not work on"),
+    ],
+)
+def test_a_refused_link(
+    harness: AgentHarness, agent: str, source: str, target: str, why: str
+) -> None:
+    links = len(harness.state.links)
+
+    with pytest.raises(UserMistake, match=why):
+        harness.call(agent, Link(source, Relation.RELATES, target))
+    assert len(harness.state.links) == links
+
+
+def test_status_has_progress_and_the_links_that_the_caller_sees(harness: AgentHarness) -> None:
+    harness.says("anna", OTHER, f"/ecos part of {CHORE}")
+    harness.says("anna", "Vault#7", f"/ecos part of {CHORE}")
+
+    seen, whole = (harness.call(who, Status(CHORE)) for who in ("ada", "terminal"))
+
+    part = {"source": f"gerivdb/{OTHER}", "relation": "part-of", "target": f"gerivdb/{CHORE}"}
+    assert part in seen["links"]
+    assert len(seen["links"]) == len(whole["links"]) - 1
+    assert (seen["progress"]["total"], whole["progress"]["total"]) == (1, 2)
