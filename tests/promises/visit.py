@@ -77,6 +77,8 @@ TOOL_CALLS: tuple[tuple[str, dict[str, Any]], ...] = (
     ("done", {"item": "{item}", "token": "{token}"}),
     ("inbox", {"after": "0"}),
     ("claim", {"item": "no item"}),
+    ("link", {"source": "{item}", "relation": "uses", "target": "FLUENCE#6"}),
+    ("status", {"item": "{item}"}),
 )
 RPC_CALLS: tuple[tuple[str, dict[str, Any]], ...] = (
     ("team.set", {"name": "ada", "skills": ["python"], "capacity": "2"}),
