@@ -4,9 +4,10 @@
 """
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
+
+from msgspec import Struct
 
 if TYPE_CHECKING:
     from bot.api.caller import Caller
@@ -44,8 +45,7 @@ class Parts:
         return cast("Part", self._parts[kind])
 
 
-@dataclass(frozen=True, eq=False)
-class Operation(Generic[Params, Result]):
+class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
     """``handler`` imports and returns the function that does the work.
 
     ``local``: it needs no majority of a group. ``slow``: the terminal waits a minute for it.
@@ -65,8 +65,7 @@ class Operation(Generic[Params, Result]):
         return self.effect in (Effect.READS, Effect.IDEMPOTENT)
 
 
-@dataclass(frozen=True, eq=False)
-class Tool(Operation[Params, Result]):
+class Tool(Operation[Params, Result], frozen=True):
     """An operation for agents, which MCP lists too. The docstring of ``params`` is its description.
 
     It returns one JSON object. ``"ok": false`` in it is a refusal, which ``message`` explains.

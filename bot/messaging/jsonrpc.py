@@ -1,7 +1,7 @@
 """What client and server agree on. https://www.jsonrpc.org/specification."""
 
-import gzip
 import json
+import zlib
 from dataclasses import dataclass
 from typing import Any
 
@@ -36,5 +36,5 @@ def packed(document: Any, *, zipped: bool = True) -> tuple[bytes, dict[str, str]
     body = json.dumps(to_plain(document), separators=(",", ":")).encode()
     headers = {"content-type": "application/json"}
     if zipped and len(body) > GZIP_ABOVE:
-        return gzip.compress(body, 1, mtime=0), headers | {"content-encoding": "gzip"}
+        return zlib.compress(body, 1, wbits=31), headers | {"content-encoding": "gzip"}
     return body, headers

@@ -5,7 +5,7 @@ import gzip
 import json
 from collections.abc import Iterator
 from contextlib import aclosing
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any
 
 import httpx
@@ -21,6 +21,7 @@ from bot.api.rpc.client import Client
 from bot.api.rpc.server import SMALL, Endpoint
 from bot.api.server import listen, url_of
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.frozen import replace
 from bot.messaging.group import Group
 from bot.messaging.jsonrpc import LONGEST
 from bot.messaging.tokens import OPERATOR

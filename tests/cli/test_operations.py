@@ -35,5 +35,5 @@ async def test_a_result_is_one_object_with_its_exit_code(tmp_path: Path) -> None
         assert replica.bot.messaging.tokens.holder(json.loads(out)["token"])
 
         _, out, _ = await ecos(life.environment, "docs", "--summary", "--issue=WAZAA#29", "--json")
-        _, listed, _ = await ecos(life.environment, "drafts")
-        assert json.loads(out)["draft"] in listed
+        _, story, _ = await ecos(life.environment, "why", json.loads(out)["draft"])
+        assert "WAZAA#29" in story

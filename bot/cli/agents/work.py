@@ -7,7 +7,6 @@ import asyncio
 import json
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
-from textwrap import indent
 from typing import Any
 
 import click
@@ -166,6 +165,8 @@ def _inbox(result: Result) -> Iterator[str]:
 
 
 def _context(result: Result) -> Iterator[str]:
+    from textwrap import indent  # noqa: PLC0415
+
     yield from _entry(result)
     if result["status"] or result.get("reasons"):
         yield _status(result)
