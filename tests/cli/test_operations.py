@@ -1,11 +1,14 @@
 """The commands that are made from operations, and those of comments, with ``--json`` and a running bot."""
 
+import asyncio
 import json
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from bot.cli.plans import drafting
+from bot.errors import Outage
 from tests.cli.living import lived_in, sandbox, settled
 from tests.end_to_end.process import ecos
 
@@ -37,3 +40,13 @@ async def test_a_result_is_one_object_with_its_exit_code(tmp_path: Path) -> None
         _, out, _ = await ecos(life.environment, "docs", "--summary", "--issue=WAZAA#29", "--json")
         _, story, _ = await ecos(life.environment, "why", json.loads(out)["draft"])
         assert "WAZAA#29" in story
+
+
+async def test_a_draft_that_is_late_is_not_blamed_on_missing_workers(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """No job waits, and no report comes."""
+    monkeypatch.setattr(drafting, "TIMEOUT", drafting.POLL)
+    async with sandbox(tmp_path) as life, lived_in(life):
+        with pytest.raises(Outage, match="is not written after"):
+            await asyncio.to_thread(drafting._awaited, life.environment, "0", needs_worker=True)
