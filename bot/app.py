@@ -43,7 +43,7 @@ from bot.features.claims.teams.planner import Planner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.solver_process import SolverProcess
 from bot.features.claims.teams.staffing import Staffing
-from bot.features.claims.tools.registry import Registry
+from bot.features.claims.tools.registry import AgentRegistry
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import Services
 from bot.features.sessions.route import SessionEndpoint
@@ -221,7 +221,7 @@ class Bot:
             calls,
             self.claims,
             self.staffing,
-            Registry(calls, access, messaging.tokens),
+            AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),
             MessagingHandlers(messaging),
             OperatorActs(self.replica, self._ports, self.settings.pages, self._report),

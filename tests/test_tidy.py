@@ -34,12 +34,18 @@ MANY_PARAMETERS: dict[str, str] = {}
 
 # The import linter does not see these. For each module: the modules of ecos that it imports by name, and why.
 IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
-    "bot.agents.mcp_route": ({"bot.agents.mcp_server"}, "MCP's library is imported in a thread"),
     "bot.cli.main": (
         {entry.path for entry in ENTRIES.values()},
         "only the command that runs is imported",
     ),
     "bot.crews.crewai_runner": (set(), "parts of CrewAI that may not be installed"),
+    "bot.operations": (
+        {
+            ".".join(file.relative_to(ROOT).with_suffix("").parts)
+            for file in (ROOT / "bot/features").rglob("operations.py")
+        },
+        "the list of features is too slow to import for the commands of agents",
+    ),
 }
 
 NAMES_THAT_SAY_NOTHING = {"utils", "util", "common", "helpers", "helper", "core", "misc", "shared"}

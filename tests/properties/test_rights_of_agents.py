@@ -217,7 +217,11 @@ class World:
             "release": tools.Release(item, token),
             "done": tools.Done(item, dice.choice((None, token))),
             "status": Status(item),
-            "link": Link(item, relation, dice.choice((OTHER, ECO, self.case.hidden, guess))),
+            "link": Link(
+                dice.choice((item, ECO)),
+                relation,
+                dice.choice((OTHER, PLAN, self.case.hidden, guess)),
+            ),
             "inbox": tools.Inbox(dice.choice((None, "0"))),
         }[tool]
 

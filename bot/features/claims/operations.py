@@ -9,7 +9,7 @@ from bot.features.claims.tools.arguments import Added, AgentRow
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
-    from bot.features.claims.tools.registry import Registry
+    from bot.features.claims.tools.registry import AgentRegistry
     from bot.features.claims.tools.service import ClaimTools
 
 
@@ -19,10 +19,10 @@ def _tools(parts: Parts) -> "ClaimTools":
     return parts[ClaimTools]
 
 
-def _registry(parts: Parts) -> "Registry":
-    from bot.features.claims.tools.registry import Registry
+def _registry(parts: Parts) -> "AgentRegistry":
+    from bot.features.claims.tools.registry import AgentRegistry
 
-    return parts[Registry]
+    return parts[AgentRegistry]
 
 
 READS = Effect.READS

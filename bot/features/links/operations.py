@@ -28,12 +28,10 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
         source, target = caller.item(asked.source), caller.item(asked.target)
         if source == target:
             raise UserMistake(f"{caller.name(source)} cannot be linked to itself")
-        if target.repo not in caller.works:
-            caller.may_work_on(source)
         wanted = record.Link(source, asked.relation, target)
         words = f"{caller.name(source)} {asked.relation} {caller.name(target)}"
         refusal = UserMistake(
-            f"{words} is not possible: you must work on one of the two, and its readers must see the other. "
+            f"{words} is not possible: it needs triage rights at one of the two, whose readers must see the other. "
             "An item outside the ecosystem can only be depended on"
         )
         if (thread := thread_for(wanted, caller.works, caller.state)) is None:

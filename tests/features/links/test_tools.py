@@ -57,7 +57,7 @@ def test_closes_does_not_make_ecos_close_the_issue_as_done_does(harness: AgentHa
     [
         ("ada", CHORE, CHORE, "to itself"),
         ("ada", CHORE, "Vault#7", "no issue that you can see"),
-        ("reno", OTHER, "DevTools#162", "may not work on"),
+        ("reno", OTHER, "DevTools#162", "needs triage rights"),
     ],
 )
 def test_a_refused_link(

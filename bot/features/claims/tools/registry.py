@@ -18,7 +18,7 @@ from bot.state.feature_tables.agents import agent_named, agent_of_bot, all_agent
 
 
 @dataclass(frozen=True, slots=True)
-class Registry:
+class AgentRegistry:
     calls: Calls
     access: Access
     tokens: Tokens
