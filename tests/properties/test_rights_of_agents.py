@@ -47,7 +47,8 @@ from tests.replica.virtual import Course
 
 PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"
 ROUNDS = 3
-ASKED = (*TOOLS, *(one for one in TOOLS if "session" not in one))
+DRAWN = [name for name in TOOLS if name not in ("link", "status")]
+ASKED = (*DRAWN, *(name for name in DRAWN if "session" not in name))
 ACTING = {tool for tool in TOOLS.values() if tool.effect is not Effect.READS} - {LINK}
 """Their answer names an item that they acted on."""
 RELATIONS = ("Depends on", "Needed-By:", "Part of", "Contains")
@@ -130,6 +131,7 @@ class World:
             self.heard.append(harness.said(PLAN)[-1])
             for tool in dice.sample(ASKED, len(ASKED)):
                 self.ask(self.request(tool))
+            self.link_and_read(CHORE, (ECO, OTHER, "DevTools#162")[nth])
             harness.wait(end - harness.now)
         for one in harness.payloads()[logged:]:
             match one:
@@ -165,6 +167,15 @@ class World:
     def link(self, dice: Random, item: str, others: tuple[str, ...]) -> None:
         self.harness.say("anna", item, f"{dice.choice(RELATIONS)} {dice.choice(others)}")
 
+    def link_and_read(self, *items: str) -> None:
+        """Each of ``items`` is linked with the plan, with another repository, and with what is hidden."""
+        for item in items:
+            self.ask(Link(item, Relation.USES, PLAN))
+            self.ask(Link("DevTools#162", Relation.USES, item))
+            self.ask(Link(item, Relation.DEPENDS_ON, self.case.hidden))
+        for item in (*items, PLAN, self.case.hidden):
+            self.ask(Status(item))
+
     def in_hiding(self) -> None:
         dice, item, repo = self.secret, self.case.hidden, self.hidden.repo
         there, target = ("anna", repo, self.hidden.number), dice.choice((PLAN, CHORE, OTHER))
@@ -198,7 +209,6 @@ class World:
         token, plan = self.tokens.get(item), dice.choice((None, None, PLAN, item))
         repository = dice.choice((None, None, None, None, "WAZAA", name, "Crypt"))
         session, now = dice.choice((item, *self.sessions)), timestamp(self.harness.now)
-        relation = dice.choice((Relation.DEPENDS_ON, Relation.PART_OF, Relation.RELATES))
         return {
             "session_create": session_tools.SessionCreate(item, dice.choice((None, "strong"))),
             "session_join": session_tools.SessionJoin(session),
@@ -216,12 +226,6 @@ class World:
             "discovered": tools.Discovered("A find", item=dice.choice((None, item))),
             "release": tools.Release(item, token),
             "done": tools.Done(item, dice.choice((None, token))),
-            "status": Status(item),
-            "link": Link(
-                dice.choice((item, ECO)),
-                relation,
-                dice.choice((OTHER, PLAN, self.case.hidden, guess)),
-            ),
             "inbox": tools.Inbox(dice.choice((None, "0"))),
         }[tool]
 
