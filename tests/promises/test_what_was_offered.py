@@ -78,7 +78,7 @@ def command(line: str) -> bool:
     if found is None:
         return False
     known = {name for one in found.params for name in _spelled(one)}
-    given = {*said.split()}
+    given = {*said.replace("JOB", "ID").split()}  # the list has the name in Python; users saw ID
     needed = (one for one in found.params if one.required)
     return given <= known and all(given.intersection(_spelled(one)) for one in needed)
 
