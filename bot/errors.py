@@ -36,7 +36,7 @@ class NewerLedger(Misconfigured, BrokenInvariant):
     """The log contains what only a newer ecos can read: its operator chose the wrong version."""
 
     def __init__(self, what: str, versions: str = "") -> None:
-        told = f" ({versions})" if versions else ""
+        details = f" ({versions})" if versions else ""
         super().__init__(
-            f"{what} written by a newer ecos{told}: start that version, or restore the backup from before it"
+            f"{what} written by a newer ecos{details}: start that version, or restore the backup from before it"
         )

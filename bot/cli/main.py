@@ -69,10 +69,10 @@ class Commands(click.Group):
         for heading, entries in GROUPS.items():
             formatter.write(f"\n{_styled(f'{heading}:', bold=True)}\n")
             for one in entries:
-                said = one.summary
+                summary = one.summary
                 if heading == EVERYDAY:
-                    said = f"{said:{summaries}}  {_styled(one.typed, dim=True)}"
-                formatter.write(f"  {_styled(one.name.ljust(names), fg='cyan')} {said}\n")
+                    summary = f"{summary:{summaries}}  {_styled(one.typed, dim=True)}"
+                formatter.write(f"  {_styled(one.name.ljust(names), fg='cyan')} {summary}\n")
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list["CompletionItem"]:
         from click.shell_completion import CompletionItem  # noqa: PLC0415

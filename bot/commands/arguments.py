@@ -117,17 +117,17 @@ def likeness(word: str, known: Iterable[str]) -> str | None:
 def name_at(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] | None:
     """The command that ``words`` begin with, and the number of words in its name."""
     for count in range(min(NAME_WORDS, len(words)), 0, -1):
-        said = " ".join(word.text for word in words[:count])
-        if said.isascii() and said.lower() in names:
-            return names[said.lower()], count
+        phrase = " ".join(word.text for word in words[:count])
+        if phrase.isascii() and phrase.lower() in names:
+            return names[phrase.lower()], count
     return None
 
 
 def relation_at(words: Sequence[Word], grammar: Grammar) -> tuple[RelationWord, int] | None:
     """The relation that ``words`` begin with, and the number of words in its name."""
     for count in range(min(RELATION_WORDS, len(words)), 0, -1):
-        said = folded(" ".join(word.text for word in words[:count]).rstrip(":"))
-        for key in (said, _COPULA.sub("", said)):
+        phrase = folded(" ".join(word.text for word in words[:count]).rstrip(":"))
+        for key in (phrase, _COPULA.sub("", phrase)):
             if known := grammar.words.get(key) or PHRASES.get(key):
                 return known, count
     return None
@@ -221,9 +221,11 @@ class Filling:
         elif self.at == self.object_at and self.filled.source is None:
             self.filled.source, self.filled.target = self.filled.target, self._named_item(word)
         elif (
-            Slot.RELATION in self.slots and not self.filled.relation and (said := self._relation())
+            Slot.RELATION in self.slots
+            and not self.filled.relation
+            and (relation := self._relation())
         ):
-            self.filled.relation = said
+            self.filled.relation = relation
         elif (
             Slot.DURATION in self.slots
             and not self.filled.duration
@@ -268,11 +270,11 @@ class Filling:
         """``2d``, or ``2 days`` in two words."""
         for count in (2, 1):
             words = self.words[self.at : self.at + count]
-            said = _DURATION.fullmatch(" ".join(one.text for one in words))
-            if said is not None:
+            match = _DURATION.fullmatch(" ".join(one.text for one in words))
+            if match is not None:
                 self.at += count
-                unit = HOUR if said["hours"] else DAY if said["days"] else 7 * DAY
-                return Duration(int(said["count"]) * unit)
+                unit = HOUR if match["hours"] else DAY if match["days"] else 7 * DAY
+                return Duration(int(match["count"]) * unit)
         return None
 
     def _since(self, keyword: Word, word: Word) -> date | Duration:

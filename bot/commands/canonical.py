@@ -36,8 +36,8 @@ def labels(option: str, names: tuple[str, ...]) -> Words:
     )
 
 
-def remark(said: Remark | None) -> Words:
-    return () if said is None else (said.words,)
+def remark(value: Remark | None) -> Words:
+    return () if value is None else (value.words,)
 
 
 def source_from(source: Mention | None) -> Words:

@@ -6,7 +6,7 @@ The core's rows are here, those of features in their folders. A row only describ
 from collections.abc import Mapping
 from typing import Any
 
-from bot.commands import command as said
+from bot.commands import command as syntax
 from bot.commands.arguments import Slot
 from bot.commands.canonical import Words, item, reference
 from bot.commands.row import CommandSpec, Group
@@ -15,64 +15,64 @@ from bot.text.mentions import Mention
 from bot.vocabulary import Permission
 
 
-def _why_words(command: said.Why) -> Words:
+def _why_words(command: syntax.Why) -> Words:
     subject = command.subject
     return (reference(subject) if isinstance(subject, Mention) else subject,)
 
 
 ROWS = Registry[CommandSpec[Any]](
     CommandSpec(
-        value=said.Help,
+        value=syntax.Help,
         group=Group.HELP,
         permission=Permission.READ,
         acting=False,
         slots=(Slot.TOPIC,),
-        build=lambda filled: said.Help(filled.topic),
-        words=lambda said: (said.topic,),
+        build=lambda filled: syntax.Help(filled.topic),
+        words=lambda command: (command.topic,),
         usage="/ecos help [<command>]",
         examples=("/ecos help", "/ecos help link"),
     ),
     CommandSpec(
-        value=said.Status,
+        value=syntax.Status,
         common=True,
         group=Group.VIEWS,
         permission=Permission.READ,
         acting=False,
         slots=(Slot.TARGET,),
-        build=lambda filled: said.Status(filled.target),
-        words=lambda said: item(said.target),
+        build=lambda filled: syntax.Status(filled.target),
+        words=lambda command: item(command.target),
         usage="/ecos status [<item>]",
         examples=("/ecos status", "/ecos status WAZAA#29"),
     ),
     CommandSpec(
-        value=said.Graph,
+        value=syntax.Graph,
         group=Group.VIEWS,
         permission=Permission.READ,
         acting=False,
         slots=(Slot.TARGET,),
-        build=lambda filled: said.Graph(filled.target),
-        words=lambda said: item(said.target),
+        build=lambda filled: syntax.Graph(filled.target),
+        words=lambda command: item(command.target),
         usage="/ecos graph [<item>]",
         examples=("/ecos graph", "/ecos graph WAZAA#29"),
     ),
     CommandSpec(
-        value=said.Why,
+        value=syntax.Why,
         common=True,
         group=Group.VIEWS,
         permission=Permission.READ,
         acting=False,
         slots=(Slot.TARGET, Slot.TRACE),
-        build=lambda filled: said.Why(filled.target or filled.trace),
+        build=lambda filled: syntax.Why(filled.target or filled.trace),
         words=_why_words,
         usage="/ecos why [<item>]",
         examples=("/ecos why", "/ecos why FLUENCE#20"),
     ),
     CommandSpec(
-        value=said.Doctor,
+        value=syntax.Doctor,
         group=Group.SETUP,
         permission=Permission.MAINTAIN,
         acting=False,
-        build=lambda _: said.Doctor(),
+        build=lambda _: syntax.Doctor(),
         usage="/ecos doctor",
         examples=("/ecos doctor",),
     ),
@@ -103,7 +103,7 @@ def _by_name() -> dict[str, CommandSpec[Any]]:
 
 
 @derived
-def _by_value() -> dict[type[said.Command], CommandSpec[Any]]:
+def _by_value() -> dict[type[syntax.Command], CommandSpec[Any]]:
     return {row.value: row for row in catalogue()}
 
 
@@ -112,12 +112,12 @@ def row_named(name: str) -> CommandSpec[Any] | None:
     return _by_name().get(name.lower()) if name.isascii() else None
 
 
-def row_of(command: said.Command) -> CommandSpec[Any]:
+def row_of(command: syntax.Command) -> CommandSpec[Any]:
     """The row of a command's value."""
     return _by_value()[type(command)]
 
 
-def canonical(command: said.Command) -> str:
+def canonical(command: syntax.Command) -> str:
     """The canonical form of a command, without ``/ecos``: parsing it returns the same command."""
     row = row_of(command)
     return " ".join(word for word in (row.name, *row.words(command)) if word)

@@ -65,9 +65,9 @@ class Mistake:
     """What was perhaps meant instead, or what is missing; as it would be typed."""
 
 
-def mentions_of(said: Command | Mistake) -> Iterator[Mention]:
-    """The items that are named in ``said``, in the order of its fields."""
-    for one in fields(said):
-        value = getattr(said, one.name)
+def mentions_of(command: Command | Mistake) -> Iterator[Mention]:
+    """The items that are named in ``command``, in the order of its fields."""
+    for one in fields(command):
+        value = getattr(command, one.name)
         if isinstance(value, Mention):
             yield value

@@ -36,27 +36,27 @@ class Group(Enum):
     SETUP = "setup"
 
 
-Said = TypeVar("Said", bound=Command)
+AnyCommand = TypeVar("AnyCommand", bound=Command)
 
 
 @dataclass(frozen=True, slots=True)
-class CommandSpec(Generic[Said]):
+class CommandSpec(Generic[AnyCommand]):
     """Everything about one command except what it does: see ``CommandHandler``.
 
     Its help line is the text ``help_<name>`` in the templates beside the command's class.
     """
 
-    value: type[Said]
+    value: type[AnyCommand]
     group: Group
     permission: Permission
     """The right that the writer needs in the repository of the comment."""
     acting: bool
     """True if it changes something; false if it only answers."""
-    build: Callable[[Arguments], Said]
+    build: Callable[[Arguments], AnyCommand]
     """Called only once ``needs`` are filled."""
     usage: str
     examples: tuple[str, ...]
-    words: Callable[[Said], Words] = lambda _: ()
+    words: Callable[[AnyCommand], Words] = lambda _: ()
     """Returns the words after the command's name; parsing them returns the command."""
     slots: tuple[Slot, ...] = ()
     needs: tuple[Slot, ...] = ()
@@ -64,9 +64,9 @@ class CommandSpec(Generic[Said]):
     has_more: bool = False
     """Whether some of its arguments need other rights than ``permission``: the text ``more_<name>`` says which."""
     places: frozenset[Place] = EVERYWHERE
-    read: Callable[[Filling], Said] | None = None
+    read: Callable[[Filling], AnyCommand] | None = None
     """Parses a command that has options of its own, in place of ``build``. It may end in free text."""
-    only_asks: Callable[[Said], bool] = lambda _: False
+    only_asks: Callable[[AnyCommand], bool] = lambda _: False
     """Whether this form of an acting command only answers. Such forms need only read rights."""
     common: bool = False
     """Whether ``/ecos help`` shows it unfolded."""

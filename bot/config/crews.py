@@ -43,7 +43,7 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
         key=faults.of(_key, given["ECOS_LLM"], given[KEY_FILE], environment),
         price=faults.of(_price, given["ECOS_LLM_PRICE"]),
         record=faults.of(_kept_in, given["ECOS_LLM_RECORD"]),
-        replay=faults.of(_told_from, given["ECOS_LLM_REPLAY"]),
+        replay=faults.of(_tape_folder, given["ECOS_LLM_REPLAY"]),
     )
     run, day = (faults.of(_budget, budget, given[budget]) for budget in BUDGETS)
     seconds = faults.of(whole_number, deadline, given[deadline], 1, LONGEST_RUN)
@@ -155,7 +155,7 @@ def _base_url(text: str) -> str | None:
     return http_address("ECOS_LLM_BASE_URL", text, "http://127.0.0.1:8080/v1")
 
 
-def _told_from(text: str) -> str | None:
+def _tape_folder(text: str) -> str | None:
     if not text:
         return None
     folder = Path(text).absolute()

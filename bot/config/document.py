@@ -89,8 +89,8 @@ _FLAGS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "o
 class Mistake(Misconfigured):
     """What is wrong in a document: ``words`` about its ``line``; 0 if it was not read from a file."""
 
-    def __init__(self, told: str, line: int, words: str) -> None:
-        super().__init__(told)
+    def __init__(self, text: str, line: int, words: str) -> None:
+        super().__init__(text)
         self.line = line
         self.words = words
 

@@ -64,8 +64,8 @@ class PbftFile:
 def group_name(members: Sequence[Party], founded: int, founded_hash: bytes) -> str:
     """Each signature covers it. So members whose files differ in one of these cannot work together."""
     lines = (f"{one.name} {one.public_key.hex()}" for one in members)
-    said = "\n".join((*lines, f"{founded} {founded_hash.hex()}"))
-    return PREFIX + sha256(said.encode()).hexdigest()[:32]
+    text = "\n".join((*lines, f"{founded} {founded_hash.hex()}"))
+    return PREFIX + sha256(text.encode()).hexdigest()[:32]
 
 
 def pbft_name(owner: object) -> str | None:

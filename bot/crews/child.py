@@ -36,8 +36,8 @@ def live(job: Job, model: Model, home: Path, pipe: int, parent: int) -> None:
         os._exit(status)
 
 
-def _write(pipe: int, said: Step | Spent | Stopped) -> None:
-    line = run_line(said)
+def _write(pipe: int, message: Step | Spent | Stopped) -> None:
+    line = run_line(message)
     while line:
         line = line[os.write(pipe, line) :]
 

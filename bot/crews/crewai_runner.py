@@ -64,10 +64,10 @@ def work(
 
     Earlier answers are part of the next tasks' descriptions: CrewAI drops its own context when an answer is refused.
     """
-    told = [data_block(brief), *(answer_block(step.name, step.answer) for step in done)]
+    lines = [data_block(brief), *(answer_block(step.name, step.answer) for step in done)]
     answers = [step.answer for step in done]
     tasks = [
-        _task(stage, "\n\n".join(told), _guard(stage, brief, answers), client) for stage in stages
+        _task(stage, "\n\n".join(lines), _guard(stage, brief, answers), client) for stage in stages
     ]
 
     def ended(output: TaskOutput) -> None:
@@ -94,11 +94,11 @@ def work(
 Guard = Callable[[TaskOutput], tuple[bool, Any]]
 
 
-def _task(stage: Stage, told: str, guard: Guard, client: ModelClient) -> Task:
+def _task(stage: Stage, text: str, guard: Guard, client: ModelClient) -> Task:
     words = _TASKS[stage.part]
     return Task(
         name=stage.name,
-        description=f"{words['description']}\n\n{told}",
+        description=f"{words['description']}\n\n{text}",
         expected_output=words["expected_output"],
         agent=Agent(
             **_AGENTS[stage.part],
@@ -189,8 +189,8 @@ class Metered(BaseLLM):  # type: ignore[misc]
         return self
 
     def call(self, messages: str | list[dict[str, Any]], *rest: Any, **more: Any) -> str:
-        said = [{"role": "user", "content": messages}] if isinstance(messages, str) else messages
-        plain = [{"role": one["role"], "content": str(one["content"])} for one in said]
+        chat = [{"role": "user", "content": messages}] if isinstance(messages, str) else messages
+        plain = [{"role": one["role"], "content": str(one["content"])} for one in chat]
         return self._client.answer(plain, self._asked)
 
     def supports_function_calling(self) -> bool:

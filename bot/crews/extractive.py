@@ -40,7 +40,7 @@ def answer(part: Part, messages: Sequence[Message]) -> tuple[str, int, int]:
     if part is Part.MATCHING:
         return spelt(_matching(found)), 0, 0
     matchings = [
-        said for name, said in read_answers(prompt).items() if name.startswith(Part.MATCHING)
+        block for name, block in read_answers(prompt).items() if name.startswith(Part.MATCHING)
     ]
     if not matchings:
         raise MalformedJson("$: expected the matcher's answer in the prompt, found none")

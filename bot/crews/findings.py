@@ -56,8 +56,8 @@ def _items(brief: Brief, pairs: Collection[Pair]) -> Iterator[Found]:
     planned = {pair.work for pair in pairs if pair.theory not in lines}
     for item in brief.theory:
         works = tuple(work for work in brief.work if Pair(item.id, work.id) in pairs)
-        told = any(work.id not in planned for work in works)
-        if told or (item.id not in lines and (works or _plans(item, brief))):
+        unplanned = any(work.id not in planned for work in works)
+        if unplanned or (item.id not in lines and (works or _plans(item, brief))):
             yield Found(_finding(item, works), item, works)
 
 

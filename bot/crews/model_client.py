@@ -110,9 +110,9 @@ class ModelClient:
     def _asked(self, messages: Sequence[Message], prompt: str, ask: Ask, start: int) -> Answered:
         if self._replay:
             return self._replay.replay(self._replay.name(self.model.name, prompt))
-        said, *told = ask(messages)
-        text = self.model.without_secrets(said)
-        counted = told if any(told) else [_tokens(prompt), _tokens(text)]
+        reply, *usage = ask(messages)
+        text = self.model.without_secrets(reply)
+        counted = usage if any(usage) else [_tokens(prompt), _tokens(text)]
         answered = Answered(text, counted[0], counted[1], self.clock() - start)
         if self._record:
             self._record.record(self._record.name(self.model.name, prompt), answered)

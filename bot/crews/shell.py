@@ -147,10 +147,10 @@ async def _next(pipe: Pipe, run: Run) -> Step | Spent:
         case Ended(_, how):
             raise Failed(CrewFault.BROKEN, f"the crew's process ended before its course: {how}")
         case Line(_, text):
-            said = read_run(text)
-    match said:
+            message = read_run(text)
+    match message:
         case Step() | Spent():
-            return said
+            return message
         case Stopped(str(why), CrewFault() as fault):
             raise Failed(fault, why)
         case Stopped():

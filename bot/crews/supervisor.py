@@ -68,10 +68,10 @@ class Supervisor:
 
     def serve(self) -> None:
         """Run until the bot is gone."""
-        told = self._first()
-        if told is None:
+        first = self._first()
+        if first is None:
             return
-        model, early = told
+        model, early = first
         gc.disable()  # imports leave little garbage
         try:
             from bot.crews import child, crewai_runner  # noqa: PLC0415 errors here must be reported

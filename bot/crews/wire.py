@@ -155,12 +155,12 @@ def read_news(line: bytes) -> Ready | Broken | Line | Ended:
             raise MalformedLine("the crews' supervisor wrote what is not a message")
 
 
-def run_line(said: Step | Spent | Stopped) -> bytes:
-    match said:
+def run_line(message: Step | Spent | Stopped) -> bytes:
+    match message:
         case Step():
-            return _bytes({"step": step_text(said)})
+            return _bytes({"step": step_text(message)})
         case Spent():
-            return _bytes({"book": asdict(said)})
+            return _bytes({"book": asdict(message)})
         case Stopped(why, fault):
             return _bytes({"stopped": why, "fault": fault})
 

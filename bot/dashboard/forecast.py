@@ -102,12 +102,12 @@ def forecast(master: IssueId, audience: Audience) -> Forecast:
         return Forecast("No forecast: items wait for one another in a cycle.")
     today = (audience.now or audience.state.recorded_at) // DAY
     counts = len(left), unticked, len(waits.keys() - left - {master})
-    said = _forecast(_history(zip(work), audience), today, counts, chain)
+    result = _forecast(_history(zip(work), audience), today, counts, chain)
     if not (below := work - direct):
-        return said
+        return result
     more = f"{len(below & left):,} open, {len(below - left):,} closed"
     note = f"Unlike the progress bar, this counts parts of parts: {more}."
-    return replace(said, details=(said.details[0], note, *said.details[1:]))
+    return replace(result, details=(result.details[0], note, *result.details[1:]))
 
 
 def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Week]:
@@ -134,8 +134,8 @@ def past_forecasts(history: History, today: int) -> Iterator[Past]:
         pace = pace_at(made, history.finished)
         recent = pace.done[-WINDOW:]
         size = min(total - closed, max(1, 4 * sum(recent) // len(recent)))
-        said = days_until(size, pace)
-        if isinstance(said, Days) and (due := made + said.p85) < today:
+        days = days_until(size, pace)
+        if isinstance(days, Days) and (due := made + days.p85) < today:
             yield Past(made, size, due, bisect_right(history.finished, due) >= done + size)
 
 
@@ -190,10 +190,10 @@ def _longest_chain(waits: Waits) -> int:
 def _forecast(history: History, today: int, counts: tuple[int, int, int], chain: int) -> Forecast:
     """``counts``: open items, unticked tasks, and blockers outside the work."""
     pace = pace_at(today, history.finished, history.kept)
-    said, details = days_until(sum(counts), pace, chain), tuple(_basis(pace, counts, chain))
-    if isinstance(said, Refusal):
-        return Forecast(f"No forecast: {_REASONS[said]}.", details=details)
-    p50, p85 = (Instant((today + days) * DAY) for days in said)
+    estimate, details = days_until(sum(counts), pace, chain), tuple(_basis(pace, counts, chain))
+    if isinstance(estimate, Refusal):
+        return Forecast(f"No forecast: {_REASONS[estimate]}.", details=details)
+    p50, p85 = (Instant((today + days) * DAY) for days in estimate)
     summary = f"Done by {day(p50)} with a chance of 50 %, by {day(p85)} with 85 %."
     past = list(past_forecasts(history, today))
     if not past:

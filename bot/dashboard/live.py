@@ -41,7 +41,7 @@ class Live:
         self.uses: set[_Use] = set()
 
     async def events(self, look: Look) -> AsyncIterator[str]:
-        told, applied = "", -1
+        sent, applied = "", -1
         for tick in count():
             if due := tick % ROUND == 0:
                 yield ":\n\n"  # proxies close silent connections
@@ -49,10 +49,10 @@ class Live:
                 applied = self._parts.state.applied
                 if (version := await self._look(look)) is None:
                     return
-                if version != told:
+                if version != sent:
                     yield f"data: {version}\n\n"
-                told = version
-            if told == GONE or await self._closes():
+                sent = version
+            if sent == GONE or await self._closes():
                 return
 
     async def _look(self, look: Look) -> str | None:

@@ -52,16 +52,16 @@ class Plan:
         return [one for one, its in self.status.items() if its == status]
 
     def summary(self) -> Data:
-        shown, said = self.picture, forecast(self.master, self.audience)
+        shown, expected = self.picture, forecast(self.master, self.audience)
         weeks = trend(self.master, self.audience)
-        dates = {"p50": iso(said.p50), "p85": iso(said.p85), "details": [*said.details]}
+        dates = {"p50": iso(expected.p50), "p85": iso(expected.p85), "details": [*expected.details]}
         return {
             "item": self.viewer.item(self.master),
             "path": self.path,
             **shown.counts(),
             "longest_wait": self.row(shown.waits[0].item) if shown.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
-            "forecast": asdict(said) | dates,
+            "forecast": asdict(expected) | dates,
         }
 
     def row(self, item: IssueId, drawn: Container[IssueId] = ()) -> Data:

@@ -94,14 +94,14 @@ class SignIn:
         ) as client:
             form = form | {"client_secret": self.settings.client_secret}
             answer = await client.post(f"{github.pages}/login/oauth/access_token", data=form)
-            told = answer.raise_for_status().json()
-            if "error" in told:
-                structlog.get_logger().warning("dashboard: sign-in refused", reason=told["error"])
+            body = answer.raise_for_status().json()
+            if "error" in body:
+                structlog.get_logger().warning("dashboard: sign-in refused", reason=body["error"])
                 raise UserMistake(
-                    f"GitHub refused the sign-in ({told['error']}). Sign in again. If that fails too, "
+                    f"GitHub refused the sign-in ({body['error']}). Sign in again. If that fails too, "
                     "ask the operator to check ECOS_CLIENT_SECRET and the App's callback URL."
                 )
-            bearer = {"authorization": f"Bearer {told['access_token']}"}
+            bearer = {"authorization": f"Bearer {body['access_token']}"}
             user = (
                 (await client.get(f"{github.api}/user", headers=bearer)).raise_for_status().json()
             )

@@ -164,8 +164,8 @@ def read_redelivery(outcome: Outcome) -> bool:
 
 def _date(outcome: Outcome) -> Instant | None:
     """GitHub's time (RFC 9110 §6.6.1); None if the answer has no date."""
-    told = outcome.headers.get("date", "") if isinstance(outcome, Answer) else ""
+    text = outcome.headers.get("date", "") if isinstance(outcome, Answer) else ""
     try:
-        return Instant(int(parsedate_to_datetime(told).timestamp()) * 1000)
+        return Instant(int(parsedate_to_datetime(text).timestamp()) * 1000)
     except ValueError:
         return None

@@ -29,8 +29,8 @@ def ended(answer: Answer) -> bool:
     """Whether a 410 is about the version of the API, and not about what was asked for."""
     if answer.status != 410:
         return False
-    told = answer.body.get("message") if isinstance(answer.body, dict) else None
-    message = told.lower() if isinstance(told, str) else ""
+    explanation = answer.body.get("message") if isinstance(answer.body, dict) else None
+    message = explanation.lower() if isinstance(explanation, str) else ""
     if any(word in message for word in _OF_THE_ITEM):
         return False
     end, now = _date(answer.headers.get("sunset")), _date(answer.headers.get("date"))

@@ -42,9 +42,9 @@ class Grants:
         """Take in what the log has. It may be ahead of the state."""
         for entry in (one.entry for one in self._history.by_key(KEY)):
             if entry.index > self._applied and isinstance(
-                said := codec.decode(entry), TokenChanged
+                payload := codec.decode(entry), TokenChanged
             ):
-                self.fold(entry.index, said)
+                self.fold(entry.index, payload)
 
     def fold(self, index: Index, change: TokenChanged) -> None:
         if index <= self._applied:

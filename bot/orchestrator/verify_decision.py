@@ -59,23 +59,23 @@ class Recheck:
     around: GatherDependencies
     send: Send
 
-    async def refusal(self, proposal: Proposal, said: Decided | Parked) -> str | None:
-        """Why ``proposal``, which contains ``said``, is wrong; ``None`` if this replica gets the same."""
+    async def refusal(self, proposal: Proposal, payload: Decided | Parked) -> str | None:
+        """Why ``proposal``, which contains ``payload``, is wrong; ``None`` if this replica gets the same."""
         now, proposal = self.context.now, replace(proposal, term=None)
-        if self._is_outdated(said):
+        if self._is_outdated(payload):
             return OUTDATED
-        at = said.observed.at if isinstance(said, Decided) else now
+        at = payload.observed.at if isinstance(payload, Decided) else now
         if abs(at - now) > CLOCKS_DIFFER:
             return "its time differs from this replica's clock by more than a minute"
-        if self._overtakes(said.cause):
+        if self._overtakes(payload.cause):
             return "an earlier event of the same item is not decided yet"
-        if self._precedes_survey(said.cause):
+        if self._precedes_survey(payload.cause):
             return OUTDATED
         try:
-            own = await self._again(said.cause, proposal, at)
+            own = await self._again(payload.cause, proposal, at)
         except Outage as outage:
-            return None if self._may_give_up(proposal, said) else f"{UNCHECKED}: {outage}"
-        if own is None or self._is_outdated(said):  # it may have been decided meanwhile
+            return None if self._may_give_up(proposal, payload) else f"{UNCHECKED}: {outage}"
+        if own is None or self._is_outdated(payload):  # it may have been decided meanwhile
             return OUTDATED
         return None if own == proposal else DIFFERENT
 
@@ -132,19 +132,23 @@ class Recheck:
             targets = fewer_targets(inbound, targets, gathered, len(own.payload))
         return codec.encode(Parked(cause, TOO_LARGE), cause)
 
-    def _may_give_up(self, proposal: Proposal, said: Decided | Parked) -> bool:
+    def _may_give_up(self, proposal: Proposal, payload: Decided | Parked) -> bool:
         """When GitHub fails this replica too: whether the cause has waited long enough to be parked."""
-        context, waiting = self.context, self.context.state.waiting.get(said.cause)
-        if waiting is None or not isinstance(said, Parked) or len(said.reason) > LONGEST_REASON:
+        context, waiting = self.context, self.context.state.waiting.get(payload.cause)
+        if (
+            waiting is None
+            or not isinstance(payload, Parked)
+            or len(payload.reason) > LONGEST_REASON
+        ):
             return False
         waited = context.now - recorded_at(context.history, waiting.received)
-        plain = proposal == codec.encode(said, said.cause) and said.reason.isprintable()
-        return plain and said.reason.startswith(OUTAGE) and waited >= context.limits.outage
+        plain = proposal == codec.encode(payload, payload.cause) and payload.reason.isprintable()
+        return plain and payload.reason.startswith(OUTAGE) and waited >= context.limits.outage
 
-    def _is_outdated(self, said: Decided | Parked) -> bool:
+    def _is_outdated(self, payload: Decided | Parked) -> bool:
         """Whether the decision would have no effect. It is refused, since other parts of ecos would read it."""
         state = self.context.state
-        waiting = state.waiting.get(said.cause)
+        waiting = state.waiting.get(payload.cause)
         if waiting is None or waiting.parked is not None:
             return True
-        return isinstance(said, Decided) and not evolve.holds(state, said)
+        return isinstance(payload, Decided) and not evolve.holds(state, payload)

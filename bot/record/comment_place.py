@@ -64,9 +64,9 @@ def place_in(payload: bytes) -> CommentPlace | None:
     if not payload.startswith(_COMMENT):
         return None
     try:
-        said = _decode(payload).inbound.data
+        inbound = _decode(payload).inbound.data
     except msgspec.MsgspecError:
         return None
-    repository = said.source.repository
+    repository = inbound.source.repository
     repo = None if repository is None else repository.id
-    return CommentPlace(repo, Origin(said.item.id, said.comment.id))
+    return CommentPlace(repo, Origin(inbound.item.id, inbound.comment.id))

@@ -59,8 +59,8 @@ class Details:
         """These details, with ``newer`` ones in place of those of the same class."""
         if not self._all:
             return newer
-        told = {type(one) for one in newer}
-        return Details(*(one for one in self._all if type(one) not in told), *newer)
+        kinds = {type(one) for one in newer}
+        return Details(*(one for one in self._all if type(one) not in kinds), *newer)
 
     def __iter__(self) -> Iterator[Detail]:
         return iter(self._all)

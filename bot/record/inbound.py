@@ -314,7 +314,7 @@ class CrewInbound(FeatureInbound):
     __slots__ = ()
 
     @property
-    def told(self) -> tuple[IssueId, ...] | None:
+    def described_items(self) -> tuple[IssueId, ...] | None:
         """The items whose texts the crew is given from here on; ``None``: the same as before."""
         return None
 

@@ -51,11 +51,11 @@ def all_cycles(state: State) -> Iterator[tuple[Relation, Path]]:
     """The cycles of each relation, as paths that end where they began."""
     for relation in RELATIONS:
         starts = {link.source for link in state.links if link.relation is relation}
-        for path in circles(starts, onward(state, relation)):
+        for path in find_cycles(starts, onward(state, relation)):
             yield relation, path
 
 
-def circles(starts: Iterable[IssueId], steps: Onward) -> Iterator[Path]:
+def find_cycles(starts: Iterable[IssueId], steps: Onward) -> Iterator[Path]:
     """The cycles within reach of ``starts``: for each item that is in no earlier one, the shortest through it."""
     edges = _knots(_reached(starts, steps))
     seen: set[IssueId] = set()

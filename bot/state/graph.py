@@ -72,10 +72,10 @@ def decline(branch: State, link: Link, index: Index, *, native_stays: bool) -> N
     put(branch, link, record, declined, index)
 
 
-def vouch(branch: State, link: Link, said: Vouch, index: Index) -> None:
-    """Confirm the texts that ``said`` vouches for, as far as they still prove ``link``."""
+def vouch(branch: State, link: Link, vouching: Vouch, index: Index) -> None:
+    """Confirm the texts that ``vouching`` vouches for, as far as they still prove ``link``."""
     record = branch.links.get(link, NO_RECORD)
-    vouched = still(said, record.proofs)
+    vouched = still(vouching, record.proofs)
     put(branch, link, record, replace(record, vouched=vouched), index)
 
 

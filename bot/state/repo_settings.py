@@ -65,29 +65,29 @@ def level_of(state: State, repo: RepoId) -> CheckLevel:
 
 def proposes_updates(state: State, where: RepositorySnapshot) -> bool:
     """Whether master issues in ``where`` get a proposal when a linked master issue changes."""
-    said = (file.settings.propose_updates for _, file in _files(state, where))
-    return next((one for one in said if one is not None), state.policy.propose_updates)
+    values = (file.settings.propose_updates for _, file in _files(state, where))
+    return next((one for one in values if one is not None), state.policy.propose_updates)
 
 
 def notifies_when_free(state: State, where: RepositorySnapshot) -> bool:
     """Whether an item in ``where`` gets a comment when nothing blocks it any more."""
-    said = (file.settings.notify_when_free for _, file in _files(state, where))
-    return next((one for one in said if one is not None), state.policy.notify_when_free)
+    values = (file.settings.notify_when_free for _, file in _files(state, where))
+    return next((one for one in values if one is not None), state.policy.notify_when_free)
 
 
 def closes_issues(state: State, where: RepositorySnapshot) -> bool:
     """Whether ecos closes issues in ``where`` that a merged pull request names in words which GitHub does not know."""
-    said = (file.settings.close_issues for _, file in _files(state, where))
-    return next((one for one in said if one is not None), state.policy.close_issues)
+    values = (file.settings.close_issues for _, file in _files(state, where))
+    return next((one for one in values if one is not None), state.policy.close_issues)
 
 
 def hold_labels(state: State, where: RepositorySnapshot) -> tuple[str, ...]:
     """The labels with which people put an issue in ``where`` on hold, besides the one for blocked items."""
-    said = (
+    values = (
         *(file.settings.hold_labels for _, file in _files(state, where)),
         state.policy.hold_labels,
     )
-    return next((one for one in said if one is not None), HOLD_LABELS)
+    return next((one for one in values if one is not None), HOLD_LABELS)
 
 
 def masters(state: State) -> frozenset[IssueId]:

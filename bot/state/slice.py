@@ -86,7 +86,7 @@ class _Field:
         return value
 
 
-def _said_at(state: State, table: Table[Origin, Value], items: Items) -> Window[Origin, Value]:
+def _by_origin(state: State, table: Table[Origin, Value], items: Items) -> Window[Origin, Value]:
     """The rows of ``table`` that belong to texts of ``items``."""
     return Window(
         table,
@@ -130,7 +130,7 @@ def _narrowed() -> dict[str, Narrow]:
     ):
         found[name] = partial(_by_item, name)
     return found | {
-        "statements": lambda state, items: _said_at(state, state.statements, items),
+        "statements": lambda state, items: _by_origin(state, state.statements, items),
         "links": _links_at,
         "away": _away_at,
         "own": _own_at,

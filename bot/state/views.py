@@ -224,8 +224,8 @@ def _link(state: State, link: Link, item: IssueId) -> LinkRow:
 
 
 def _reasons(record: LinkRecord) -> tuple[Reason, ...]:
-    said = record.declaration
-    declared = (Reason(said.provenance, said.origin, None),) if said else ()
+    declaration = record.declaration
+    declared = (Reason(declaration.provenance, declaration.origin, None),) if declaration else ()
     proved = (Reason(proof.provenance, proof.origin, proof.words) for proof in record.live)
     vouched = (Reason(record.vouched.provenance, None, None),) if record.vouched else ()
     return (*declared, *vouched, *proved)

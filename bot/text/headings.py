@@ -83,9 +83,9 @@ _COLUMN = re.compile(
 def topic_of(words: str) -> Topic:
     """The topic of a heading. The words before a colon or dash go first: "Phase 2: links" is a phase."""
     first = re.split(r"[:(—–]| - ", words[:LONGEST], maxsplit=1)[0]
-    for said in (folded(one).replace("'", "") for one in (first, words[:LONGEST])):
+    for text in (folded(one).replace("'", "") for one in (first, words[:LONGEST])):
         for topic, pattern in _TOPICS:
-            if pattern.search(said):
+            if pattern.search(text):
                 return topic
     return Topic.OTHER
 

@@ -22,7 +22,7 @@ from bot.text.sentences.closing import as_pull_request, has_keyword, must_be_mea
 from bot.text.sentences.groups import Group, Named, named
 from bot.text.sentences.lookalikes import Likeness
 from bot.text.sentences.stacks import stacked
-from bot.text.sentences.statements import GroupStatement, is_unticked, told
+from bot.text.sentences.statements import GroupStatement, is_unticked, statements_of
 from bot.text.sentences.tables import Cell, noted, tables_of
 from bot.text.sentences.trailers import Trailer, of_entries, of_row, says_none, trailers
 from bot.text.sentences.wrapped import unwrapped
@@ -230,9 +230,9 @@ def _of_tables(
     for start, one in of.items():
         note, labels = notes.get(start), values.get(start, [])
         if note is None or not note.others:
-            said = Over(note.word, vague=True) if note and note.word else None
-            said = Over(None) if note and note.unclear else said
-            yield from _of_line(one, labels, said, source, grammar)
+            context = Over(note.word, vague=True) if note and note.word else None
+            context = Over(None) if note and note.unclear else context
+            yield from _of_line(one, labels, context, source, grammar)
         else:
             for group in one.groups:
                 yield from _of_group(one.line, group, GroupStatement(None))
@@ -242,13 +242,13 @@ def _of_line(
     one: Named, labels: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
 ) -> Iterator[LinkStatement | Unread]:
     if one.groups:
-        plain = in_pull = [*told(one, labels, over, source, grammar)]
+        plain = in_pull = [*statements_of(one, labels, over, source, grammar)]
         task = over is not None and one.line.depth > 0  # "TODO:" above "- fix gear#5"
         short = not task and any(must_be_meant(one.line.text, group) for group in one.groups)
         if short and (respelt := as_pull_request(one)) != one:
-            in_pull = [*told(respelt, labels, over, source, grammar)]
-        for group, said, there in zip(one.groups, plain, in_pull, strict=True):
-            yield from _of_group(one.line, group, said, closes=there.closes)
+            in_pull = [*statements_of(respelt, labels, over, source, grammar)]
+        for group, statement, there in zip(one.groups, plain, in_pull, strict=True):
+            yield from _of_group(one.line, group, statement, closes=there.closes)
     if not labels or (over is not None and over.word is None):
         return
     begins = [group.begin for group in one.groups]
@@ -265,16 +265,16 @@ def _of_line(
 
 
 def _of_group(
-    line: Line, group: Group, said: GroupStatement, *, closes: bool = False
+    line: Line, group: Group, statement: GroupStatement, *, closes: bool = False
 ) -> Iterator[LinkStatement | Unread]:
     """``closes``: in a pull request, the words state that it closes them."""
-    found = said.stated
+    found = statement.stated
     waits = found is not None and found.sure and found.word == NEEDS
     either = 0
     if waits and group.choice:
-        either = said.either or line.span(group.begin, group.begin + 1)[0] + 1
+        either = statement.either or line.span(group.begin, group.begin + 1)[0] + 1
     elif waits and len(group.members) == 1:
-        either = said.either
+        either = statement.either
     closing = (
         group.names
         and has_keyword(line.text, group)
@@ -284,9 +284,9 @@ def _of_group(
         if isinstance(one, Sighting):
             claim = _claim(line, one, found, either)
             yield replace(claim, keyword=not place, listed=place > 0) if closing else claim
-        elif waits and one.likeness >= said.least:
+        elif waits and one.likeness >= statement.least:
             yield Unread(*one.span, meant=one.meant)
-        elif said.waiting and one.likeness is Likeness.ITEM:
+        elif statement.waiting and one.likeness is Likeness.ITEM:
             yield Unread(*one.span, meant=one.meant, inverse=True)
         elif one.mention is not None:
             yield _mentioned(one.mention)
@@ -299,8 +299,8 @@ def _claim(line: Line, sighting: Sighting, found: Stated | None, either: int) ->
     start, word = mention.start, found.word
     if found.begin < sighting.begin:
         opens = not line.text[: found.begin].strip(" \x02")
-        said = line.start if opens else line.span(found.begin, found.begin + 1)[0]
-        start = said if mention.end - said <= EVIDENCE_LIMIT else start
+        offset = line.start if opens else line.span(found.begin, found.begin + 1)[0]
+        start = offset if mention.end - offset <= EVIDENCE_LIMIT else start
     end = min(mention.end, start + EVIDENCE_LIMIT)
     if found.sure or word.relation is Relation.RELATES:
         return LinkStatement(word.relation, word.inverse, mention, start, end, either=either)

@@ -52,7 +52,7 @@ def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -
     issues = {one for row in own for one in row}
     found = [Row(table[0], (), (), ())]
     for nth, row in enumerate(named):
-        said = [
+        row_mentions = [
             (one, _role(role, at, column, waits, blocks)) for at in row for one, role in row[at]
         ]
         numbers = [
@@ -63,11 +63,15 @@ def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -
             if at == 0 or one not in issues
         ]
         starts = {one.start for one in numbers}
-        after = [one.number for one, role in said if role is Role.REQUIRED and one.start in starts]
+        after = [
+            one.number
+            for one, role in row_mentions
+            if role is Role.REQUIRED and one.start in starts
+        ]
         awaited = [numbered[one] for one in after if one in numbered]
         bare = (word for at in waits & rows[nth].keys() for word in _bare(rows[nth][at]))
         awaited += (labels[word] for word in bare if word in labels)
-        kept = tuple(one for one in said if one[0].start not in starts)
+        kept = tuple(one for one in row_mentions if one[0].start not in starts)
         requires = (one for row in awaited for one in own[row])
         found.append(Row(table[nth + 1], kept, tuple(numbers), tuple(requires)))
     return found

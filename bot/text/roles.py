@@ -107,8 +107,8 @@ def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
 def role_at(text: str, begin: int, end: int, grammar: Grammar) -> Role:
     """The role of the items at ``text[begin:end]``."""
     before, after = text[max(0, begin - LONGEST_WORD) : begin], text[end : end + LONGEST_WORD]
-    if (said := _said(_last_words(text, begin), grammar)) is not None:
-        return said
+    if (role := _role_of(_last_words(text, begin), grammar)) is not None:
+        return role
     if _is_other_label(text, begin, grammar):
         return Role.NOT_MEANT
     if begin <= LONGEST_WORD and _FIRST.fullmatch(before) and "\x01" not in before:
@@ -121,7 +121,7 @@ def role_at(text: str, begin: int, end: int, grammar: Grammar) -> Role:
     return Role.CITED if _SENTENCE.search(text, 0, begin) else Role.IN_PROSE
 
 
-def _said(words: list[str], grammar: Grammar) -> Role | None:
+def _role_of(words: list[str], grammar: Grammar) -> Role | None:
     """The role that the ``words`` before a mention give it."""
     tail = " ".join(words)
     if (found := _relation(words, grammar)) is not None:

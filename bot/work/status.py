@@ -266,8 +266,8 @@ class Work(Graph):
     def _other_pulls(self, item: IssueId) -> Iterator[IssueId]:
         """The open pull requests that close ``item`` and hold no claim: those of outsiders, and private ones."""
         near = self.near(item)
-        said = (one for one in near.unconfirmed if one.relation is Relation.CLOSES)
-        for pull in sorted({*near.closed_by, *(one.source for one in said if one.target == item)}):
+        links = (one for one in near.unconfirmed if one.relation is Relation.CLOSES)
+        for pull in sorted({*near.closed_by, *(one.source for one in links if one.target == item)}):
             known = self.state.items.get(pull)
             recent = pull in near.closed_by or self.idle_days(pull) < OUTSIDER_DAYS
             if known is not None and known.is_open_pull and recent:
@@ -341,8 +341,8 @@ class Work(Graph):
         pass."""
         known, origin = self.state.items.get(item), Origin(item)
         if known is not None and known.kind is ItemKind.PULL_REQUEST:
-            said = (self.state.links[one] for one in self.near(item).parents.values())
-            return self.ancestors(item) if any(one.confirmed_at(origin) for one in said) else ()
+            links = (self.state.links[one] for one in self.near(item).parents.values())
+            return self.ancestors(item) if any(one.confirmed_at(origin) for one in links) else ()
         return self.ancestors(item)
 
     def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
@@ -401,11 +401,11 @@ class Work(Graph):
     def _is_imposed(self, dependency: Dependency) -> bool:
         """Whether somebody other than the pull request's author states the dependency, outside the description."""
         record, author = self.state.links[dependency.link], self.state.items[dependency.of].author
-        said = (
+        links = (
             record.declaration,
             *(one for one in record.weighty if one.origin != Origin(dependency.of)),
         )
-        return any(one.provenance.by != author.id for one in said if one is not None)
+        return any(one.provenance.by != author.id for one in links if one is not None)
 
     def open_work(self, item: IssueId) -> tuple[IssueId, ...]:
         """The open items in the work of ``item``, except those that wait for it. Master issues that only coordinate
@@ -434,10 +434,10 @@ class Work(Graph):
 
     def dependents(self, item: IssueId) -> list[IssueId]:
         """The open items that ``item`` blocks, with the parts that it blocks through them."""
-        said = {other for one in self.stood_for(item) for other in self.needed_by(one)}
-        for one in [*said]:
-            said.update(reached(one, self.parts))
-        return sorted(one for one in said if any(by.item == item for by in self.blockers(one)))
+        waiting = {other for one in self.stood_for(item) for other in self.needed_by(one)}
+        for one in [*waiting]:
+            waiting.update(reached(one, self.parts))
+        return sorted(one for one in waiting if any(by.item == item for by in self.blockers(one)))
 
     def served(self, item: IssueId) -> list[IssueId]:
         """The open items whose :meth:`open_work` includes an open ``item``."""

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from bot.features.native.facts import NativeObserved
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state.cycles import all_cycles, circles, closes_cycle, onward
+from bot.state.cycles import all_cycles, closes_cycle, find_cycles, onward
 from bot.state.views import overview
 from bot.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
 from tests.state.logs import ITEMS, Writer
@@ -39,7 +39,7 @@ def on_a_cycle(edges: Edges) -> set[IssueId]:
 
 @given(graphs())
 def test_there_is_a_path_for_each_knot_and_none_where_there_is_none(edges: Edges) -> None:
-    found = list(circles(NODES, edges.__getitem__))
+    found = list(find_cycles(NODES, edges.__getitem__))
 
     for path in found:
         assert path[0] == path[-1]
@@ -51,7 +51,7 @@ def test_there_is_a_path_for_each_knot_and_none_where_there_is_none(edges: Edges
 
 @given(graphs(), st.sampled_from(NODES))
 def test_what_cannot_be_reached_is_not_told(edges: Edges, start: IssueId) -> None:
-    found = circles([start], edges.__getitem__)
+    found = find_cycles([start], edges.__getitem__)
 
     assert {node for path in found for node in path} <= reachable([start], edges)
 

@@ -170,7 +170,7 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
         integrity = history.verify()
         show(_sentence(integrity))
         same_state = _compare_states(history)
-        counts = Counter(one.outcome for one in _told(history))
+        counts = Counter(one.outcome for one in _replayed(history))
         stored = history.newest_fold() or counts.total()
     show(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in Outcome))
     if not stored:
@@ -208,7 +208,7 @@ def _compare_states(history: LedgerReader) -> bool | None:
     return same
 
 
-def _told(history: LedgerReader) -> Iterator[Replayed]:
+def _replayed(history: LedgerReader) -> Iterator[Replayed]:
     for one in replay(history.read(), history.text):
         if one.outcome is Outcome.DIFFERS:
             show(f"entry {one.index}: {one.cause} would be decided differently today")

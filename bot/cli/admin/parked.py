@@ -60,8 +60,8 @@ def drop_command(environment: Mapping[str, str], cause: str) -> None:
 def _settle(environment: Mapping[str, str], cause: str, verdict: ParkedChoice) -> None:
     with opened(environment) as found:
         row = _named(bare(cause), parked(found.state))
-    told = speak(environment, {"unpark": row.cause, "verdict": verdict.value})
-    show_result({"message": told["text"]}, [told["text"]])
+    answer = speak(environment, {"unpark": row.cause, "verdict": verdict.value})
+    show_result({"message": answer["text"]}, [answer["text"]])
 
 
 def _named(cause: str, rows: tuple[WaitingRow, ...]) -> WaitingRow:

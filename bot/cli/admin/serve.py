@@ -95,10 +95,10 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
 
 async def _until(stop: asyncio.Event, replica: Running) -> None:
     """Return when ``stop`` is set; raise the error if the replica ends before that."""
-    told = asyncio.create_task(stop.wait())
+    stopping = asyncio.create_task(stop.wait())
     broken = asyncio.create_task(replica.broken())
-    await asyncio.wait({told, broken}, return_when=asyncio.FIRST_COMPLETED)
-    told.cancel()
+    await asyncio.wait({stopping, broken}, return_when=asyncio.FIRST_COMPLETED)
+    stopping.cancel()
     if broken.done() and not stop.is_set():
         await broken
         raise BrokenInvariant("the bot ended by itself")

@@ -280,12 +280,12 @@ def _lines(environment: Mapping[str, str], action: str, result: JsonObject) -> I
             yield result["message"]
         yield from shown(result, remote.address(environment).url)
     else:
-        yield from said(result)
+        yield from lines_of(result)
         if result.get("sessions"):
             yield "\nOpen sessions, with their strategies:"
 
 
-def said(result: JsonObject) -> Iterator[str]:
+def lines_of(result: JsonObject) -> Iterator[str]:
     yield result["message"]
     yield from _warnings(result)
 

@@ -68,7 +68,7 @@ def _show(environment: Mapping[str, str], tool: Operation[Any, Any], result: Res
         _add_titles(environment, rows)
         _ready_table(result)
         return
-    show("\n".join(LINES.get(tool, _said)(result)))
+    show("\n".join(LINES.get(tool, _text_lines)(result)))
     if any(row["title"] is None for row in rows):
         show(WITHHELD, err=True)
 
@@ -119,7 +119,7 @@ def _follow(environment: Mapping[str, str], after: str | None) -> None:
     asyncio.run(follower.stream(partial(remote.address, environment), query))
 
 
-def _said(result: Result) -> Iterator[str]:
+def _text_lines(result: Result) -> Iterator[str]:
     yield result["message"]
     if "why" in result:
         yield _ranked(result)
@@ -230,7 +230,7 @@ LINES: dict[Operation[Any, Any], Callable[[Result], Iterator[str]]] = {
     claims.INBOX: _inbox,
     **dict.fromkeys(
         (claims.NEXT, claims.CLAIM, claims.NOTE, claims.DISCOVERED, claims.RELEASE, claims.DONE),
-        _said,
+        _text_lines,
     ),
 }
 """How results are printed. For a tool that is not listed, the whole table is imported."""

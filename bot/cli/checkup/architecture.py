@@ -62,7 +62,7 @@ class Described:
 def describe(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> Described:
     """``folder``: with the files of a group. Raises Misconfigured."""
     environment = {**environment, **_UNUSED}
-    text, data, told = texts_of(environment), data_dir(environment), bot_report(environment)
+    text, data, report = texts_of(environment), data_dir(environment), bot_report(environment)
     policy = text["ECOS_ECOSYSTEM"]
     with opened_or_empty(environment) as found:
         state, ledger = found.state, found.state.applied > 0
@@ -70,14 +70,14 @@ def describe(environment: Mapping[str, str], folder: Path | None, parties: int |
         roster = Roster(str(owner).split()[-1], found.history) if owner else None
         tokens = _tokens(found.history, data)
     files = _named_files(folder, roster) if folder else _usual_files(data, roster, ledger=ledger)
-    in_redis = text["ECOS_REDIS_URL"] or told.get("messaging", {}).get("bus") == "Redis"
+    in_redis = text["ECOS_REDIS_URL"] or report.get("messaging", {}).get("bus") == "Redis"
     unread = None if in_redis else unread_in(bus_in(ledger_to_read(data).parent), wall_clock())
-    running = told.get("running", True)
+    running = report.get("running", True)
     idle = _idle(environment) if running else None
     setup = Setup(
         state=replace(state, policy=read_policy(Path(policy))) if policy else state,
         ledger=ledger,
-        group=_group(files, roster, told),
+        group=_group(files, roster, report),
         parties=parties,
         request_deadline=read_remote(text).deadline,
         crews=read_crew_settings(text, {}),
@@ -173,11 +173,11 @@ def _usual_files(data: Path, roster: Roster | None, *, ledger: bool) -> _Files:
     return {}
 
 
-def _group(files: _Files, roster: Roster | None, told: Mapping[str, Any]) -> Group | None:
+def _group(files: _Files, roster: Roster | None, report: Mapping[str, Any]) -> Group | None:
     """The ledger knows the members better than the files: those of a removed member stay."""
     pbft = next((one for one in files.values() if isinstance(one, PbftFile)), None)
     if pbft or (roster and roster.group.startswith(PREFIX)):
-        return _pbft_group(pbft, told if roster else {})
+        return _pbft_group(pbft, report if roster else {})
     hosts = {path.stem: one.listen[0] for path, one in files.items()}
     if roster and roster.seats:
         hosts = {name: host_and_port(one.address)[0] for name, one in roster.seats.items()}
@@ -187,16 +187,16 @@ def _group(files: _Files, roster: Roster | None, told: Mapping[str, Any]) -> Gro
         "etcd" if etcd else "raft" if files else None,
         etcd.endpoints if etcd else (),
     )
-    if "group" in told and hosts:
-        status = from_plain(GroupStatus, told["group"])
+    if "group" in report and hosts:
+        status = from_plain(GroupStatus, report["group"])
         voting = frozenset(one.name for one in status.members if one.role in UP)
         return replace(group, engine=status.engine, voting=voting)
     return group if hosts or roster else None
 
 
-def _pbft_group(file: PbftFile | None, told: Mapping[str, Any]) -> Group:
+def _pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> Group:
     """Each file lists all members, as does each running member."""
-    status = from_plain(GroupStatus, told["group"]) if "group" in told else None
+    status = from_plain(GroupStatus, report["group"]) if "group" in report else None
     members = status.members if status else file.members if file else ()
     hosts = {one.name: _machine(host_and_port(one.address)[0].lower()) for one in members}
     executor = hosts.pop(EXECUTOR_NAME, None)

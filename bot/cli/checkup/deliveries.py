@@ -40,13 +40,13 @@ def noted(state: State, report: Mapping[str, Any]) -> Iterator[Finding]:
 
 def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Finding]:
     """Compares the newest page of GitHub's list with the log."""
-    told = ask(DELIVERIES, None)
+    answer = ask(DELIVERIES, None)
     try:
-        attempts = read_attempts(Answer(200, {}, answered(told))) or ()
+        attempts = read_attempts(Answer(200, {}, answered(answer))) or ()
     except Outage as outage:
         yield warn(ABOUT, f"cannot be checked, so some may be missing: {outage}")
         return
-    now = told["at"]
+    now = answer["at"]
     begun = recorded_at(history, Index(1)) if history.head().index else now
     # GitHub gives whole seconds, and what was sent before the log began is not expected in it.
     since = max(begun - begun % 1000, now - kept(state))

@@ -111,10 +111,10 @@ def _findings(
     try:
         with opened_ledger(environment) as history:
             state, grouped = recover(history), history.meta("group") is not None and not member
-            told = bot_report(environment)
+            report = bot_report(environment)
             yield from machine.ledger(history, state)
-            yield from _service(state, told, app)
-            yield from _report(state, history, told, running=running)
+            yield from _service(state, report, app)
+            yield from _report(state, history, report, running=running)
     except (Misconfigured, Outage) as error:
         yield wrong("ledger", str(error))
     yield from files(environment)
@@ -172,11 +172,11 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
     yield from files(environment)
 
 
-def _service(state: State, told: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:
+def _service(state: State, report: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:
     """Those whom the log names are served only if GitHub lists them too."""
-    nobody = unserved(state, told)
+    nobody = unserved(state, report)
     if nobody is not None:
-        say = warn if told.get("surveyed") is False else wrong
+        say = warn if report.get("surveyed") is False else wrong
         yield say("service", f"nobody is served: {nobody}")
     elif app is not None and app.installed is not None:
         gone = ", ".join(one for one in served(state) if one.casefold() not in app.installed)
@@ -187,23 +187,23 @@ def _service(state: State, told: Mapping[str, Any], app: Registered | None) -> I
 
 
 def _report(
-    state: State, history: Reading, told: Mapping[str, Any], *, running: bool
+    state: State, history: Reading, report: Mapping[str, Any], *, running: bool
 ) -> Iterator[Finding]:
-    """``told``: the report of the running bot."""
-    if running and told in ({}, STOPPED):
+    """``report``: the report of the running bot."""
+    if running and report in ({}, STOPPED):
         yield warn(
             "replica",
             "it gave no report, so signatures, events, queues and its group were not checked",
         )
-    yield from deliveries.noted(state, told)
-    yield from _signatures(told)
-    yield from group(told)
-    yield from messaging(told)
-    if told.get("ending"):
-        yield warn("GitHub", told["ending"])
-    for what, problem in told.get("missing", {}).items():
+    yield from deliveries.noted(state, report)
+    yield from _signatures(report)
+    yield from group(report)
+    yield from messaging(report)
+    if report.get("ending"):
+        yield warn("GitHub", report["ending"])
+    for what, problem in report.get("missing", {}).items():
         yield warn("GitHub", without(what, problem))
-    for wait in waits(state, history, told):
+    for wait in waits(state, history, report):
         if wait.what is not WaitKind.PARKED:  # they have a line of their own
             yield _wait(wait, wall_clock())
 
@@ -216,8 +216,8 @@ def _wait(wait: Wait, now: int) -> Finding:
     return ok("waits", str(wait))
 
 
-def _signatures(told: Mapping[str, Any]) -> Iterator[Finding]:
-    known = told.get("signatures")
+def _signatures(report: Mapping[str, Any]) -> Iterator[Finding]:
+    known = report.get("signatures")
     if known is None:
         return
     if not known["valid"] and not known["wrong"]:

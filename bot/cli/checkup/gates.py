@@ -58,10 +58,10 @@ def _gate(ask: Ask, app: int, name: RepoName, installation: InstallationId) -> F
         home = parse(answered(ask(f"/repos/{name}", installation)), _Repository, "a repository")
         branch = home.default_branch
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"
-        told = ask(path, installation)
-        if told.get("status") == 403 and message_in(told).startswith("Upgrade to GitHub"):
+        answer = ask(path, installation)
+        if answer.get("status") == 403 and message_in(answer).startswith("Upgrade to GitHub"):
             return warn(about, _FREE_PLAN)
-        apps = [*_required(parse(answered(told), list[_Rule], "rules"))]
+        apps = [*_required(parse(answered(answer), list[_Rule], "rules"))]
     except Outage as outage:
         return warn(about, f"cannot be checked: {outage}")
     if not apps:

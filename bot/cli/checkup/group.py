@@ -18,11 +18,11 @@ from bot.log.reader import LedgerReader
 from bot.record.plain import from_plain
 
 
-def group(told: Mapping[str, Any]) -> Iterator[Finding]:
-    """``told``: the report of the running bot."""
-    if "group" not in told:
+def group(report: Mapping[str, Any]) -> Iterator[Finding]:
+    """``report``: the report of the running bot."""
+    if "group" not in report:
         return
-    status = from_plain(GroupStatus, told["group"])
+    status = from_plain(GroupStatus, report["group"])
     yield (ok if status.healthy else warn if status.acting else wrong)("group", summary(status))
     for row in status.members:
         if row.note and not row.lied:

@@ -13,9 +13,9 @@ from bot.messaging.bus.choice import open_bus
 from bot.messaging.tokens import tokens_of_file
 
 
-def messaging(told: Mapping[str, Any]) -> Iterator[Finding]:
-    """``told``: the report of the running bot."""
-    report = told.get("messaging")
+def messaging(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
+    """``bot_state``: the report of the running bot."""
+    report = bot_state.get("messaging")
     if report is None:
         return
     faults = report["faults"]

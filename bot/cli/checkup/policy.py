@@ -17,7 +17,7 @@ def policy(
     state: State, file: str, *, running: bool, grouped: bool = False, app: Registered | None = None
 ) -> Iterator[Finding]:
     """``file``: its path, if there is one. ``app``: what GitHub said of it, if it was asked."""
-    said, now = state.policy, None
+    current, now = state.policy, None
     try:
         now = read_policy(Path(file)) if file else None
         if now is not None:
@@ -25,7 +25,7 @@ def policy(
     except Misconfigured as error:
         yield wrong("policy", f"ecos will not start with this file: {error}")
     if now is not None and policy_hash(now) != state.policy_hash:
-        said = now
+        current = now
         if grouped:
             yield warn("policy", "this file is not in force: restart most members with it")
         elif running:
@@ -38,19 +38,19 @@ def policy(
             "policy", "ECOS_ECOSYSTEM is not set: ecos goes on with the last policy that it had"
         )
     if now is not None or state.policy_hash:
-        yield from (warn("policy", doubt) for doubt in doubts(said))
-    elif not said.owners:
+        yield from (warn("policy", doubt) for doubt in doubts(current))
+    elif not current.owners:
         owner = state.first_owner or "the owner of the first installation"
         yield ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
     if app is None and not state.applied:
-        if said.owners:
+        if current.owners:
             yield skip("policy", "its owners and master issues are checked once ecos has run")
         return
-    yield from _owners(said.owners, state, app)
-    for repo in dict.fromkeys(row.repo for row in said.aliases):
+    yield from _owners(current.owners, state, app)
+    for repo in dict.fromkeys(row.repo for row in current.aliases):
         if state.meant(repo) is None:
             yield warn(f"repository {repo}", "not known, so its aliases mean nothing: " + _MEND)
-    for ref in said.masters:
+    for ref in current.masters:
         yield _master(ref, state)
     for what, problem in mistaken_files(state):
         yield warn(what, problem)
@@ -79,8 +79,8 @@ def mistaken_files(state: State) -> Iterator[tuple[str, str]]:
             name = state.repositories[place.repo].snapshot.name
             lines = ", ".join(map(str, file.wrong))
             problem = f"mistakes in line {lines}, so its last good version stays in force"
-            told = f"{problem}: `ecos config check` on the file says what to write"
-            yield f"{place.path} of {name}", told
+            advice = f"{problem}: `ecos config check` on the file says what to write"
+            yield f"{place.path} of {name}", advice
 
 
 def _master(ref: IssueRef, state: State) -> Finding:

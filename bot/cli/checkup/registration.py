@@ -21,9 +21,9 @@ FEW = 0.1
 QUOTED = 200
 """Characters of GitHub's message in a line."""
 
-Told = Mapping[str, Any]
+GitHubAnswer = Mapping[str, Any]
 """GitHub's answer as the bot returns it: ``status``, ``headers`` and ``body``, or ``reason``."""
-Ask = Callable[[str, int | None], Told]
+Ask = Callable[[str, int | None], GitHubAnswer]
 """Lets the bot request a path from GitHub, as the App or as one of its installations."""
 
 
@@ -66,20 +66,20 @@ def registration(
 
     ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself.
     """
-    told = ask(APP, None)
-    at = Instant(told.get("at", now()))  # the bot signs by its own clock
+    answer = ask(APP, None)
+    at = Instant(answer.get("at", now()))  # the bot signs by its own clock
     try:
-        app = parse(answered(told), App, "the App")
+        app = parse(answered(answer), App, "the App")
     except Outage as outage:
         where = " at the executor" if keyless else ""
-        causes = "the network" if "reason" in told else "ECOS_APP_ID, the private key"
+        causes = "the network" if "reason" in answer else "ECOS_APP_ID, the private key"
         yield wrong("GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{where}")
         yield skip("App", "its permissions, events, webhook and deliveries were not checked")
-        if "date" in told.get("headers", ()):  # a wrong clock is one cause of a refusal
-            yield _clock(told, at)
+        if "date" in answer.get("headers", ()):  # a wrong clock is one cause of a refusal
+            yield _clock(answer, at)
         return
     yield ok("GitHub", f"the App is {app.slug}, number {app.id}")
-    yield _clock(told, at)
+    yield _clock(answer, at)
     yield from _permissions(app.permissions or {})
     yield from _events(app.events or ())
     if not keyless:
@@ -119,9 +119,9 @@ def _events(subscribed: Iterable[str]) -> Iterator[Finding]:
             yield wrong(f"event {name}", "not subscribed: tick it in the App's settings")
 
 
-def _hook(told: Told) -> Iterator[Finding]:
+def _hook(answer: GitHubAnswer) -> Iterator[Finding]:
     try:
-        hook = parse(answered(told), dict[str, object], "the webhook")
+        hook = parse(answered(answer), dict[str, object], "the webhook")
     except Outage as outage:
         yield warn("webhook", f"cannot be checked: {outage}")
         return
@@ -149,9 +149,9 @@ def _hook(told: Told) -> Iterator[Finding]:
 
 
 def _installations(ask: Ask, owners: frozenset[str], app: App) -> Iterator[Finding]:
-    told = ask(INSTALLATIONS, None)
+    answer = ask(INSTALLATIONS, None)
     try:
-        grants = parse(answered(told), list[Grant], "installations")
+        grants = parse(answered(answer), list[Grant], "installations")
     except Outage as outage:
         yield warn("installations", f"cannot be checked: {outage}")
         return
@@ -208,18 +208,18 @@ class _Limits(Shape):
     resources: _Resources
 
 
-def _rate(about: str, told: Told) -> Finding:
+def _rate(about: str, answer: GitHubAnswer) -> Finding:
     try:
-        core = parse(answered(told), _Limits, "the rate limit").resources.core
+        core = parse(answered(answer), _Limits, "the rate limit").resources.core
     except Outage as outage:
         return warn(about, f"cannot be checked: {outage}")
     say = ok if core.remaining >= core.limit * FEW else warn
     return say(about, f"{core.remaining} of {core.limit} requests left this hour")
 
 
-def _clock(told: Told, at: Instant) -> Finding:
+def _clock(answer: GitHubAnswer, at: Instant) -> Finding:
     try:
-        theirs = parsedate_to_datetime(told["headers"].get("date", ""))
+        theirs = parsedate_to_datetime(answer["headers"].get("date", ""))
     except ValueError:
         return warn("clock", "cannot be checked: GitHub named no date")
     off = (at - round(theirs.timestamp() * 1000)) / 1000
@@ -236,17 +236,17 @@ def _clock(told: Told, at: Instant) -> Finding:
     )
 
 
-def answered(told: Told) -> Any:
+def answered(answer: GitHubAnswer) -> Any:
     """The body of GitHub's answer. Raises Outage if there is no answer, or an error."""
-    if "reason" in told:
-        raise Outage(f"GitHub gave no answer ({told['reason']})")
-    if told.get("status") != 200:
-        said = f" ({message[:QUOTED]})" if (message := message_in(told)) else ""
-        raise Outage(f"GitHub answered {told.get('status')}{said}")
-    return told.get("body")
+    if "reason" in answer:
+        raise Outage(f"GitHub gave no answer ({answer['reason']})")
+    if answer.get("status") != 200:
+        quote = f" ({message[:QUOTED]})" if (message := message_in(answer)) else ""
+        raise Outage(f"GitHub answered {answer.get('status')}{quote}")
+    return answer.get("body")
 
 
-def message_in(told: Told) -> str:
+def message_in(answer: GitHubAnswer) -> str:
     """GitHub's own words about an error; empty if there are none."""
-    body = told.get("body")
+    body = answer.get("body")
     return str(body.get("message", "")) if isinstance(body, dict) else ""

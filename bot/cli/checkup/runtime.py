@@ -21,9 +21,9 @@ from bot.vocabulary import Instant
 
 def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
     """Only problems. That all tasks run is one of the bot's own checks, which have their lines."""
-    told = bot_report(environment)
-    yield from tasks(told)
-    yield from clock(told)
+    report = bot_report(environment)
+    yield from tasks(report)
+    yield from clock(report)
     with suppress(Misconfigured, Outage):  # the check of the ledger says why it cannot be read
         refuse_tracked(data_dir(environment))
         try:
@@ -32,27 +32,27 @@ def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
             if ledger_to_read(data_dir(environment)).exists():  # else the ledger's check says it
                 yield wrong("ledger", str(lost))
         with opened_ledger(environment) as history:
-            yield from future(history, told.get("clock", {}).get("now") or wall_clock())
+            yield from future(history, report.get("clock", {}).get("now") or wall_clock())
 
 
-def tasks(told: Mapping[str, Any]) -> Iterator[Finding]:
+def tasks(report: Mapping[str, Any]) -> Iterator[Finding]:
     """Without the parts of messaging, which have lines of their own."""
-    named = told.get("messaging", {}).get("faults", {})
-    for name, fault in told.get("background", {}).get("faults", {}).items():
+    named = report.get("messaging", {}).get("faults", {})
+    for name, fault in report.get("background", {}).get("faults", {}).items():
         if name not in named:
             yield wrong(f"task {name}", f"{fault}; ecos keeps restarting it")
 
 
-def clock(told: Mapping[str, Any]) -> Iterator[Finding]:
-    report = told.get("clock")
+def clock(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
+    report = bot_state.get("clock")
     if not report or not report["ahead"]:
         return
     machine, own = when(report["now"] + report["ahead"]), when(report["now"])
-    said = f"the machine's clock says {machine}, and ecos goes by {own}"
+    times = f"the machine's clock says {machine}, and ecos goes by {own}"
     if report["refuted"]:
-        yield wrong("time", f"{said}, since GitHub disagrees: set the machine's clock")
+        yield wrong("time", f"{times}, since GitHub disagrees: set the machine's clock")
     else:
-        yield warn("time", f"{said} until GitHub confirms it: check the clock and the network")
+        yield warn("time", f"{times} until GitHub confirms it: check the clock and the network")
 
 
 def future(history: Reading, now: Instant) -> Iterator[Finding]:

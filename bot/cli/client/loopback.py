@@ -56,15 +56,15 @@ def speak(
     signed = {"authorization": f"Bearer {token(environment)}", "content-type": "application/json"}
     body = httpx.Request("POST", url, json={**act, "operator": _operator()}).content
     answer = post(url, body, signed, timeout)
-    told: Mapping[str, Any] = answer.json() if _is_json(answer) else {}
+    document: Mapping[str, Any] = answer.json() if _is_json(answer) else {}
     match answer.status_code:
         case 202:
-            return told
+            return document
         case 422:
-            raise UserMistake(str(told.get("error", "the bot refused")))
+            raise UserMistake(str(document.get("error", "the bot refused")))
         case _:
             raise Outage(
-                f"the bot answered {answer.status_code}: {told.get('error', 'see its log')}"
+                f"the bot answered {answer.status_code}: {document.get('error', 'see its log')}"
             )
 
 

@@ -30,7 +30,7 @@ def served(state: State) -> tuple[str, ...]:
     return tuple(sorted(one.login for one in accounts if one.login.casefold() in owners))
 
 
-def unserved(state: State, told: Mapping[str, Any]) -> str | None:
+def unserved(state: State, report: Mapping[str, Any]) -> str | None:
     """Why ecos works for nobody, if so, and how to change that."""
     if served(state):
         return None
@@ -40,10 +40,10 @@ def unserved(state: State, told: Mapping[str, Any]) -> str | None:
     )
     if suspended:
         return f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account"
-    why = told.get("delays", {}).get(SURVEY)
+    why = report.get("delays", {}).get(SURVEY)
     if why is not None:
         return f"GitHub did not say where the App is installed ({why['why']})"
-    if told.get("surveyed") is False:
+    if report.get("surveyed") is False:
         return "GitHub is being asked where the App is installed"
     if state.policy.owners:
         named = ", ".join(state.policy.owners)

@@ -210,7 +210,7 @@ async def _play(
                 await cast.perform(act)
             await audience.rest()
             count = f"{number:>{len(str(len(scenes)))}}/{len(scenes)}"
-            _tell(f"{count}  {_said(scene):<36} {time.monotonic() - began:5.2f} s")
+            _tell(f"{count}  {_describe(scene):<36} {time.monotonic() - began:5.2f} s")
         await _finish(audience)
     except (Outage, BrokenInvariant, Misconfigured, apsw.Error) as stuck:
         return (str(stuck),)
@@ -232,7 +232,7 @@ async def _finish(audience: DemoRun) -> None:
         await audience.rest()
 
 
-def _said(scene: Scene) -> str:
+def _describe(scene: Scene) -> str:
     first, more = scene[0], len(scene) - 1
     return f"{first.by}: {first.verb} {first.subject}" + (f" and {more} more" if more else "")
 
@@ -246,9 +246,9 @@ def _on_ctrl_c() -> asyncio.Event:
 
 async def _unless(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:
     """The result of ``work``; ``None`` if ``stop`` was set first."""
-    working, told = asyncio.create_task(work), asyncio.create_task(stop.wait())
-    await asyncio.wait({working, told}, return_when=asyncio.FIRST_COMPLETED)
-    told.cancel()
+    working, stopping = asyncio.create_task(work), asyncio.create_task(stop.wait())
+    await asyncio.wait({working, stopping}, return_when=asyncio.FIRST_COMPLETED)
+    stopping.cancel()
     if working.done():
         return working.result()
     working.cancel()

@@ -74,9 +74,9 @@ def sandbox_command(
         http_address("--webhook", webhook, "http://127.0.0.1:8000/webhooks")
     path = story_path(story)
     try:
-        told, options = read_story(path), Options(port, Path(data), webhook, secret_file)
+        parsed, options = read_story(path), Options(port, Path(data), webhook, secret_file)
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
-            runner.run(_serve(told, options))
+            runner.run(_serve(parsed, options))
     except UserMistake as mistake:
         raise wrong_story(path, mistake) from mistake
 
@@ -99,7 +99,7 @@ async def _serve(story: Story, options: Options) -> None:
         files.write_settings(
             options.data, box.world.store, options.dashboard, policy, options.webhook
         )
-        show("\n".join(_told(box, options)))
+        show("\n".join(_instructions(box, options)))
         if options.webhook is not None:
             box.delivered = partial(_warn, options.webhook)
         await stop.wait()
@@ -135,7 +135,7 @@ def _store(story: Story, options: Options) -> Store:
     return replace(store, user_tokens=Map(people))
 
 
-def _told(box: shell.Sandbox, options: Options) -> Iterator[str]:
+def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
     store = box.world.store
     repo = store.repositories[min(store.repositories)]
     yield f"API       {box.api_url}"

@@ -131,17 +131,17 @@ class Child:
 
     async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
         """Returns its exit code. A start may take any time: the ledger may be large."""
-        silent, told = 0, False
+        silent, announced = 0, False
         while (code := process.returncode) is None:
             began = time.monotonic()
             self.status = await self.ask(client, "status")
             timed_out = self.status is None and time.monotonic() - began >= ANSWER_S
             silent = silent + 1 if timed_out else 0
-            if self.up and not told:
-                told = True
+            if self.up and not announced:
+                announced = True
                 self._say(f"{self.name} is up (pid {process.pid})")
             elif silent == 1:
-                told = False
+                announced = False
                 self._say(f"{self.name} does not answer")
             elif silent == FROZEN:
                 self._say(f"{self.name} is frozen, and is killed")

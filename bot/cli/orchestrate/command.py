@@ -99,8 +99,8 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
             if demo := _demo(environment):
                 from bot.cli.orchestrate.simulated import simulated  # noqa: PLC0415 only this needs the lab
 
-                said = f"A demo runs at {demo.url} and no App is set up: the group gets a simulated GitHub of its own."
-                show(said, err=True)
+                hint = f"A demo runs at {demo.url} and no App is set up: the group gets a simulated GitHub of its own."
+                show(hint, err=True)
                 github = stack.enter_context(simulated(environment, demo, runner))
                 environment = github.environment
             wanted = _Wanted(names, algorithm, "etcd" if etcd else sync, etcd)

@@ -171,7 +171,9 @@ class Supervisor:
 
     def _leader(self) -> tuple[Child, GroupStatus] | None:
         answers = ((one, one.status) for one in self._children.values() if one.status)
-        leading = ((one, said) for one, said in answers if said.acting and said.leader == one.name)
+        leading = (
+            (one, status) for one, status in answers if status.acting and status.leader == one.name
+        )
         return max(leading, key=lambda pair: pair[1].term, default=None)
 
     def _asked_directly(self) -> Child | None:

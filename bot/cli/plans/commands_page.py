@@ -79,8 +79,8 @@ def _section(row: CommandSpec[Any]) -> str:
 
 def _relations() -> str:
     words: dict[str, tuple[list[str], list[str]]] = {}
-    for relation, inverse, said in TABLE:
-        words.setdefault(canonical_word(relation, False), ([], []))[inverse].append(said)
+    for relation, inverse, wordings in TABLE:
+        words.setdefault(canonical_word(relation, False), ([], []))[inverse].append(wordings)
     return "".join(
         f"| {relation} | {', '.join(direct)} | {', '.join(inverse)} |\n"
         for relation, (direct, inverse) in words.items()

@@ -55,11 +55,11 @@ def status_command(
             else:
                 _show_item(found, found.meant(item), whole)
             return
-        told = None if at else bot_report(environment)
+        report = None if at else bot_report(environment)
         if wants_json():
-            show_result(_document(found, told) | {"plans": plain(_report(found).plans())})
+            show_result(_document(found, report) | {"plans": plain(_report(found).plans())})
             return
-        first, *rows = _overview(overview(found.state), found, told)
+        first, *rows = _overview(overview(found.state), found, report)
         shown = (line for line, notable in rows if whole or notable)
         show("\n".join((first[0], *shown)))
         show_plans(_report(found).plans())
@@ -69,17 +69,17 @@ def _report(found: Opened) -> Report:
     return Report(found.audience(), found.state.repositories)
 
 
-def _document(found: Opened, told: Mapping[str, Any] | None) -> Any:
+def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
     more = {
         "served": served(found.state),
-        "unserved": unserved(found.state, told or {}),
-        "waits": tuple(waits(found.state, found.history, told)),
+        "unserved": unserved(found.state, report or {}),
+        "waits": tuple(waits(found.state, found.history, report)),
         "mistakes": dict(mistaken_files(found.state)),
     }
     return _with_words(plain(overview(found.state)) | plain(more), found)
 
 
-def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> Iterator[Line]:
+def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) -> Iterator[Line]:
     yield (
         f"ecos knows {_count(now.items, 'item')} in {_count(now.repositories, 'repository')}",
         True,
@@ -87,18 +87,18 @@ def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> I
     if scanned(found.state):
         yield from _of_scan(now, found)
         return
-    nobody = unserved(found.state, told or {})
+    nobody = unserved(found.state, report or {})
     serves = f"nobody: {nobody}" if nobody else ", ".join(served(found.state))
     yield f"  serves      {serves}", bool(nobody)
-    if told and "group" in told:
-        yield f"  group       {told['group_summary']}", True
+    if report and "group" in report:
+        yield f"  group       {report['group_summary']}", True
     yield f"  links       {now.links}, {now.confirmed} of them confirmed", False
     installed = f"{_count(now.installed, 'repository')} that ecos is installed in"
     yield f"  imported    {now.imported} of {installed}", now.imported < now.installed
     yield f"  undecided   {now.waiting}, and {now.parked} parked", bool(now.parked)
     for row in parked(found.state):
         yield f"              {row.cause}: {row.parked}", True
-    for wait in waits(found.state, found.history, told):
+    for wait in waits(found.state, found.history, report):
         yield f"  waits       {wait}", True
     for cycle in now.circles:
         path = " → ".join(map(Sentences(found.audience()).item, cycle.path))
@@ -117,7 +117,7 @@ def _overview(now: Overview, found: Opened, told: Mapping[str, Any] | None) -> I
     yield f"  policy      {now.policy_hash[:12] or 'none: the first owner counts'}", bool(mistakes)
     for what, problem in mistakes:
         yield f"              {what}: {problem}", True
-    stopped = told is None or told is STOPPED
+    stopped = report is None or report is STOPPED
     yield f"  as of       entry {now.applied}, {when(now.recorded_at)}, term {now.term}", stopped
 
 
@@ -197,10 +197,10 @@ def _with_words(document: Any, found: Opened) -> Any:
             words = found.history.text(text)  # type: ignore[arg-type]
             return {**document, "quote": None if words is None else words[start:end]}
         case dict():
-            told = {name: _with_words(value, found) for name, value in document.items()}
+            worded = {name: _with_words(value, found) for name, value in document.items()}
             if isinstance(title := document.get("title"), str):
-                told["title_words"] = found.history.text(title)  # type: ignore[arg-type]
-            return told
+                worded["title_words"] = found.history.text(title)  # type: ignore[arg-type]
+            return worded
         case list():
             return [_with_words(value, found) for value in document]
         case _:

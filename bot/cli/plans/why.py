@@ -47,10 +47,10 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
                 "written as REPO#12."
             )
         life = life_of(cause, found.history)
-        show_result([_document(event) for event in life], _told(cause, life, found))
+        show_result([_document(event) for event in life], _explain_cause(cause, life, found))
 
 
-def _told(cause: str, life: tuple[Event, ...], found: Opened) -> Iterator[str]:
+def _explain_cause(cause: str, life: tuple[Event, ...], found: Opened) -> Iterator[str]:
     story = Story(Sentences(found.audience()), found.history)
     yield cause
     for entry, lines in story.steps(life):

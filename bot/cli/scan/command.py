@@ -80,10 +80,10 @@ async def _scan(settings: Settings, token: Token, source: str, targets: list[Tar
         session = Session(settings, ReadOnly(client, api, source))
         with progress_bar() as (bar, task):
 
-            def shown(said: str, done: int, total: int | None) -> None:
+            def shown(label: str, done: int, total: int | None) -> None:
                 if session.github.resume > wall_clock():
-                    said += f"; GitHub asks to wait until {when(session.github.resume)[11:19]} UTC"
-                bar.update(task, description=said, completed=done, total=total)
+                    label += f"; GitHub asks to wait until {when(session.github.resume)[11:19]} UTC"
+                bar.update(task, description=label, completed=done, total=total)
 
             await session.run(targets, shown)
     return session

@@ -171,10 +171,10 @@ def _plan(plan: Data, width: int | None) -> Iterator[Text]:
 
 def _progress(plan: Data) -> Text:
     done, total = plan["done"], plan["total"]
-    said = [f"{done} of {total} done" if total else "no work is linked yet"]
-    said += [f"{plan[key]} {words}" for key, words in _GROUPS if plan[key]]
-    said += [] if plan["state"] == "open" else [plan["state"]]
-    return _bar(plan, " · ".join(said))
+    parts = [f"{done} of {total} done" if total else "no work is linked yet"]
+    parts += [f"{plan[key]} {words}" for key, words in _GROUPS if plan[key]]
+    parts += [] if plan["state"] == "open" else [plan["state"]]
+    return _bar(plan, " · ".join(parts))
 
 
 def _bar(plan: Data, words: str = "") -> Text:

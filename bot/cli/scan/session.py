@@ -60,9 +60,11 @@ class Session:
                     await asyncio.wait(
                         {reading, replica}, timeout=0.2, return_when="FIRST_COMPLETED"
                     )
-                    said = f"{len(context.state.items):,} items, {self.github.requests:,} requests"
+                    summary = (
+                        f"{len(context.state.items):,} items, {self.github.requests:,} requests"
+                    )
                     many = len(self.repos) > REPOSITORIES  # fewer all end at about the same time
-                    shown(said, scanner.steps, 2 * len(self.repos) if many else None)
+                    shown(summary, scanner.steps, 2 * len(self.repos) if many else None)
                 (replica if replica.done() else reading).result()
             except Interrupted as failure:
                 self.failure = failure

@@ -122,18 +122,18 @@ class Gateway:
         match _parsed(response.content):
             case {"result": {"header": _} as answer} | ({"header": _} as answer):
                 return cast("Json", answer)
-            case {"error": {"message": str(said)}} | {"message": str(said), "code": _}:
+            case {"error": {"message": str(error_text)}} | {"message": str(error_text), "code": _}:
                 pass
             case _ if "CommonName" in response.text:
-                said = response.text.strip()
+                error_text = response.text.strip()
             case _:
                 raise NoEtcd(
                     f"{endpoint} does not answer as etcd does (HTTP {response.status_code})"
                 )
         for words, (kind, advice) in _ERRORS.items():
-            if words in said:
-                raise kind(f"etcd at {endpoint} says '{said}': {advice}")
-        raise Outage(f"etcd at {endpoint} says '{said}'")
+            if words in error_text:
+                raise kind(f"etcd at {endpoint} says '{error_text}': {advice}")
+        raise Outage(f"etcd at {endpoint} says '{error_text}'")
 
     async def watch(self, name: str, changed: Callable[[Stored | None], None]) -> None:
         """Report writes to ``name`` until cancelled; ``None`` when some may have been missed."""

@@ -91,11 +91,14 @@ def opening(
     history: History, first: GroupChanged, key: str, now: Instant, tokens: Sequence[Proposal] = ()
 ) -> Change:
     """A new term, ``tokens`` and ``first``. This commits all before: an earlier group may have acknowledged them."""
-    tip, said = history.tip(), (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode(first, KEY))
+    tip, proposals = (
+        history.tip(),
+        (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode(first, KEY)),
+    )
     term = Term(max(history.vote().term, tip.term) + 1)
     slots = tuple(
         Slot(Index(index), term, one.kind, one.key, one.payload, now)
-        for index, one in enumerate(said, tip.index + 1)
+        for index, one in enumerate(proposals, tip.index + 1)
     )
     return Change(replace(history.vote(), term=term), slots=slots, commit_to=slots[-1].index)
 

@@ -126,16 +126,16 @@ class Member:
             self.starting = True  # so that it does not begin to act while it stops
 
     async def _start(self, prepare: Callable[[], Awaitable[None]]) -> None:
-        told = ""
+        warned = ""
         while self.starting:
             try:
                 await self._reach(await self.engine.barrier())
                 await prepare()
                 self.starting = False
             except Outage as outage:
-                if told != str(outage):
-                    told = str(outage)
-                    log.warning("waiting for the group: see `ecos group status`", why=told)
+                if warned != str(outage):
+                    warned = str(outage)
+                    log.warning("waiting for the group: see `ecos group status`", why=warned)
                 await asyncio.sleep(ROUND)
         log.info("caught up with the group", entry=self._state.applied)
         self._moved.set()

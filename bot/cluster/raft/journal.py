@@ -231,13 +231,15 @@ def slot_of(entry: Entry) -> Slot:
     stamp = Instant(entry.stamp)
     match entry.content:
         case Command() as command:
-            said, command_id, settled = from_bytes(command.data), command.id, command.settled
+            proposal, command_id, settled = from_bytes(command.data), command.id, command.settled
             mark = _MARK.pack(command_id.origin, command_id.incarnation, command_id.number, settled)
             mark = b"" if command_id.origin == NOBODY else mark
-            return Slot(*at, said.kind, said.key, said.payload, stamp, said.texts, mark)
+            return Slot(
+                *at, proposal.kind, proposal.key, proposal.payload, stamp, proposal.texts, mark
+            )
         case MembershipChange() as change:
-            said = codec.encode(MembershipChanged(in_words(change)), MEMBERSHIP_CHANGED)
-            return Slot(*at, said.kind, said.key, said.payload, stamp)
+            proposal = codec.encode(MembershipChanged(in_words(change)), MEMBERSHIP_CHANGED)
+            return Slot(*at, proposal.kind, proposal.key, proposal.payload, stamp)
         case Opening(leader):
             return Slot(*at, TERM_STARTED, replica_of(leader), b"", stamp)
 

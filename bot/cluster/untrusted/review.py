@@ -104,9 +104,9 @@ class Review:
         match _payload(proposal):
             case None:
                 return "this ecos cannot read it: all members need the same version"
-            case Decided() | Parked() as said:
+            case Decided() | Parked() as payload:
                 async with self._turns[origin]:
-                    return await self._recheck.refusal(proposal, said)
+                    return await self._recheck.refusal(proposal, payload)
             case Received() if webhook := self._webhook.fullmatch(proposal.key):
                 return await self._webhook_refusal(DeliveryId(webhook[1]), proposal)
             case _:

@@ -178,15 +178,15 @@ class PbftService:
         return {}
 
     async def _start(self, claim: Callable[[], Awaitable[None]]) -> None:
-        told = ""
+        warned = ""
         while self.starting:
             try:
                 await (claim() if self._file.executes else self.catch_up())
                 self.starting = False
             except Outage as outage:
-                if told != str(outage):
-                    told = str(outage)
-                    log.warning("waiting for the group: see `ecos group status`", why=told)
+                if warned != str(outage):
+                    warned = str(outage)
+                    log.warning("waiting for the group: see `ecos group status`", why=warned)
                 await asyncio.sleep(ROUND)
         log.info("caught up with the group", entry=self._progress.applied)
         if self._file.executes:
@@ -219,5 +219,5 @@ class PbftService:
         )
         own = Report(__version__, self._version, applied, self.starting, able, digests, self._setup)
         trouble = self._sweeper.deliveries.trouble or self._review.trouble or ""
-        refused = tuple((origin, *said) for origin, said in self._review.refused.items())
+        refused = tuple((origin, *refusal) for origin, refusal in self._review.refused.items())
         self._reports.exchange(changed(own, trouble=trouble, refused=refused))

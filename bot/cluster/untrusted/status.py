@@ -95,12 +95,12 @@ def _row(
 
 def _refused(file: PbftFile, member: Member, reports: Reports, node: NodeId) -> str:
     """Only what f + 1 replicas report, so that a liar cannot blame an honest member."""
-    said = []
+    lines = []
     for replica in member.committee.replicas:
         report = reports.get(replica_of(replica))
         found = (one[1:] for one in (report.refused if report else ()) if one[0] == node)
-        said.append((*next(found, (0, "")), file.members[replica].name))
-    count, why, by = sorted(said)[-member.committee.faulty - 1]
+        lines.append((*next(found, (0, "")), file.members[replica].name))
+    count, why, by = sorted(lines)[-member.committee.faulty - 1]
     if count <= 0:
         return ""
     requests = "1 request" if count == 1 else f"{count} requests"

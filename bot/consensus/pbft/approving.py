@@ -30,28 +30,28 @@ def withdraw(member: Member, digest: Digest) -> None:
         waiting.own, waiting.heard = False, member.ticks
 
 
-def is_news(member: Member, said: Requests) -> bool:
+def is_news(member: Member, message: Requests) -> bool:
     """Whether it is worth the check of a signature."""
-    if said.refused or not member.votes:
-        return bool(said.refused)
-    settled = (one in member.recent or one in member.pool.ready for one in said.approved)
-    return bool(said.submitted) or not all(settled)
+    if message.refused or not member.votes:
+        return bool(message.refused)
+    settled = (one in member.recent or one in member.pool.ready for one in message.approved)
+    return bool(message.submitted) or not all(settled)
 
 
-def can_wait(member: Member, said: Requests) -> bool:
+def can_wait(member: Member, message: Requests) -> bool:
     """Whether these are only approvals, and this is a backup. It needs them for its timer, or if it has refused."""
-    return not (said.submitted or said.refused or member.primary == member.me)
+    return not (message.submitted or message.refused or member.primary == member.me)
 
 
-def hear(member: Member, sender: NodeId, said: Requests) -> None:
+def hear(member: Member, sender: NodeId, message: Requests) -> None:
     if sender in member.committee.replicas:
-        for digest in said.approved if member.votes else ():
+        for digest in message.approved if member.votes else ():
             if digest not in member.recent:
                 member.pool.approve(digest, sender)
                 _count(member, digest)
-        for digest, reason in said.refused:
+        for digest, reason in message.refused:
             _refused(member, digest, sender, reason)
-    for request in said.submitted if member.votes else ():
+    for request in message.submitted if member.votes else ():
         _offered(member, sender, request)
 
 
@@ -97,11 +97,11 @@ def flush(member: Member) -> None:
     pool = member.pool
     while pool.submitted or pool.approved or pool.refused:
         count = fitting(pool.submitted, member)
-        said = Requests(
+        message = Requests(
             tuple(pool.submitted[:count]), tuple(pool.approved), tuple(pool.refused.items())
         )
-        signed = member.committee.sign(said)
-        member.out.early += [(None, signed)] if said.refused else member.to_replicas(signed)
+        signed = member.committee.sign(message)
+        member.out.early += [(None, signed)] if message.refused else member.to_replicas(signed)
         pool.submitted, pool.approved, pool.refused = pool.submitted[count:], [], {}
 
 

@@ -66,8 +66,8 @@ class Committee:
         """The bytes that the signature of ``one`` covers."""
         if isinstance(one, Signed):
             return encode((_DOMAIN, self.group, "statement", one.signer, hash_of(one.body)))
-        said = (one.phase.name.lower(), one.signer, one.view, one.seq, one.digest)
-        return encode((_DOMAIN, self.group, *said))
+        parts = (one.phase.name.lower(), one.signer, one.view, one.seq, one.digest)
+        return encode((_DOMAIN, self.group, *parts))
 
     def authentic(self, one: Vote | Signed) -> bool:
         if isinstance(one, Vote) and one.signer not in self.replicas:

@@ -78,7 +78,7 @@ class Node:
         self._assisted.clear()
         deferred, self._deferred = self._deferred, []
         for one in deferred:
-            self._said(*one)
+            self._on_statement(*one)
         if member.votes:
             views.watch(member)
         if member.ticks % options.again == 0:
@@ -134,7 +134,7 @@ class Node:
                 elif self._may_defer(message, statement):
                     self._deferred.append((message, statement))
                 else:
-                    self._said(message, statement)
+                    self._on_statement(message, statement)
 
     def _may_defer(self, signed: Signed, statement: Statement) -> bool:
         """By the next tick most approved requests are executed, and the signature need not be checked."""
@@ -143,7 +143,7 @@ class Node:
             small and isinstance(statement, Requests) and approving.can_wait(self.member, statement)
         )
 
-    def _said(self, signed: Signed, statement: Statement) -> None:
+    def _on_statement(self, signed: Signed, statement: Statement) -> None:
         member, sender = self.member, signed.signer
         if sender == member.me or (
             isinstance(statement, Requests) and not approving.is_news(member, statement)

@@ -95,8 +95,8 @@ def hear_new_view(member: Member, signed: Signed, new: NewView) -> None:
         return
     stable, digests = carried_over(changes)
     due = [(Phase.PREPARE, new.view, signed.signer, *one) for one in digests.items()]
-    said = [(one.phase, one.view, one.signer, one.seq, one.digest) for one in new.proposals]
-    if said != due or not all(map(committee.authentic, new.proposals)):
+    votes = [(one.phase, one.view, one.signer, one.seq, one.digest) for one in new.proposals]
+    if votes != due or not all(map(committee.authentic, new.proposals)):
         member.dropped["a new view that does not follow from its view changes"] += 1
         return
     _enter(member, signed, new, stable)

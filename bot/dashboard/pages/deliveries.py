@@ -73,8 +73,8 @@ def _listed(viewer: Viewer, request: Request) -> Data:
     def row(entry: Entry) -> Data:
         what, status = entry.kind, "writing" if entry.key in writing else "handled"
         if isinstance(payload := codec.decode(entry), Received):
-            told = detailed and _within(payload, viewer.sees)
-            what = say.received(payload.inbound) if told else codec.kind_of(type(payload.inbound))
+            shown = detailed and _within(payload, viewer.sees)
+            what = say.received(payload.inbound) if shown else codec.kind_of(type(payload.inbound))
         if (waiting := state.waiting.get(entry.key)) is not None:
             status = "waiting" if waiting.parked is None else "parked"
         return {
@@ -108,14 +108,14 @@ def _traced(viewer: Viewer, request: Request) -> Data:
     detailed = reads_all(viewer, parts) and _within(life, viewer.sees)
 
     def step(entry: Entry, lines: Iterator[str]) -> Data:
-        told = [*islice(lines, LINES + 1)] if detailed else [entry.kind]
+        trace = [*islice(lines, LINES + 1)] if detailed else [entry.kind]
         return {
             "entry": entry.index,
             "after_ms": entry.recorded_at - life[0].entry.recorded_at,
             "kind": entry.kind,
-            "summary": told[0],
-            "lines": told[1:LINES],
-            "cut": len(told) > LINES,
+            "summary": trace[0],
+            "lines": trace[1:LINES],
+            "cut": len(trace) > LINES,
         }
 
     return {

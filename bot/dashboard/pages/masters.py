@@ -122,16 +122,16 @@ async def _of_plan(
 
 def _asked(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
     """The master issue, and the time if that is past."""
-    item, said = viewer.find(**request.path), request.query.get("at", "")
+    item, moment = viewer.find(**request.path), request.query.get("at", "")
     if item not in masters(viewer.audience.state):
         raise NotFound
-    if not said:
+    if not moment:
         return item, None
     try:
         when = (
-            datetime.fromtimestamp(int(said), UTC)
-            if said.isdecimal() and len(said) > len("20260302")
-            else datetime.fromisoformat(said)
+            datetime.fromtimestamp(int(moment), UTC)
+            if moment.isdecimal() and len(moment) > len("20260302")
+            else datetime.fromisoformat(moment)
         )
         at = 1000 * max(1, int(when.replace(tzinfo=when.tzinfo or UTC).timestamp()))
     except (ValueError, OverflowError, OSError):

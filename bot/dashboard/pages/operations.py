@@ -107,12 +107,12 @@ async def _replicas(_: Viewer, request: Request) -> Data:
         asdict(one) | {"repositories": len(one.repositories), "healthy": one.healthy}
         for one in status.members
     ]
-    said = {
+    details = {
         "summary": summary(status),
         "advice": after_lies(status),
         "how_to_verify": HOW_TO_VERIFY,
     }
-    return own | said | {"group": asdict(status) | {"members": members}}
+    return own | details | {"group": asdict(status) | {"members": members}}
 
 
 PAGES = (

@@ -93,9 +93,9 @@ async def _answer(viewer: Viewer, request: Request) -> None:
     source, target = (viewer.find(*end.split("/")) for end in pair.split())
     assert viewer.user is not None
     link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
-    said = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
+    inbound = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
     try:
-        _, refusals = await wait_for(request.parts.calls.decide(said), TIMEOUT)
+        _, refusals = await wait_for(request.parts.calls.decide(inbound), TIMEOUT)
     except TimeoutError:
         raise Outage("Your answer is not decided yet. Load the suggestions again later.") from None
     if refusals:

@@ -32,16 +32,16 @@ ROWS = (
         acting=True,
         slots=(Slot.STOP,),
         build=lambda filled: Adopt(bool(filled.stop)),
-        words=lambda said: ("--stop" if said.stop else None,),
+        words=lambda command: ("--stop" if command.stop else None,),
         usage="/ecos adopt [--stop]",
         examples=("/ecos adopt", "/ecos adopt --stop"),
     ),
 )
 
 
-def _adopt(said: Adopt, speaker: Speaker, situation: Situation) -> Answer:
+def _adopt(command: Adopt, speaker: Speaker, situation: Situation) -> Answer:
     """Adopts ecos in the installation of the thread's repository; on the terminal in all installations."""
-    if said.stop:
+    if command.stop:
         return _stop(speaker.repository, speaker, situation.known)
     state, here = situation.known, speaker.origin.item if speaker.origin else None
     observed = (one for one in _meant(state, speaker.repository) if not _is_adopted(one, state))

@@ -66,5 +66,5 @@ WRITE = WriteKind(
     already="none of these replies is there, or a person has edited them",
     perform=delete_replies,
     settle=settle_replies,
-    told=lambda action, log: f"delete our replies in {log.item(action.item)}",
+    describe=lambda action, log: f"delete our replies in {log.item(action.item)}",
 )

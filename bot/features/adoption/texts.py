@@ -42,15 +42,15 @@ TEXTS = Texts(__file__)
 WORDINGS = (
     MessageRenderer(
         AdoptionEnded,
-        lambda said, to: TEXTS[to.language].adoption_ended(
-            news=said.news, everywhere=said.everywhere
+        lambda message, to: TEXTS[to.language].adoption_ended(
+            news=message.news, everywhere=message.everywhere
         ),
     ),
     MessageRenderer(StopRefused, lambda _, to: TEXTS[to.language].stop_refused()),
     MessageRenderer(
         AdoptionConfirmed,
-        lambda said, audience: TEXTS[audience.language].adoption_confirmed(
-            news=said.news, everywhere=audience.where is None
+        lambda message, audience: TEXTS[audience.language].adoption_confirmed(
+            news=message.news, everywhere=audience.where is None
         ),
     ),
 )

@@ -87,7 +87,11 @@ ROWS = (
         slots=(Slot.WHAT, Slot.TARGET, Slot.DURATION),
         build=_silence_of,
         read=lambda filling: _silence_of(_with_rule(filling)),
-        words=lambda said: (said.rule.value, *item(said.target), *duration_words(said.duration)),
+        words=lambda command: (
+            command.rule.value,
+            *item(command.target),
+            *duration_words(command.duration),
+        ),
         usage="/ecos silence <rule> [<item>] [for <hours>h|<days>d]",
         examples=("/ecos silence stale #31", "/ecos silence scope #29 for 30d"),
     ),
@@ -99,7 +103,7 @@ ROWS = (
         slots=(Slot.WHAT, Slot.TARGET),
         build=_unsilence_of,
         read=lambda filling: _unsilence_of(_with_rule(filling)),
-        words=lambda said: (said.rule.value, *item(said.target)),
+        words=lambda command: (command.rule.value, *item(command.target)),
         usage="/ecos unsilence <rule> [<item>]",
         examples=("/ecos unsilence stale #31",),
     ),
@@ -119,7 +123,7 @@ ROWS = (
         acting=True,
         slots=(Slot.TARGET, Slot.STOP),
         build=lambda filled: Digest(filled.target, bool(filled.stop)),
-        words=lambda said: (*item(said.target), "--stop" if said.stop else None),
+        words=lambda command: (*item(command.target), "--stop" if command.stop else None),
         usage="/ecos digest [<item>] [--stop]",
         examples=("/ecos digest #29", "/ecos digest #29 --stop"),
     ),
@@ -127,9 +131,12 @@ ROWS = (
 Acting = Silence | Unsilence | Digest
 
 
-def _target(said: Acting, speaker: Speaker, situation: Situation) -> IssueId | MistakeNoted:
+def _target(command: Acting, speaker: Speaker, situation: Situation) -> IssueId | MistakeNoted:
     """The item that is meant, if the speaker has the command's right in its repository."""
-    meant, row = item_meant(said.target, Slot.TARGET, said, speaker, situation), row_of(said)
+    meant, row = (
+        item_meant(command.target, Slot.TARGET, command, speaker, situation),
+        row_of(command),
+    )
     if isinstance(meant, MistakeNoted):
         return meant
     if right_in(meant.repo, speaker, situation).covers(row.permission):
@@ -138,37 +145,37 @@ def _target(said: Acting, speaker: Speaker, situation: Situation) -> IssueId | M
     return MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, row.name, needed)
 
 
-def _silence(said: Silence, speaker: Speaker, situation: Situation) -> Answer:
-    if isinstance(at := _target(said, speaker, situation), MistakeNoted):
+def _silence(command: Silence, speaker: Speaker, situation: Situation) -> Answer:
+    if isinstance(at := _target(command, speaker, situation), MistakeNoted):
         return Answer(at)
-    until = FOREVER if said.duration is None else Instant(speaker.at + said.duration)
-    fact = RuleSilenced(at, said.rule, until, speaker.provenance)
-    return Answer(SilenceConfirmed(at, said.rule, until), (fact,))
+    until = FOREVER if command.duration is None else Instant(speaker.at + command.duration)
+    fact = RuleSilenced(at, command.rule, until, speaker.provenance)
+    return Answer(SilenceConfirmed(at, command.rule, until), (fact,))
 
 
-def _unsilence(said: Unsilence, speaker: Speaker, situation: Situation) -> Answer:
-    if isinstance(at := _target(said, speaker, situation), MistakeNoted):
+def _unsilence(command: Unsilence, speaker: Speaker, situation: Situation) -> Answer:
+    if isinstance(at := _target(command, speaker, situation), MistakeNoted):
         return Answer(at)
     quiet = QUIET.of(situation.known).get(at, ())
-    news = any(one.rule is said.rule and one.until > situation.now for one in quiet)
-    facts = (RuleSilenced(at, said.rule, None, speaker.provenance),) if news else ()
-    return Answer(SilenceConfirmed(at, said.rule, None, news), facts)
+    news = any(one.rule is command.rule and one.until > situation.now for one in quiet)
+    facts = (RuleSilenced(at, command.rule, None, speaker.provenance),) if news else ()
+    return Answer(SilenceConfirmed(at, command.rule, None, news), facts)
 
 
-def _digest(said: Digest, speaker: Speaker, situation: Situation) -> Answer:
-    if isinstance(at := _target(said, speaker, situation), MistakeNoted):
+def _digest(command: Digest, speaker: Speaker, situation: Situation) -> Answer:
+    if isinstance(at := _target(command, speaker, situation), MistakeNoted):
         return Answer(at)
-    due = None if said.stop else next_digest(situation.now)
+    due = None if command.stop else next_digest(situation.now)
     return Answer(DigestConfirmed(at, due), (DigestPlanned(at, due),))
 
 
-def _elsewhere(said: Acting, where: RepositorySnapshot | None, state: State) -> Iterable[RepoId]:
-    return other_repository(said.target, where, state)
+def _elsewhere(command: Acting, where: RepositorySnapshot | None, state: State) -> Iterable[RepoId]:
+    return other_repository(command.target, where, state)
 
 
 MEANINGS = (
     CommandHandler(Silence, _silence, elsewhere=_elsewhere, in_order=True),
     CommandHandler(Unsilence, _unsilence, elsewhere=_elsewhere, in_order=True),
-    CommandHandler(Silenced, lambda said, speaker, situation: Answer(SilencesShown())),
+    CommandHandler(Silenced, lambda command, speaker, situation: Answer(SilencesShown())),
     CommandHandler(Digest, _digest, elsewhere=_elsewhere),
 )

@@ -69,8 +69,8 @@ def _ranked(found: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
     for one in due:
         first.setdefault((one.item, None if one.rule in _IDLE else one.rule), one)
     quiet: dict[Concern, set[IssueId]] = {rule: set() for rule in Concern}
-    for item, said in silenced(work.audience):
-        quiet[said.rule].add(item)
+    for item, rules in silenced(work.audience):
+        quiet[rules.rule].add(item)
     for items in quiet.values():
         below = work.under(items & work.masters)
         items.update(below, {*_closed_parts(below, work)} - work.masters)

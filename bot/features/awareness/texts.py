@@ -48,20 +48,20 @@ class DigestShown(Message):
     lines: tuple[Line, ...]
 
 
-def _silence(said: SilenceConfirmed, audience: Audience) -> str:
-    say, name = TEXTS[audience.language], audience.name(said.item)
-    if said.until is None:
-        return say.unsilenced(rule=said.rule, name=name, news=said.news)
+def _silence(message: SilenceConfirmed, audience: Audience) -> str:
+    say, name = TEXTS[audience.language], audience.name(message.item)
+    if message.until is None:
+        return say.unsilenced(rule=message.rule, name=name, news=message.news)
     return say.silence_confirmed(
-        rule=said.rule,
+        rule=message.rule,
         name=name,
-        master=said.item in masters(audience.state),
-        until=end_of(said.until),
-        undo=f"/ecos unsilence {said.rule} {audience.short(said.item)}",
+        master=message.item in masters(audience.state),
+        until=end_of(message.until),
+        undo=f"/ecos unsilence {message.rule} {audience.short(message.item)}",
     )
 
 
-def _silences(said: SilencesShown, audience: Audience) -> str:
+def _silences(message: SilencesShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = [
         say.silence_row(rule=one.rule, name=audience.name(item), until=end_of(one.until), by=one.by)
@@ -70,19 +70,19 @@ def _silences(said: SilencesShown, audience: Audience) -> str:
     return "\n".join(listed(rows, audience)) or say.no_silences()
 
 
-def _confirmed(said: DigestConfirmed, audience: Audience) -> str:
-    say, name = TEXTS[audience.language], audience.name(said.item)
-    if said.due is None:
+def _confirmed(message: DigestConfirmed, audience: Audience) -> str:
+    say, name = TEXTS[audience.language], audience.name(message.item)
+    if message.due is None:
         return say.digest_stopped(name=name)
     return say.digest_confirmed(
         name=name,
-        due=minute(said.due),
-        adopted=adopted(said.item.repo, audience.state),
-        closed=not audience.open(said.item),
+        due=minute(message.due),
+        adopted=adopted(message.item.repo, audience.state),
+        closed=not audience.open(message.item),
     )
 
 
-def _digest(said: DigestShown, audience: Audience) -> str:
+def _digest(message: DigestShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = [
         say.digest_row(
@@ -90,9 +90,9 @@ def _digest(said: DigestShown, audience: Audience) -> str:
             rule=one.signal.rule,
             since=day(one.signal.since),
         )
-        for one in said.lines
+        for one in message.lines
     ]
-    return say.digest(rows=rows, example=silencing(said.lines[0].signal, audience))
+    return say.digest(rows=rows, example=silencing(message.lines[0].signal, audience))
 
 
 WORDINGS = (

@@ -74,7 +74,7 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
     if is_imported(inbound):
         return
     state = changes.after
-    pulls = dict(_promised(changes)) | dict(_said(inbound, situation, state))
+    pulls = dict(_promised(changes)) | dict(_stated_closings(inbound, situation, state))
     for issue, pull in pulls.items():
         at = state.since.get(pull, situation.now)
         if not _is_unchanged(issue, at, state) or not adoption.adopted(issue.repo, state):
@@ -86,7 +86,7 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
             yield Reply(issue, (ClosedByMerge(named),))
 
 
-def _said(
+def _stated_closings(
     inbound: Inbound, situation: Situation, state: State
 ) -> Iterator[tuple[IssueId, IssueId]]:
     seen = situation.observed.details.get(ClosableSeen)
@@ -184,8 +184,8 @@ def _worded(task: Task, action: CloseMerged, audience: Audience) -> Task:
 
 WORDING = MessageRenderer(
     ClosedByMerge,
-    lambda said, audience: TEXTS[audience.language].closed(
-        name=audience.name(said.pull) if said.pull else ""
+    lambda message, audience: TEXTS[audience.language].closed(
+        name=audience.name(message.pull) if message.pull else ""
     ),
 )
 NEEDS = Needs(_keys, ask=_ask)
@@ -198,7 +198,7 @@ WRITE = WriteKind(
     already="GitHub ignores a repetition",
     perform=send_planned,
     settle=send_again,
-    told=lambda action, log: f"close {log.item(action.item)}",
+    describe=lambda action, log: f"close {log.item(action.item)}",
     worded=_worded,
     idle=lambda task, _: unplanned(task),
 )

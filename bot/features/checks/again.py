@@ -17,7 +17,7 @@ from bot.record.action import Refresh
 from bot.record.inbound import Inbound, LookDue, SweepDue, TextDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
-from bot.state.cycles import circles, onward
+from bot.state.cycles import find_cycles, onward
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, Relation, RepoId
@@ -71,8 +71,12 @@ def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
 def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
     """Re-read an open pull request's description if an earlier version of ecos missed dependencies in it."""
     state, origin = audience.state, Origin(item)
-    said = state.statements.get(origin)
-    if not state.items[item].is_open_pull or item.repo in state.imports or (said and said.waits):
+    statement = state.statements.get(origin)
+    if (
+        not state.items[item].is_open_pull
+        or item.repo in state.imports
+        or (statement and statement.waits)
+    ):
         return None
     causes = {one.cause for one in unresolved(item, audience) if one.origin == origin}
     return text_at(origin, state) if causes & {Cause.LATE, Cause.FOREIGN} else None
@@ -87,7 +91,7 @@ def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
 
 def _in_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
     """The members of cycles that the checks of ``items`` show wrongly: gone but shown, or new and not shown."""
-    there = {one: path for path in circles(items, partial(_steps, state)) for one in path}
+    there = {one: path for path in find_cycles(items, partial(_steps, state)) for one in path}
     for item in items:
         own = state.own.get((item, CHECK))
         shown = own.details.get(CycleShown) if own else None

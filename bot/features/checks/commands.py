@@ -47,7 +47,7 @@ ROWS = (
         acting=True,
         slots=(Slot.REASON,),
         build=lambda filled: Waive(filled.reason),
-        words=lambda said: remark(said.reason),
+        words=lambda command: remark(command.reason),
         usage="/ecos waive [<reason>]",
         examples=("/ecos waive", "/ecos waive the library stays compatible"),
         places=IN_THREADS,
@@ -87,17 +87,17 @@ def withdrawn(item: IssueId, by: Provenance, known: State) -> tuple[WaiverWithdr
     return (WaiverWithdrawn(item, by),) if item in WAIVED.of(known) else ()
 
 
-def _waive(said: Waive, speaker: Speaker, situation: Situation) -> Answer:
+def _waive(command: Waive, speaker: Speaker, situation: Situation) -> Answer:
     item = _pull(speaker, situation)
     if not isinstance(item, IssueId):
         return item
-    why = said.reason
+    why = command.reason
     reason = Span(speaker.text, why.start, min(why.end, why.start + QUOTE_LIMIT)) if why else None
     fact = waived(item, speaker.provenance, speaker.at, situation.known, reason)
     return Answer(WaiveConfirmed(len(fact.targets)), (fact,))
 
 
-def _unwaive(said: Unwaive, speaker: Speaker, situation: Situation) -> Answer:
+def _unwaive(command: Unwaive, speaker: Speaker, situation: Situation) -> Answer:
     item = _pull(speaker, situation)
     if not isinstance(item, IssueId):
         return item

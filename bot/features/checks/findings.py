@@ -17,14 +17,14 @@ from bot.work.closing import Closer, closings
 
 @dataclass(frozen=True, slots=True)
 class Dependency:
-    """``said``: the words that state the dependency, if any. ``done``: it is met. ``since``: when it was stated.
+    """``proof``: the words that state the dependency, if any. ``done``: it is met. ``since``: when it was stated.
     ``closes``: the issue from which the pull request inherits it by closing that issue. ``either``: it is one of
     several alternatives.
     """
 
     item: IssueId
     state: ItemState | None
-    said: Proof | None
+    proof: Proof | None
     done: bool
     since: Instant
     closes: IssueId | None = None

@@ -111,11 +111,11 @@ def guarded(answer: Answer, speaker: Speaker, situation: Situation) -> Answer:
     return answer
 
 
-def _kept(said: DependencyKept, audience: Audience) -> str:
+def _kept(message: DependencyKept, audience: Audience) -> str:
     return TEXTS[audience.language].dependency_kept(
-        ends=sentence(said.link, audience),
-        pull=audience.name(said.pull),
-        repository=audience.repository(said.pull.repo),
+        ends=sentence(message.link, audience),
+        pull=audience.name(message.pull),
+        repository=audience.repository(message.pull.repo),
         needed=WAIVING.name.lower(),
     )
 

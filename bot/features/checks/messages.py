@@ -40,10 +40,12 @@ class NotAPull(Message):
 
 WORDINGS = (
     MessageRenderer(
-        WaiveConfirmed, lambda said, audience: TEXTS[audience.language].waived(count=said.count)
+        WaiveConfirmed,
+        lambda message, audience: TEXTS[audience.language].waived(count=message.count),
     ),
     MessageRenderer(
-        UnwaiveConfirmed, lambda said, audience: TEXTS[audience.language].unwaived(news=said.news)
+        UnwaiveConfirmed,
+        lambda message, audience: TEXTS[audience.language].unwaived(news=message.news),
     ),
     MessageRenderer(NotAPull, lambda _, audience: TEXTS[audience.language].no_pull()),
 )

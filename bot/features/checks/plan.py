@@ -44,7 +44,7 @@ PLAN = CommandSpec(
     acting=False,
     slots=(Slot.TARGET,),
     build=lambda filled: Plan(filled.target),
-    words=lambda said: item(said.target),
+    words=lambda command: item(command.target),
     usage="/ecos plan [<item>]",
     examples=("/ecos plan", "/ecos plan WAZAA#29"),
 )
@@ -58,9 +58,9 @@ def _plan(command: Plan, speaker: Speaker, situation: Situation) -> Answer:
 PLAN_MEANING = CommandHandler(Plan, _plan)
 
 
-def _shown(said: PlanShown, audience: Audience) -> str:
-    say, found = TEXTS[audience.language], merge_order(said.item, audience)
-    name = audience.name(said.item)
+def _shown(message: PlanShown, audience: Audience) -> str:
+    say, found = TEXTS[audience.language], merge_order(message.item, audience)
+    name = audience.name(message.item)
     if not (found.free or found.stopped):
         return str(say.plan_empty(name=name))
     free = [f"{nth}. {_step(step, audience, free=True)}" for nth, step in enumerate(found.free, 1)]

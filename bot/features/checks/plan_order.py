@@ -10,7 +10,7 @@ from itertools import islice
 from bot.features.checks.findings import Dependency, findings, needs
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.state.cycles import Path, circles
+from bot.state.cycles import Path, find_cycles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import reached
 from bot.work.status import Work
@@ -64,7 +64,7 @@ def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
     return MergeOrder(
         tuple(steps[one] for one in done if is_pull(one, audience)),
         tuple(sorted(stopped, key=lambda step: _only_behind(step, audience))),
-        tuple(islice(circles(left, lambda one: left.intersection(steps[one].first)), CYCLES)),
+        tuple(islice(find_cycles(left, lambda one: left.intersection(steps[one].first)), CYCLES)),
         tuple(_halves(filter(lambda one: is_pull(one, audience), steps), audience)),
     )
 
@@ -137,7 +137,9 @@ def _halves(pulls: Iterable[IssueId], audience: Audience) -> Iterator[Path]:
     """The partly merged cycles, each starting at a merged item."""
     onward = audience.onward(Relation.DEPENDS_ON)
     both = {ItemState.OPEN, ItemState.MERGED}
-    paths = circles(pulls, lambda one: (to for to in onward(one) if audience.state_of(to) in both))
+    paths = find_cycles(
+        pulls, lambda one: (to for to in onward(one) if audience.state_of(to) in both)
+    )
     for path in islice(paths, CYCLES):
         states = [audience.state_of(one) for one in path]
         if both == {*states}:

@@ -128,8 +128,8 @@ def _list(head: str, rows: Sequence[Row], text: Callable[[Row], str], say: Macro
 
 
 def _dependency(one: Dependency, audience: Audience) -> str:
-    words = audience.words(one.said.words.text) if one.said else None
-    said = words[one.said.words.start : one.said.words.end] if words and one.said else ""
+    words = audience.words(one.proof.words.text) if one.proof else None
+    quote = words[one.proof.words.start : one.proof.words.end] if words and one.proof else ""
     closes = audience.name(one.closes) if one.closes else ""
     title = shortened((audience.title_words(one.item) or "").strip(), TITLE)
     return str(
@@ -137,8 +137,8 @@ def _dependency(one: Dependency, audience: Audience) -> str:
             name=audience.name(one.item),
             title=title,
             state=state_words(one, audience),
-            said=Markdown(quoted(said)) if said else "",
-            login=one.said.provenance.login if one.said else "",
+            said=Markdown(quoted(quote)) if quote else "",
+            login=one.proof.provenance.login if one.proof else "",
             closes=closes,
             upstream=is_upstream(one.item, audience.state),
             either=one.either and not one.done,
@@ -219,11 +219,11 @@ def _left_open(issue: IssueId, why: Closer, pull: IssueId, audience: Audience) -
 
 
 def _unread(note: Unresolved, audience: Audience) -> str:
-    said = audience.state.statements.get(note.origin) if note.origin.comment else None
+    statement = audience.state.statements.get(note.origin) if note.origin.comment else None
     return str(
         TEXTS[audience.language].unread_row(
             line=note.line if note.cause is not Cause.LOST else 0,
-            login=said.provenance.login if said else "",
+            login=statement.provenance.login if statement else "",
             why=Markdown(_reason(note, audience)),
         )
     )

@@ -192,9 +192,17 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
 
 def _says(state: State, origin: Origin) -> object:
     """The parts of a text that a check shows besides its links, if any."""
-    said = state.statements.get(origin)
-    notes = [one for one in said.evidence if one.guess or one.keyword is not None] if said else []
-    return (said.text, said.provenance, notes) if said and (said.waits or notes) else None
+    statement = state.statements.get(origin)
+    notes = (
+        [one for one in statement.evidence if one.guess or one.keyword is not None]
+        if statement
+        else []
+    )
+    return (
+        (statement.text, statement.provenance, notes)
+        if statement and (statement.waits or notes)
+        else None
+    )
 
 
 def _sharing(item: IssueId, before: State) -> Iterator[IssueId]:

@@ -77,7 +77,7 @@ def _row(value: Any, *aliases: str) -> CommandSpec[Any]:
         acting=True,
         slots=(Slot.TARGET,),
         build=lambda filled: value(filled.target),
-        words=lambda said: item_words(said.target),
+        words=lambda command: item_words(command.target),
         usage=f"{typed} [<item>]",
         examples=(typed, f"{typed} WAZAA#31"),
         has_more=value is Release,
@@ -95,10 +95,10 @@ ROWS = (
         acting=False,
         slots=(Slot.TARGET, Slot.LABEL, Slot.WITHOUT_LABEL),
         build=lambda filled: Ready(filled.target, filled.label or (), filled.without_label or ()),
-        words=lambda said: (
-            *item_words(said.target),
-            *labels("--label", said.labels),
-            *labels("--without-label", said.without),
+        words=lambda command: (
+            *item_words(command.target),
+            *labels("--label", command.labels),
+            *labels("--without-label", command.without),
         ),
         usage="/ecos ready [<item>] [--label <name>] [--without-label <name>]",
         examples=("/ecos ready", "/ecos ready WAZAA#29", "/ecos ready --without-label docs"),
@@ -113,7 +113,7 @@ ROWS = (
         acting=True,
         slots=(Slot.TARGET, Slot.DURATION),
         build=lambda filled: Claim(filled.target, filled.duration),
-        words=lambda said: (*item_words(said.target), *duration_words(said.duration)),
+        words=lambda command: (*item_words(command.target), *duration_words(command.duration)),
         usage="/ecos claim [<item>] [for <hours>h|<days>d]",
         examples=("/ecos claim", "/ecos claim WAZAA#31 for 2d"),
         aliases=("assign me", "assign @me", "assign me to", "assign to me"),
@@ -129,7 +129,7 @@ ROWS = (
         slots=(Slot.WHAT, Slot.STOP),
         needs=(Slot.WHAT,),
         build=lambda filled: Agent(filled.what or "", bool(filled.stop)),
-        words=lambda said: (said.name, "--stop" if said.stop else None),
+        words=lambda command: (command.name, "--stop" if command.stop else None),
         usage="/ecos agent <name> [--stop]",
         examples=("/ecos agent builder", "/ecos agent builder --stop"),
         places=IN_THREADS,
@@ -137,18 +137,22 @@ ROWS = (
 )
 
 
-def _ready(said: Ready, speaker: Speaker, situation: Situation) -> Answer:
-    plan = item_meant(said.target, Slot.TARGET, said, speaker, situation) if said.target else None
+def _ready(command: Ready, speaker: Speaker, situation: Situation) -> Answer:
+    plan = (
+        item_meant(command.target, Slot.TARGET, command, speaker, situation)
+        if command.target
+        else None
+    )
     worker = str(holder_of(speaker, situation.known))
     if isinstance(plan, MistakeNoted):
         return Answer(plan)
-    wanted, unwanted = (tuple(map(label_digest, one)) for one in (said.labels, said.without))
+    wanted, unwanted = (tuple(map(label_digest, one)) for one in (command.labels, command.without))
     return Answer(ReadyShown(plan, worker, wanted, unwanted))
 
 
-def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
-    state, verb = situation.known, Verb(type(said).__name__.lower())
-    item = item_meant(said.target, Slot.TARGET, said, speaker, situation)
+def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
+    state, verb = situation.known, Verb(type(command).__name__.lower())
+    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return Answer(item)
     right = right_in(item.repo, speaker, situation)
@@ -156,7 +160,7 @@ def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
     by, claim = holder_of(speaker, state), CLAIMS.of(state).get(item)
     token = claim.token if claim and claim.holder.is_same(by) else None
-    duration = said.duration if isinstance(said, Claim) else None
+    duration = command.duration if isinstance(command, Claim) else None
     if duration and duration > LONGEST:
         return Answer(WorkRefused(item, Reason.TOO_LONG))
     call = WorkCalled(
@@ -173,24 +177,28 @@ def _act(said: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(ClaimedEarly(item) if early else None, done)
 
 
-def _reads(said: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
+def _reads(command: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
     home = state.repositories.get(here.repo) if here else None
-    item = item_named(said.target, here, home.snapshot, state) if here and home else None
+    item = item_named(command.target, here, home.snapshot, state) if here and home else None
     return map(item_key, grounds(item, state) if item else ())
 
 
-def _elsewhere(said: OnIssue, where: RepositorySnapshot | None, state: State) -> Iterator[RepoId]:
-    return other_repository(said.target, where, state)
+def _elsewhere(
+    command: OnIssue, where: RepositorySnapshot | None, state: State
+) -> Iterator[RepoId]:
+    return other_repository(command.target, where, state)
 
 
-def _consent(said: Agent, speaker: Speaker, situation: Situation) -> Answer:
-    agent, by = agent_named(said.name, situation.known), speaker.provenance
+def _consent(command: Agent, speaker: Speaker, situation: Situation) -> Answer:
+    agent, by = agent_named(command.name, situation.known), speaker.provenance
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))
     if agent is None or (agent.user or "").casefold() != by.login.casefold():
         return Answer(ConsentNoted(), failed=True)
-    consent = None if said.stop else Consent(agent, Actor(by.by, by.login))
-    return Answer(ConsentNoted(agent.name, not said.stop), (ConsentChanged(agent.name, consent),))
+    consent = None if command.stop else Consent(agent, Actor(by.by, by.login))
+    return Answer(
+        ConsentNoted(agent.name, not command.stop), (ConsentChanged(agent.name, consent),)
+    )
 
 
 MEANINGS = (

@@ -43,9 +43,9 @@ def checked(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     item, state, now = inbound.item, situation.known, situation.now
     facts = changes(inbound, state, now)
-    said = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
+    message = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
     may_write = adopted(item.repo, state) and silent_until(item, state) <= now
-    return Decision(facts, (Reply(item, (said,)),) if said and may_write else ())
+    return Decision(facts, (Reply(item, (message,)),) if message and may_write else ())
 
 
 def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:

@@ -159,6 +159,6 @@ WRITE = WriteKind(
     already="one by ecos has the action's marker",
     perform=_file,
     settle=_close_twins,
-    told=lambda action, log: f"file {log.text(action.title)}, found at {log.item(action.item)}",
+    describe=lambda action, log: f"file {log.text(action.title)}, found at {log.item(action.item)}",
     worded=_worded,
 )

@@ -42,17 +42,19 @@ def why(one: Ranked, name: Name, language: Language = Language.ENGLISH) -> Markd
 
 
 def refusal(
-    said: WorkRefused, work: Work, name: Name, language: Language = Language.ENGLISH
+    message: WorkRefused, work: Work, name: Name, language: Language = Language.ENGLISH
 ) -> Markdown:
-    explains = said.reason in (Reason.BLOCKED, Reason.NOT_READY, Reason.UNFINISHED)
-    reasons = work.obstacles if said.reason is Reason.UNFINISHED else partial(hindrances, work=work)
+    explains = message.reason in (Reason.BLOCKED, Reason.NOT_READY, Reason.UNFINISHED)
+    reasons = (
+        work.obstacles if message.reason is Reason.UNFINISHED else partial(hindrances, work=work)
+    )
     return TEXTS[language].refused(
-        reason=said.reason.value,
-        name=name(said.item),
-        status=taken_words(said.taken, language) if said.taken else "",
-        stage=said.taken.stage.value if said.taken else "",
-        reasons=reasons_words(reasons(said.item), name, language) if explains else "",
-        most=BUDGET if said.reason is Reason.BUDGET else MOST_NOTES,
+        reason=message.reason.value,
+        name=name(message.item),
+        status=taken_words(message.taken, language) if message.taken else "",
+        stage=message.taken.stage.value if message.taken else "",
+        reasons=reasons_words(reasons(message.item), name, language) if explains else "",
+        most=BUDGET if message.reason is Reason.BUDGET else MOST_NOTES,
     )
 
 
@@ -62,10 +64,10 @@ def early(item: IssueId, work: Work, name: Name, language: Language = Language.E
     return TEXTS[language].early(name=name(item), reasons=reasons)
 
 
-def _sorted(said: ReadyShown, audience: Audience) -> Sorted:
-    work, wanted = audience.work, Selection(None, said.labels, said.without)
+def _sorted(message: ReadyShown, audience: Audience) -> Sorted:
+    work, wanted = audience.work, Selection(None, message.labels, message.without)
     return sort_out(
-        (one for one in open_items(work, said.plan) if wanted.has(one, work.state)), work
+        (one for one in open_items(work, message.plan) if wanted.has(one, work.state)), work
     )
 
 
@@ -76,9 +78,11 @@ def _row(one: Ranked, audience: Audience) -> Markdown:
     return Markdown(" · ").join((name, *offer, why(one, audience.name, audience.language)))
 
 
-def _ready_shown(said: ReadyShown, audience: Audience) -> str:
-    found, say = _sorted(said, audience), TEXTS[audience.language]
-    ready = sorted(found.ready, key=lambda one: offered_to(one.item, audience.state) != said.worker)
+def _ready_shown(message: ReadyShown, audience: Audience) -> str:
+    found, say = _sorted(message, audience), TEXTS[audience.language]
+    ready = sorted(
+        found.ready, key=lambda one: offered_to(one.item, audience.state) != message.worker
+    )
     rows = (f"{nth}. {_row(one, audience)}" for nth, one in enumerate(ready[:ROWS], 1))
     head = say.ready(**found.counts())
     if not ready:
@@ -86,13 +90,13 @@ def _ready_shown(said: ReadyShown, audience: Audience) -> str:
     return "\n".join((head, "", *rows, "", say.take(first=str(audience.short(ready[0].item)))))
 
 
-def _refused(said: WorkRefused, audience: Audience) -> str:
+def _refused(message: WorkRefused, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    if not audience.readable(said.item):
+    if not audience.readable(message.item):
         return say.gone()
-    best = _sorted(ReadyShown(), audience).ready[:1] if said.reason is Reason.TAKEN else ()
+    best = _sorted(ReadyShown(), audience).ready[:1] if message.reason is Reason.TAKEN else ()
     others = (say.next_best(row=_row(one, audience)) for one in best)
-    return " ".join((refusal(said, audience.work, audience.name, audience.language), *others))
+    return " ".join((refusal(message, audience.work, audience.name, audience.language), *others))
 
 
 def _marks(fact: facts.MarksObserved, log: LogText) -> str:
@@ -104,16 +108,22 @@ def _marks(fact: facts.MarksObserved, log: LogText) -> str:
 WORDINGS = (
     MessageRenderer(ReadyShown, _ready_shown),
     MessageRenderer(WorkRefused, _refused),
-    MessageRenderer(ClaimedEarly, lambda said, to: early(said.item, to.work, to.name, to.language)),
+    MessageRenderer(
+        ClaimedEarly, lambda message, to: early(message.item, to.work, to.name, to.language)
+    ),
     MessageRenderer(
         ClaimEnding,
-        lambda said, to: TEXTS[to.language].ending(login=said.login, until=minute(said.until)),
+        lambda message, to: TEXTS[to.language].ending(
+            login=message.login, until=minute(message.until)
+        ),
     ),
     MessageRenderer(
-        ClaimLost, lambda said, to: TEXTS[to.language].lost(login=said.login, expired=said.expired)
+        ClaimLost,
+        lambda message, to: TEXTS[to.language].lost(login=message.login, expired=message.expired),
     ),
     MessageRenderer(
-        ConsentNoted, lambda said, to: TEXTS[to.language].consent(name=said.name, given=said.given)
+        ConsentNoted,
+        lambda message, to: TEXTS[to.language].consent(name=message.name, given=message.given),
     ),
 )
 SENTENCES = (

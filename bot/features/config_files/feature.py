@@ -20,7 +20,9 @@ CONFIG_FILES = Feature(
             already="it has the digest of what would be written",
             perform=check,
             settle=settle,
-            told=lambda action, log: f"check the configuration files of {log.item(action.item)}",
+            describe=lambda action, log: (
+                f"check the configuration files of {log.item(action.item)}"
+            ),
             worded=worded,
             idle=idle,
         ),

@@ -97,7 +97,7 @@ CLOSING = WriteKind(
     already="no comment of ours asks to approve the draft",
     perform=close_proposal,
     settle=settle_proposal,
-    told=lambda action, log: (
+    describe=lambda action, log: (
         f"mark the proposal of draft {action.draft} in {log.item(action.item)} as closed"
     ),
     worded=lambda task, action, audience: replace(task, text=_text(action, audience)),

@@ -56,9 +56,13 @@ def _domain(filling: Filling, option: Word) -> Remark:
     return Remark(word.text.replace(" ", "-"), word.start, word.end)
 
 
-def _words(said: Research) -> Words:
-    domain = ("--domain", said.domain.words) if said.domain else ()
-    return ("--papers-sync", *domain, *(("--issue", reference(said.issue)) if said.issue else ()))
+def _words(command: Research) -> Words:
+    domain = ("--domain", command.domain.words) if command.domain else ()
+    return (
+        "--papers-sync",
+        *domain,
+        *(("--issue", reference(command.issue)) if command.issue else ()),
+    )
 
 
 RESEARCH = CommandSpec(
@@ -119,11 +123,15 @@ def _docs(filled: Arguments) -> Docs:
     )
 
 
-def _docs_words(said: Docs) -> Words:
-    issue = ("--issue", reference(said.issue)) if said.issue else ()
-    auto, stop = "--auto-update" if said.auto else None, "--stop" if said.stop else None
-    since = (str(said.since),) if isinstance(said.since, date) else duration_words(said.since)[1:]
-    return (f"--{said.purpose}", "--since" if since else None, *since, *issue, auto, stop)
+def _docs_words(command: Docs) -> Words:
+    issue = ("--issue", reference(command.issue)) if command.issue else ()
+    auto, stop = "--auto-update" if command.auto else None, "--stop" if command.stop else None
+    since = (
+        (str(command.since),)
+        if isinstance(command.since, date)
+        else duration_words(command.since)[1:]
+    )
+    return (f"--{command.purpose}", "--since" if since else None, *since, *issue, auto, stop)
 
 
 ROWS = (
@@ -158,7 +166,7 @@ ROWS = (
         acting=True,
         slots=(Slot.DRAFT,),
         build=lambda filled: Approve(filled.draft),
-        words=lambda said: (said.draft,),
+        words=lambda command: (command.draft,),
         usage="/ecos approve [<draft>]",
         examples=("/ecos approve", "/ecos approve 1f0c7a2e"),
     ),
@@ -169,7 +177,7 @@ ROWS = (
         acting=True,
         slots=(Slot.DRAFT, Slot.REASON),
         build=lambda filled: Reject(filled.draft, filled.reason),
-        words=lambda said: (said.draft, *remark(said.reason)),
+        words=lambda command: (command.draft, *remark(command.reason)),
         usage="/ecos reject [<draft>] [<reason>]",
         examples=("/ecos reject", "/ecos reject 1f0c7a2e the second item is not done"),
     ),

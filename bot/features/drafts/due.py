@@ -101,4 +101,4 @@ def _sections(purpose: Purpose, changed: Changes) -> list[IssueId]:
     for (item, aspect), own in state.own.items():
         if aspect == ASPECTS[purpose]:
             named.setdefault(item, {item.repo}).update(own.names)
-    return sorted(item for item, repos in named.items() if changed.readers.told & repos)
+    return sorted(item for item, repos in named.items() if changed.readers.reported & repos)

@@ -27,7 +27,7 @@ class CrewStepped(CrewInbound):
     booked: Spent = Spent()
 
     @property
-    def told(self) -> tuple[IssueId, ...] | None:
+    def described_items(self) -> tuple[IssueId, ...] | None:
         return tuple(one.item for one in self.stands if one.stamp) if self.stands else None
 
 

@@ -66,8 +66,8 @@ def draft_id(cause: str, item: IssueId) -> DraftId:
 
 def _research(command: Research, speaker: Speaker, situation: Situation) -> Answer:
     domain: Span | str = ""
-    if said := command.domain:
-        domain = Span(speaker.text, said.start, said.end) if speaker.origin else said.words
+    if remark := command.domain:
+        domain = Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
     return _docs(Docs(Purpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain)
 
 
@@ -114,8 +114,8 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
         domain=domain,
     )
     here = speaker.origin is not None and speaker.origin.item == item
-    told = None if here else DraftingConfirmed(item, draft, command.auto)
-    return Answer(told, (*ended, wanted))
+    message = None if here else DraftingConfirmed(item, draft, command.auto)
+    return Answer(message, (*ended, wanted))
 
 
 def _start(since: date | Duration | None, now: Instant) -> Instant:

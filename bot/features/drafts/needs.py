@@ -69,8 +69,8 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     gone = inbound.item if isinstance(inbound, ItemTransferred) else None
     changed = repositories_of(inbound)
     for item, section in _sections(state) if changed or gone else ():
-        told = any(cited.item == gone for cited in section.stands)
-        if told or changed.intersection((item.repo, *section.names)):
+        cited_gone = any(cited.item == gone for cited in section.stands)
+        if cited_gone or changed.intersection((item.repo, *section.names)):
             yield keys.item_key(item)
 
 
@@ -128,7 +128,7 @@ def places_of(
 
 async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[Text, ...]]:
     """What the proposals of approved drafts show, and a person's new version of a draft."""
-    if isinstance(asked.inbound, CommentWritten) and not (asked.said or asked.inbound.edited):
+    if isinstance(asked.inbound, CommentWritten) and not (asked.commands or asked.inbound.edited):
         return (), ()
     seen: list[Detail] = []
     for name in _approved(asked):
@@ -168,7 +168,7 @@ def _approved(asked: Asked) -> dict[DraftId, None]:
     names: dict[DraftId, None] = {}
     if isinstance(asked.inbound, DraftJudged) and asked.inbound.approves:
         names[asked.inbound.draft] = None
-    for command, here in asked.said:
+    for command, here in asked.commands:
         if isinstance(command, Approve):
             found = meant_by(command.draft, here, asked.state)
             names |= dict.fromkeys(found if len(found) == 1 else ())

@@ -116,7 +116,7 @@ def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> De
     ended = Decision((DraftEnded(name, Ending.STALE),))
     if known.is_update and known.engine is not Engine.PERSON:
         return ended
-    return ended + _told(item, DraftSettled(item, name, Ending.STALE, known.purpose), situation)
+    return ended + _replying(item, DraftSettled(item, name, Ending.STALE, known.purpose), situation)
 
 
 def _noted(seen: MastersSeen, situation: Situation) -> Decision:
@@ -139,8 +139,8 @@ def _unwritten(report: CrewReported, known: Draft, situation: Situation) -> Deci
     name, item, empty = report.draft, report.item, report.fault is CrewFault.EMPTY
     ended = Decision((DraftEnded(name, Ending.EMPTY if empty else Ending.FAILED),))
     failed = DraftFailed(name, fault=report.fault, purpose=known.purpose)
-    said = DraftSettled(item, name, Ending.EMPTY, known.purpose) if empty else failed
-    return ended if known.is_update else ended + _told(item, said, situation)
+    message = DraftSettled(item, name, Ending.EMPTY, known.purpose) if empty else failed
+    return ended if known.is_update else ended + _replying(item, message, situation)
 
 
 def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decision:
@@ -167,7 +167,7 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
         if by is None:
             return _kept_no_more(known.by, item, situation)
         return Decision((drafted, DraftApproved(name, report.body, by, situation.now)))
-    return Decision((drafted,)) + _told(item, DraftProposed(name), situation)
+    return Decision((drafted,)) + _replying(item, DraftProposed(name), situation)
 
 
 def _closed(item: IssueId, situation: Situation) -> Decision:
@@ -187,26 +187,26 @@ def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
     if read.body is None:
         ended = Decision((DraftEnded(name, Ending.EMPTY),))
         quiet = known.unasked and not read.unheard
-        return ended if quiet else ended + _told(item, NoFindings(read.unheard), situation)
+        return ended if quiet else ended + _replying(item, NoFindings(read.unheard), situation)
     facts = (
         NotesQuoted(name, read.quotes, read.extends),
         Drafted(name, Engine.TEMPLATE, read.body),
     )
     if silent_until(item, situation.known) > situation.now:
         return Decision((*facts, DraftEnded(name, Ending.STALE)))  # its sessions wait again
-    return Decision(facts) + _told(item, DraftProposed(name), situation)
+    return Decision(facts) + _replying(item, DraftProposed(name), situation)
 
 
 def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decision:
     """Only a new bibliography replaces the open one. The terminal reads the report itself."""
     name, item = report.draft, report.item
     if report.body is None or report.outcome is not SyncOutcome.PROPOSED:
-        ended, said = Decision((DraftEnded(name, Ending.EMPTY),)), NoBibliography(report.outcome)
-        return ended if known.by.by == OPERATOR else ended + _told(item, said, situation)
+        ended, message = Decision((DraftEnded(name, Ending.EMPTY),)), NoBibliography(report.outcome)
+        return ended if known.by.by == OPERATOR else ended + _replying(item, message, situation)
     others = (one for one in open_at(item, situation.known, known.purpose) if one != name)
     replaced = (DraftEnded(one, Ending.REPLACED, known.by) for one in others)
     drafted = Drafted(name, Engine.TEMPLATE, report.body, (Cited(item, report.stamp),))
-    return Decision((*replaced, drafted)) + _told(item, DraftProposed(name), situation)
+    return Decision((*replaced, drafted)) + _replying(item, DraftProposed(name), situation)
 
 
 def _judged(judged: DraftJudged, situation: Situation) -> Decision:
@@ -220,12 +220,12 @@ def _judged(judged: DraftJudged, situation: Situation) -> Decision:
     facts, ending = meanings.verdict(judged.draft, by, judged.at, situation)
     unfit = meanings.unshown(judged.draft, judged.at, situation) if ending is None else None
     if unfit is not None:
-        return _told(judged.item, unfit, situation)
+        return _replying(judged.item, unfit, situation)
     if ending is None:
         return Decision(facts) + _seen(judged, situation)
     purpose = OPEN.of(situation.known)[judged.draft].purpose
-    said = DraftSettled(judged.item, judged.draft, ending, purpose)
-    return Decision(facts) + _told(judged.item, said, situation)
+    message = DraftSettled(judged.item, judged.draft, ending, purpose)
+    return Decision(facts) + _replying(judged.item, message, situation)
 
 
 def _seen(judged: DraftJudged, situation: Situation) -> Decision:
@@ -244,7 +244,7 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     proposals = situation.observed.details.every(ProposalSeen)
     flaws = [one.flaw for one in proposals if one.draft == name and one.flaw]
     if flaws:
-        return _told(item, MistakeNoted(flaws[0], suggestion=name), situation)
+        return _replying(item, MistakeNoted(flaws[0], suggestion=name), situation)
     if redraft is None:
         return NOTHING
     cites = OPEN.of(situation.known)[name].cites
@@ -266,8 +266,8 @@ def _due(item: IssueId, situation: Situation) -> Decision:
     if section is None or section.auto is None or any(open_at(item, situation.known, purpose)):
         return NOTHING
     if is_theirs(item, purpose, situation.known):
-        said = AutoUpdateEnded(item, edited=True)
-        return Decision((AutoUpdateStopped(item, purpose),)) + _told(item, said, situation)
+        message = AutoUpdateEnded(item, edited=True)
+        return Decision((AutoUpdateStopped(item, purpose),)) + _replying(item, message, situation)
     by = _keeper(section.auto, item, situation)
     if by is None:
         return _kept_no_more(section.auto, item, situation)
@@ -285,10 +285,10 @@ def _keeper(giver: Provenance, item: IssueId, situation: Situation) -> Provenanc
 
 def _kept_no_more(giver: Provenance, item: IssueId, situation: Situation) -> Decision:
     stopped = AutoUpdateStopped(item, Purpose.LINK_THEORY)
-    return Decision((stopped,)) + _told(item, AutoUpdateEnded(item, giver.login), situation)
+    return Decision((stopped,)) + _replying(item, AutoUpdateEnded(item, giver.login), situation)
 
 
-def _told(item: IssueId, message: Message, situation: Situation) -> Decision:
+def _replying(item: IssueId, message: Message, situation: Situation) -> Decision:
     """Write ``message`` in the thread, unless it is muted; if the limit of replies is reached, later."""
     if silent_until(item, situation.known) > situation.now:
         return Decision((ReplyWithheld(item, muted=True),))

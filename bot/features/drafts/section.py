@@ -107,12 +107,12 @@ async def _refused(task: Task, why: str) -> Result:
     """Write the notice in the thread, unless it is there, and nothing in the body."""
     notice = _plan(task).notice
     if notice is None:
-        told: Result = Performed(200, as_of=task.as_of, already=True)
+        result: Result = Performed(200, as_of=task.as_of, already=True)
     else:
-        told = await reply(replace(task, text=notice))
-    if not isinstance(told, Performed):
-        return told
-    return replace(told, text=None, details=_ended(SectionEnd.UNPLACED), refusal=why)
+        result = await reply(replace(task, text=notice))
+    if not isinstance(result, Performed):
+        return result
+    return replace(result, text=None, details=_ended(SectionEnd.UNPLACED), refusal=why)
 
 
 def _ended(end: SectionEnd) -> Details:

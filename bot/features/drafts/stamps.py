@@ -53,16 +53,16 @@ def stamp(item: IssueId, target: IssueId, state: State) -> str:
     if known is None or not may_know(state, item.repo, target.repo):
         return ""
     if item == target:
-        said = f"{known.title} {known.body}"
+        text = f"{known.title} {known.body}"
     else:
         ties = (
             f"{link.relation} {link.source == item}"
             for link in state.links_at(item)
             if target in (link.source, link.target) and state.links[link].confirmed
         )
-        said = f"{known.state} {known.title} {sorted(ties)}"
-        said += " not planned" if ending(item, state) is Why.NOT_PLANNED else ""
-    return sha256(said.encode()).hexdigest()[:16]
+        text = f"{known.state} {known.title} {sorted(ties)}"
+        text += " not planned" if ending(item, state) is Why.NOT_PLANNED else ""
+    return sha256(text.encode()).hexdigest()[:16]
 
 
 def cites_changed(draft: Draft, known: State) -> bool:
@@ -105,4 +105,4 @@ def misquotes(draft: Draft, state: State, words: Callable[[TextId], str | None])
     grammar = grammar_of(state, state.app, state.repositories[draft.item.repo].snapshot)
     now = outline(read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True)
     gone = {(one.words, one.ticked) for one in before} - {(one.words, one.ticked) for one in now}
-    return any(f"“{inert(borrowed(said))}”" in shown for said, _ in gone)
+    return any(f"“{inert(borrowed(text))}”" in shown for text, _ in gone)

@@ -160,8 +160,8 @@ class _Story:
                 how = "it was so already" if already else f"GitHub answered {status}"
                 receipt = f", request {request}" if request else ""
                 named = f"draft {one.draft}: " if one.draft else ""
-                told = SECTION_ENDS[ended.end] if ended else "the section was looked at"
-                return f"{named}{told}; {how}{receipt}"
+                outcome = SECTION_ENDS[ended.end] if ended else "the section was looked at"
+                return f"{named}{outcome}; {how}{receipt}"
             case DraftApproved(draft, _, by) if one.cause.startswith("crew:"):
                 return (
                     f"draft {draft} stands by the word of {who(by)}, for whom it is kept up to date"

@@ -29,14 +29,14 @@ DRAFT = "draft"
 """The section of a proposal's comment that contains the draft."""
 
 
-def _drafting(said: DraftingConfirmed, audience: Audience) -> str:
-    name = audience.name(said.item)
-    return TEXTS[audience.language].drafting(draft=said.draft, name=name, auto=said.auto)
+def _drafting(message: DraftingConfirmed, audience: Audience) -> str:
+    name = audience.name(message.item)
+    return TEXTS[audience.language].drafting(draft=message.draft, name=name, auto=message.auto)
 
 
-def _proposed(said: DraftProposed, audience: Audience) -> str:
+def _proposed(message: DraftProposed, audience: Audience) -> str:
     """The draft between markers, so that an edit of it can be read, and how to approve it."""
-    name, say = said.draft, TEXTS[audience.language]
+    name, say = message.draft, TEXTS[audience.language]
     draft = OPEN.of(audience.state).get(name)
     body = audience.words(draft.body) if draft is not None and draft.body is not None else None
     cited = {one.item.repo for one in draft.cites} if draft is not None else set()
@@ -61,14 +61,16 @@ def _proposed(said: DraftProposed, audience: Audience) -> str:
     )
 
 
-def _settled(said: DraftSettled, audience: Audience) -> str:
+def _settled(message: DraftSettled, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    if said.ending is None:
-        return say.approved(draft=said.draft, purpose=said.purpose.value)
-    return say.ended(draft=said.draft, ending=said.ending.value, purpose=said.purpose.value)
+    if message.ending is None:
+        return say.approved(draft=message.draft, purpose=message.purpose.value)
+    return say.ended(
+        draft=message.draft, ending=message.ending.value, purpose=message.purpose.value
+    )
 
 
-def _drafts(said: DraftsShown, audience: Audience) -> str:
+def _drafts(message: DraftsShown, audience: Audience) -> str:
     """The open drafts and updated sections here; on the terminal all."""
     state, say = audience.state, TEXTS[audience.language]
     rows = [
@@ -80,12 +82,12 @@ def _drafts(said: DraftsShown, audience: Audience) -> str:
             address=_address(draft, audience),
         )
         for name, draft in _by_time(audience)
-        if said.item in (None, draft.item) and audience.readable(draft.item)
+        if message.item in (None, draft.item) and audience.readable(draft.item)
     ]
     rows += [
         say.section_row(name=audience.name(place), login=section.auto.login)
         for place, section in sorted(THEORIES.of(state).items())
-        if section.auto is not None and said.item in (None, place) and audience.readable(place)
+        if section.auto is not None and message.item in (None, place) and audience.readable(place)
     ]
     return say.drafts(rows=rows)
 
@@ -116,14 +118,16 @@ def _kept_no_more(ended: AutoUpdateEnded, audience: Audience) -> str:
     return say.auto_update_ended(name=name, lost=ended.lost or "", edited=ended.edited)
 
 
-def _no_bibliography(said: NoBibliography, audience: Audience) -> str:
-    return bibliography.TEXTS[audience.language].outcome(outcome=said.outcome.value, draft="")
+def _no_bibliography(message: NoBibliography, audience: Audience) -> str:
+    return bibliography.TEXTS[audience.language].outcome(outcome=message.outcome.value, draft="")
 
 
-def _failed(said: DraftFailed, audience: Audience) -> str:
+def _failed(message: DraftFailed, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    why = say.why_failed(fault=said.fault.value) if said.fault is not None else said.trouble
-    return say.failed(draft=said.draft, why=why, purpose=said.purpose.value)
+    why = (
+        say.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
+    )
+    return say.failed(draft=message.draft, why=why, purpose=message.purpose.value)
 
 
 def _origin(item: IssueId, purpose: Purpose, audience: Audience) -> Iterator[str]:
@@ -170,19 +174,22 @@ WORDINGS = (
     MessageRenderer(DraftFailed, _failed),
     MessageRenderer(DraftSettled, _settled),
     MessageRenderer(
-        NoFindings, lambda said, audience: TEXTS[audience.language].no_findings(count=said.unheard)
+        NoFindings,
+        lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard),
     ),
     MessageRenderer(
         AutoUpdateRefused,
-        lambda said, audience: TEXTS[audience.language].never_updated(purpose=said.purpose.value),
+        lambda message, audience: TEXTS[audience.language].never_updated(
+            purpose=message.purpose.value
+        ),
     ),
     MessageRenderer(NoBibliography, _no_bibliography),
     MessageRenderer(DraftsShown, _drafts),
     MessageRenderer(AutoUpdateEnded, _kept_no_more),
     MessageRenderer(
         SectionRemoved,
-        lambda said, audience: TEXTS[audience.language].section_removed(
-            name=audience.name(said.item), purpose=said.purpose.value
+        lambda message, audience: TEXTS[audience.language].section_removed(
+            name=audience.name(message.item), purpose=message.purpose.value
         ),
     ),
 )

@@ -45,8 +45,8 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     wrote = own.text if own else None
     approved = section is not None and section.by_hand and text is not None
     by_hand = approved and text is not None and wrote != digest(text)
-    told = own is not None and SectionEnded(SectionEnd.UNPLACED) in own.details
-    notice = None if told else str(TEXTS[audience.language].unplaced(purpose=action.aspect))
+    noticed = own is not None and SectionEnded(SectionEnd.UNPLACED) in own.details
+    notice = None if noticed else str(TEXTS[audience.language].unplaced(purpose=action.aspect))
     return replace(task, text=text, plan=Plan(wrote, by_hand, notice))
 
 
@@ -68,7 +68,7 @@ def _rested(action: Refresh, context: Context) -> Instant:
     return Instant(max(ends, default=0))
 
 
-def _told(action: Refresh, log: LogText) -> str:
+def _describe(action: Refresh, log: LogText) -> str:
     return f"update the {PURPOSES[Purpose(action.aspect)].undo} of {log.item(action.item)}"
 
 
@@ -83,7 +83,7 @@ _WRITE = WriteKind(
     already="the body holds the section as it would be written",
     perform=section,
     settle=settle_section,
-    told=_told,
+    describe=_describe,
     rested=_rested,
     worded=worded,
     shown=lambda action, audience: section_text(action, audience) or "(no section)",

@@ -67,5 +67,5 @@ WRITE = WriteKind(
     already="it is hidden, pinned or gone",
     perform=minimize,
     settle=send_again,
-    told=lambda action, log: f"fold our comment {action.comment} of {log.item(action.item)}",
+    describe=lambda action, log: f"fold our comment {action.comment} of {log.item(action.item)}",
 )

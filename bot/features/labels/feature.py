@@ -26,7 +26,7 @@ LABELS = Feature(
             already="the item carries the label, or 404 on its removal",
             perform=write_label,
             settle=settle_label,
-            told=lambda action, log: f"update the blocked label of {log.item(action.item)}",
+            describe=lambda action, log: f"update the blocked label of {log.item(action.item)}",
             worded=worded,
             shown=shown,
         ),

@@ -72,9 +72,9 @@ def _decline(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> 
             graph.unlabel(branch, link, index)
 
 
-def _removed(said: LabelRemoved, audience: Audience) -> str:
-    name = audience.name(said.item)
-    return TEXTS[audience.language].removed(label=said.label, name=name)
+def _removed(message: LabelRemoved, audience: Audience) -> str:
+    name = audience.name(message.item)
+    return TEXTS[audience.language].removed(label=message.label, name=name)
 
 
 REVERSAL = Reversal(_added, _take_back)

@@ -65,9 +65,9 @@ def _among(value: type[Among], filled: Arguments) -> Among:
     )
 
 
-def _words(said: Link | Unlink | Confirm) -> Words:
-    relation = relation_as(said.relation, said.inverse)
-    return (reference(said.target), *relation, *source_from(said.source))
+def _words(command: Link | Unlink | Confirm) -> Words:
+    relation = relation_as(command.relation, command.inverse)
+    return (reference(command.target), *relation, *source_from(command.source))
 
 
 def _target(filled: Arguments) -> Mention:

@@ -49,7 +49,9 @@ class NamedEarly(FeatureWorker):
         if (known := state.items.get(item)) is None:
             return
         for origin in self._named.pop(item, ()):
-            if (said := state.statements.get(origin)) is not None and item in said.missing:
+            if (
+                statement := state.statements.get(origin)
+            ) is not None and item in statement.missing:
                 yield origin
         if item in self._reopened and known.state is ItemState.OPEN:
             self._reopened.remove(item)
@@ -59,8 +61,8 @@ class NamedEarly(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        for origin, said in context.state.statements.items():
-            for item in said.missing:
+        for origin, statement in context.state.statements.items():
+            for item in statement.missing:
                 self._named[item].add(origin)
         self._due.update(origin for item in [*self._named] for origin in self._concerned(item))
         while True:

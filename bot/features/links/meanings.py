@@ -4,7 +4,7 @@ from collections.abc import Container, Iterator
 
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import row_of
-from bot.features.links import commands as said
+from bot.features.links import commands as syntax
 from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, UnlinkConfirmed
 from bot.features.links.undo import LinksRemoved, declined
 from bot.frozen import dataclass
@@ -69,7 +69,7 @@ def thread_for(link: Link, repos: Container[RepoId], state: State) -> IssueId | 
     return None
 
 
-def _link(command: said.Link, speaker: Speaker, situation: Situation) -> Answer:
+def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> Answer:
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return Answer(ends)
@@ -92,13 +92,13 @@ def _declare(declared: LinkDeclared, state: State) -> Answer:
     return Answer(LinkConfirmed(link), (declared,))
 
 
-def _awaited(command: said.Link) -> tuple[Mention, ...]:
+def _awaited(command: syntax.Link) -> tuple[Mention, ...]:
     """The dependency that ``command`` adds. An item outside the ecosystem can only be linked as a dependency."""
     waits = command.relation is Relation.DEPENDS_ON and not command.inverse
     return (command.target,) if waits else ()
 
 
-def _unlink(command: said.Unlink, speaker: Speaker, situation: Situation) -> Answer:
+def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> Answer:
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return Answer(ends)
@@ -122,7 +122,7 @@ def _unlink(command: said.Unlink, speaker: Speaker, situation: Situation) -> Ans
     return Answer(confirmed, (*declined(gone, speaker), removed))
 
 
-def _confirm(command: said.Confirm, speaker: Speaker, situation: Situation) -> Answer:
+def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> Answer:
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return Answer(ends)
@@ -156,7 +156,7 @@ def _between(ends: tuple[IssueId, IssueId], situation: Situation) -> tuple[Link,
     return tuple(link for link in links if {link.source, link.target} == set(ends))
 
 
-def _is_meant(link: Link, command: said.Confirm, ends: tuple[IssueId, IssueId]) -> bool:
+def _is_meant(link: Link, command: syntax.Confirm, ends: tuple[IssueId, IssueId]) -> bool:
     """Whether ``command`` is about ``link``.
 
     A relation has a direction, except for the plain mention. Without a relation, all links in both directions are
@@ -170,7 +170,7 @@ def _is_meant(link: Link, command: said.Confirm, ends: tuple[IssueId, IssueId]) 
 
 
 def _named(
-    command: said.Unlink, here: IssueId, where: RepositorySnapshot, state: State
+    command: syntax.Unlink, here: IssueId, where: RepositorySnapshot, state: State
 ) -> Iterator[Link]:
     """The links between the items that ``command`` names."""
     first = item_named(command.source, here, where, state)
@@ -181,7 +181,7 @@ def _named(
 
 
 def _ends(
-    command: said.Link | said.Unlink | said.Confirm, speaker: Speaker, situation: Situation
+    command: syntax.Link | syntax.Unlink | syntax.Confirm, speaker: Speaker, situation: Situation
 ) -> tuple[IssueId, IssueId] | MistakeNoted:
     source = item_meant(command.source, Slot.SOURCE, command, speaker, situation)
     if isinstance(source, MistakeNoted):
@@ -207,7 +207,7 @@ CALLED = LogDescription(
     LinkCalled, lambda call, log: f"{who(call.provenance)} called link: {log.link(call.link)}"
 )
 MEANINGS = (
-    CommandHandler(said.Link, _link, awaits=_awaited),
-    CommandHandler(said.Unlink, _unlink, removes=_named),
-    CommandHandler(said.Confirm, _confirm),
+    CommandHandler(syntax.Link, _link, awaits=_awaited),
+    CommandHandler(syntax.Unlink, _unlink, removes=_named),
+    CommandHandler(syntax.Confirm, _confirm),
 )

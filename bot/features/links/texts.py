@@ -65,10 +65,10 @@ class MentionsConfirmed(Message):
     links: tuple[Link, ...]
 
 
-def _linked(said: LinkConfirmed, audience: Audience) -> str:
-    link, say = said.link, TEXTS[audience.language]
+def _linked(message: LinkConfirmed, audience: Audience) -> str:
+    link, say = message.link, TEXTS[audience.language]
     ends, circle = sentence(link, audience), _cycle(link, audience)
-    if not said.news:
+    if not message.news:
         return say.already_linked(ends=ends, circle=circle)
     undo = unlinking(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
     return say.linked(ends=ends, undo=undo, circle=circle)
@@ -88,23 +88,23 @@ def _cycle(link: Link, audience: Audience) -> Markdown:
     return Markdown(" ") + TEXTS[audience.language].circle(names=Markdown(" → ").join(names))
 
 
-def _unlinked(said: UnlinkConfirmed, audience: Audience) -> str:
+def _unlinked(message: UnlinkConfirmed, audience: Audience) -> str:
     """What was removed, what was not, and how to remove that."""
     say = TEXTS[audience.language]
-    gone = tuple(link for link in said.links if link not in said.stays)
-    told: list[str] = []
+    gone = tuple(link for link in message.links if link not in message.stays)
+    lines: list[str] = []
     if gone:
         known = (audience.state.links.get(link) for link in gone)
         written = any(record is not None and record.proofs for record in known)
-        told.append(say.unlinked(ends=_sentences(gone, audience), still_written=written))
-    told += [
-        say.stays(taken=link in said.links, **_made_on_github(link, audience))
-        for link in said.stays
+        lines.append(say.unlinked(ends=_sentences(gone, audience), still_written=written))
+    lines += [
+        say.stays(taken=link in message.links, **_made_on_github(link, audience))
+        for link in message.stays
     ]
-    if said.others:
-        told.append(say.wrong_direction())
-        told += [_other(link, audience) for link in said.others]
-    return "\n".join(told)
+    if message.others:
+        lines.append(say.wrong_direction())
+        lines += [_other(link, audience) for link in message.others]
+    return "\n".join(lines)
 
 
 def _other(link: Link, audience: Audience) -> str:
@@ -132,20 +132,20 @@ WORDINGS = (
     MessageRenderer(UnlinkConfirmed, _unlinked),
     MessageRenderer(
         LinkStatedElsewhere,
-        lambda said, audience: TEXTS[audience.language].stated_elsewhere(
-            ends=sentence(said.link, audience), undo=unlinking(said.link, audience)
+        lambda message, audience: TEXTS[audience.language].stated_elsewhere(
+            ends=sentence(message.link, audience), undo=unlinking(message.link, audience)
         ),
     ),
     MessageRenderer(
         LinkAgain,
-        lambda said, audience: TEXTS[audience.language].link_again(
-            rows=[linking(link, audience) for link in said.links]
+        lambda message, audience: TEXTS[audience.language].link_again(
+            rows=[linking(link, audience) for link in message.links]
         ),
     ),
     MessageRenderer(
         MentionsConfirmed,
-        lambda said, audience: TEXTS[audience.language].confirmed(
-            ends=_sentences(said.links, audience)
+        lambda message, audience: TEXTS[audience.language].confirmed(
+            ends=_sentences(message.links, audience)
         ),
     ),
 )

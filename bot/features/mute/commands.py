@@ -34,7 +34,7 @@ ROWS = (
         acting=True,
         slots=(Slot.DURATION,),
         build=lambda filled: Mute(filled.duration),
-        words=lambda said: duration_words(said.duration),
+        words=lambda command: duration_words(command.duration),
         usage="/ecos mute [for <hours>h|<days>d]",
         examples=("/ecos mute", "/ecos mute for 8h", "/ecos mute for 3d"),
         places=IN_THREADS,
@@ -52,16 +52,16 @@ ROWS = (
 )
 
 
-def _mute(said: Mute, speaker: Speaker, situation: Situation) -> Answer:
+def _mute(command: Mute, speaker: Speaker, situation: Situation) -> Answer:
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="mute"))
     # counted from GitHub's time of the command: the local clock may be wrong, and corrected long before the end
-    until = FOREVER if said.duration is None else Instant(speaker.at + said.duration)
+    until = FOREVER if command.duration is None else Instant(speaker.at + command.duration)
     muted = ThreadMuted(speaker.origin.item, speaker.provenance, until)
     return Answer(MuteConfirmed(until), (muted,), in_silence=True)
 
 
-def _unmute(said: Unmute, speaker: Speaker, situation: Situation) -> Answer:
+def _unmute(command: Unmute, speaker: Speaker, situation: Situation) -> Answer:
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="unmute"))
     item = speaker.origin.item

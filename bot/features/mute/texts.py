@@ -30,11 +30,13 @@ TEXTS = Texts(__file__)
 WORDINGS = (
     MessageRenderer(
         MuteConfirmed,
-        lambda said, audience: TEXTS[audience.language].mute_confirmed(until=end_of(said.until)),
+        lambda message, audience: TEXTS[audience.language].mute_confirmed(
+            until=end_of(message.until)
+        ),
     ),
     MessageRenderer(
         UnmuteConfirmed,
-        lambda said, audience: TEXTS[audience.language].unmute_confirmed(news=said.news),
+        lambda message, audience: TEXTS[audience.language].unmute_confirmed(news=message.news),
     ),
 )
 

@@ -35,8 +35,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     return map(Mirror, _due(inbound, changes.readers))
 
 
-def _due(inbound: Inbound, told: Readers) -> Iterator[Link]:
-    before, after = told.before, told.after
+def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
+    before, after = readers.before, readers.after
     # updates were held back where ecos was silent; that time is over now
     heard = silence.changed(before, after)
     moved = (
@@ -48,7 +48,7 @@ def _due(inbound: Inbound, told: Readers) -> Iterator[Link]:
     turned = _turned(before, after)
     stirred = _stirred(turned, after)
     lets = _lets(inbound, moved)
-    yield from _placed(inbound, told)
+    yield from _placed(inbound, readers)
     for item in sorted(one.id for one in turned):
         yield from _passed_over(item, before, after)
     every = moved or heard or lets
@@ -58,28 +58,28 @@ def _due(inbound: Inbound, told: Readers) -> Iterator[Link]:
         elif wanted.due(link, after):
             fresh = not wanted.due(link, before) or link in stirred
             spoken = link.source in heard or link.target in heard
-            if fresh or link in changed or spoken or (lets and _let_in(link, inbound, told)):
+            if fresh or link in changed or spoken or (lets and _let_in(link, inbound, readers)):
                 yield link
 
 
-def _placed(inbound: Inbound, told: Readers) -> Iterator[Link]:
+def _placed(inbound: Inbound, readers: Readers) -> Iterator[Link]:
     """The links that waited for a slot on GitHub where one became free: one link for each free slot."""
     match inbound:
         case RelationChanged(link=link, present=False):
             gone: tuple[Link, ...] = (link,)
         case ItemDeleted(item=item):
-            gone = told.before.links_of.get(item, ())
+            gone = readers.before.links_of.get(item, ())
         case _:
             return
     for one in gone:
         for end in places.limited(one):
             ready = (
                 other
-                for other in places.waiting(one, end, told.after)
-                if wanted.wanted(other, told.after)
-                and all(told.know(ends(one), where) for where in ends(other))
+                for other in places.waiting(one, end, readers.after)
+                if wanted.wanted(other, readers.after)
+                and all(readers.know(ends(one), where) for where in ends(other))
             )
-            yield from islice(ready, places.free(one, end, told.after))
+            yield from islice(ready, places.free(one, end, readers.after))
 
 
 def _met(before: State, after: State) -> set[Link]:
@@ -145,12 +145,12 @@ def _lets(inbound: Inbound, moved: bool) -> bool:
             return False
 
 
-def _let_in(link: Link, inbound: Inbound, told: Readers) -> bool:
+def _let_in(link: Link, inbound: Inbound, readers: Readers) -> bool:
     """Whether :func:`_lets` applies to ``link``. A change hidden from the readers of either end must not affect it."""
     match inbound:
         case RelationChanged(link=gone):
-            return all(told.know(ends(gone), end) for end in ends(link))
+            return all(readers.know(ends(gone), end) for end in ends(link))
         case SweepDue() | WorkFailed():
             return True
         case _:
-            return all(told.hear(end) for end in ends(link))
+            return all(readers.hear(end) for end in ends(link))

@@ -7,7 +7,7 @@ removal counts whoever made it, so that ecos never adds a relation again that so
 from collections.abc import Iterator
 
 from bot.features.native.facts import NativeObserved, NativeRemoved
-from bot.orchestrator.decide.relation_recheck import contradicts, told_at
+from bot.orchestrator.decide.relation_recheck import contradicts, reported_at
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -34,8 +34,8 @@ def _is_news(changed: RelationChanged, situation: Situation) -> bool:
         return False
     record = situation.known.links.get(changed.link)
     known = record.native if record is not None else NOT_NATIVE
-    if known.heard_at != told_at(changed):
-        return known.heard_at < told_at(changed)
+    if known.heard_at != reported_at(changed):
+        return known.heard_at < reported_at(changed)
     # the other end's webhook said it already; or the opposite, within one second, and then GitHub was asked
     seen = situation.observed.details.get(RelationSeen)
     return contradicts(changed, situation.known) and seen in (None, RelationSeen(changed.present))
@@ -52,4 +52,4 @@ def _facts(changed: RelationChanged, situation: Situation) -> Iterator[Fact]:
     # GitHub lets nobody do this without triage rights
     provenance = Provenance(sender.id, sender.login, Permission.TRIAGE)
     fact = NativeObserved if changed.present else NativeRemoved
-    yield fact(changed.link, provenance, told_at(changed))
+    yield fact(changed.link, provenance, reported_at(changed))

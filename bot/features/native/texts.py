@@ -47,16 +47,16 @@ def preview(reach: Reach) -> Markdown | None:
     return say.preview(sub_issues=len(children), dependencies=len(waits)) if mirrors else None
 
 
-def _removed(said: MirrorRemoved, audience: Audience) -> str:
-    link = said.link
+def _removed(message: MirrorRemoved, audience: Audience) -> str:
+    link = message.link
     return TEXTS[audience.language].removed(
         native=native_name(link, audience), ends=sentence(link, audience)
     )
 
 
 def _ended(ended: MirrorEnded, log: LogText) -> str:
-    said = f": {quoted(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
-    return f"{_ENDS[ended.end]}{said}"
+    quote = f": {quoted(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
+    return f"{_ENDS[ended.end]}{quote}"
 
 
 WORDINGS = (MessageRenderer(MirrorRemoved, _removed),)

@@ -149,7 +149,7 @@ def _is_full(link: Link, state: State) -> bool:
 def grounds(action: Mirror, state: State) -> tuple[object, ...]:
     """What a refusal may depend on besides both ends."""
     link = action.link
-    return _said(link, state), _beside(link, state), _is_unexplained(link, state)
+    return _stamp(link, state), _beside(link, state), _is_unexplained(link, state)
 
 
 def _is_unexplained(link: Link, state: State) -> bool:
@@ -158,7 +158,7 @@ def _is_unexplained(link: Link, state: State) -> bool:
     return native.end is MirrorEnd.REFUSED and not native.refusal
 
 
-def _said(link: Link, state: State) -> object:
+def _stamp(link: Link, state: State) -> object:
     """The words and commands that state ``link``: if somebody states it again, it is tried again."""
     record = state.links.get(link)
     return record and (record.declaration, record.vouched, [one.words.text for one in record.live])

@@ -22,7 +22,7 @@ WRITES = (
         already="the relation is there, or 404 on its removal",
         perform=mirror,
         settle=settle_mirror,
-        told=lambda action, log: f"mirror on GitHub, or remove there: {log.link(action.link)}",
+        describe=lambda action, log: f"mirror on GitHub, or remove there: {log.link(action.link)}",
         worded=wanted.worded,
         shown=lambda action, audience: (
             f"(GitHub's own {'there' if wanted.wanted(action.link, audience.state) else 'not there'})"

@@ -78,8 +78,8 @@ def noted(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     may_write = adoption.adopted(item.repo, state) and silent_until(item, state) <= situation.now
     tells = inbound.free and may_write and reply_limit.has_room(item, situation)
-    told = (Reply(item, (FreedNotice(item),)),) if tells else ()
-    return Decision((WaitNoted(item, inbound.waits),), told)
+    replies = (Reply(item, (FreedNotice(item),)),) if tells else ()
+    return Decision((WaitNoted(item, inbound.waits),), replies)
 
 
 def _fold(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
@@ -89,11 +89,11 @@ def _fold(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
         WAITING.drop(branch, fact.item, index)
 
 
-def _told(said: FreedNotice, audience: Audience) -> str:
+def _render(message: FreedNotice, audience: Audience) -> str:
     """The notice. It mentions the assignees, else the author, so that GitHub notifies them."""
-    known = audience.state.items.get(said.item)
+    known = audience.state.items.get(message.item)
     author = () if known is None or known.author.bot else (known.author.login,)
-    logins = marked(said.item, audience.state).marks.assignees or author
+    logins = marked(message.item, audience.state).marks.assignees or author
     people = (one for one in logins if LOGIN.fullmatch(one) and not one.endswith("]"))
     return TEXTS[audience.language].freed(
         people=Markdown(" ").join(Markdown(f"@{one}") for one in people),
@@ -106,7 +106,7 @@ def _change(one: WaitSeen | WaitNoted) -> str:
 
 
 FOLD = Fold(WaitNoted, _fold)
-WORDING = MessageRenderer(FreedNotice, _told)
+WORDING = MessageRenderer(FreedNotice, _render)
 SENTENCES = (
     LogDescription(
         WaitSeen, lambda one, log: f"ecos found that {log.item(one.item)} {_change(one)}"

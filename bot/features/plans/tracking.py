@@ -80,23 +80,25 @@ def _row(value: Any) -> CommandSpec[Any]:
         acting=True,
         slots=(Slot.TARGET,),
         build=lambda filled: value(filled.target),
-        words=lambda said: item_words(said.target),
+        words=lambda command: item_words(command.target),
         usage=f"{typed} [<item>]",
         examples=(typed, f"{typed} WAZAA#29"),
         common=value is Track,
     )
 
 
-def _answer(said: Track | Untrack, speaker: Speaker, situation: Situation) -> Answer:
-    item = item_meant(said.target, Slot.TARGET, said, speaker, situation)
+def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) -> Answer:
+    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return Answer(item)
     if not right_in(item.repo, speaker, situation).covers(RIGHT):
-        name = type(said).__name__.lower()
+        name = type(command).__name__.lower()
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, RIGHT.name.lower()))
-    outcome = _outcome(item, situation.known, wanted=isinstance(said, Track))
+    outcome = _outcome(item, situation.known, wanted=isinstance(command, Track))
     changes = outcome in (Outcome.TRACKED, Outcome.UNTRACKED)
-    facts = (TrackingChanged(item, isinstance(said, Track), speaker.provenance),) if changes else ()
+    facts = (
+        (TrackingChanged(item, isinstance(command, Track), speaker.provenance),) if changes else ()
+    )
     failed = outcome in (Outcome.IN_A_FILE, Outcome.NO_ISSUE)
     return Answer(TrackingReply(item, outcome), facts, failed=failed)
 
@@ -115,9 +117,9 @@ def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
 
 
 def _elsewhere(
-    said: Track | Untrack, where: RepositorySnapshot | None, state: State
+    command: Track | Untrack, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
-    return other_repository(said.target, where, state)
+    return other_repository(command.target, where, state)
 
 
 def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
@@ -127,10 +129,12 @@ def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> N
         TRACKED.drop(branch, fact.item, index)
 
 
-def _told(said: TrackingReply, audience: Audience) -> str:
-    adopted = adoption.adopted(said.item.repo, audience.state)
-    name = audience.name(said.item)
-    return TEXTS[audience.language].tracking(name=name, outcome=said.outcome.value, adopted=adopted)
+def _render(message: TrackingReply, audience: Audience) -> str:
+    adopted = adoption.adopted(message.item.repo, audience.state)
+    name = audience.name(message.item)
+    return TEXTS[audience.language].tracking(
+        name=name, outcome=message.outcome.value, adopted=adopted
+    )
 
 
 def _sentence(fact: TrackingChanged, log: LogText) -> str:
@@ -144,5 +148,5 @@ MEANINGS = (
     CommandHandler(Untrack, _answer, elsewhere=_elsewhere, in_order=True),
 )
 FOLD = Fold(TrackingChanged, _fold)
-WORDING = MessageRenderer(TrackingReply, _told)
+WORDING = MessageRenderer(TrackingReply, _render)
 SENTENCE = LogDescription(TrackingChanged, _sentence)

@@ -27,7 +27,7 @@ ROLLUP = Feature(
             already="the comment says what would be written, pinned or as a person left it; or nothing is to say",
             perform=roll_up,
             settle=settle_roll_up,
-            told=lambda action, log: f"update the roll-up of {log.item(action.item)}",
+            describe=lambda action, log: f"update the roll-up of {log.item(action.item)}",
             worded=worded,
             shown=lambda action, audience: (
                 layout.roll_up(action.item, audience) or "(no link to show)"

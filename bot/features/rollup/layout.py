@@ -16,7 +16,7 @@ from bot.orchestrator.say.wording import TEXTS as CORE
 from bot.orchestrator.say.wording import cut, day, phrase
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
-from bot.state.cycles import Onward, Path, circles
+from bot.state.cycles import Onward, Path, find_cycles
 from bot.state.places import MOST
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown
@@ -168,7 +168,7 @@ def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
     paths = [
         path
         for onward in (lambda item: (one.item for one in work.blockers(item)), work.parents)
-        for path in circles(inside, partial(_steps, onward, inside))
+        for path in find_cycles(inside, partial(_steps, onward, inside))
     ]
     rows = (f"- {names(path)}" for path in paths)
     return f"{say.circles()}\n\n{_first_rows(rows, len(paths), say)}" if paths else ""
@@ -185,18 +185,18 @@ def _with_reasons(title: str, items: Sequence[IssueId], audience: Audience, say:
 
 def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
     """The progress of an inner plan, and the reasons that the row does not show otherwise."""
-    work, said = audience.work, list[Markdown]()
+    work, lines = audience.work, list[Markdown]()
     if work.work_of(item) or item in work.masters:
         inner = progress(item, work)
-        said += [say.inner(done=inner.done, total=inner.total)] if inner.total else []
+        lines += [say.inner(done=inner.done, total=inner.total)] if inner.total else []
     for one in work.standing(item).reasons:
         if one.taken is not None:
-            said += (taken_words(one.taken, audience.language), *map(audience.name, one.items))
+            lines += (taken_words(one.taken, audience.language), *map(audience.name, one.items))
         elif one.why is Why.OPEN_PULL:
-            said.append(status_words(Status.IN_REVIEW, audience.language))
+            lines.append(status_words(Status.IN_REVIEW, audience.language))
         elif one.why not in (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.OPEN_PARTS):
-            said.append(reason_words(one, audience.name, audience.language))
-    return Markdown("").join(Markdown(" · ") + one for one in said)
+            lines.append(reason_words(one, audience.name, audience.language))
+    return Markdown("").join(Markdown(" · ") + one for one in lines)
 
 
 def _ready(shown: RollupData, audience: Audience, say: Macros) -> str:
@@ -234,9 +234,9 @@ def _tasks(tasks: Iterable[str], say: Macros) -> Iterator[str]:
 def _related(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
     for one, link in sorted(shown.related.items(), key=lambda pair: (pair[1].relation, pair[0])):
         known = audience.state_of(one)
-        said = f" · {CORE[audience.language].state(value=known.value)}" if known else ""
+        suffix = f" · {CORE[audience.language].state(value=known.value)}" if known else ""
         title = shortened((audience.title_words(one) or "").strip(), TITLE)
-        yield f"- {say.item(name=phrase(shown.item, link, audience), title=title)}{said}"
+        yield f"- {say.item(name=phrase(shown.item, link, audience), title=title)}{suffix}"
 
 
 def _mentions(shown: RollupData, audience: Audience, say: Macros) -> str:

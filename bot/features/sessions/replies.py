@@ -34,11 +34,11 @@ ROWS, SHARE, WIDTH = 20, 8_000, 1_000
 """At most: rows and code points of a list, and code points of a note or the pad."""
 
 
-def _refused(said: SessionRefused, audience: Audience) -> str:
-    audience.named.add(said.item.repo)
-    if said.reason not in (Reason.NO_SESSION, Reason.CLOSED):
-        return refusal(said, audience.language)
-    closed, option = said.reason is Reason.CLOSED, _option(said.item, audience)
+def _refused(message: SessionRefused, audience: Audience) -> str:
+    audience.named.add(message.item.repo)
+    if message.reason not in (Reason.NO_SESSION, Reason.CLOSED):
+        return refusal(message, audience.language)
+    closed, option = message.reason is Reason.CLOSED, _option(message.item, audience)
     return TEXTS[audience.language].how_to_create(closed=closed, option=option)
 
 
@@ -47,10 +47,10 @@ def _option(item: IssueId, audience: Audience) -> str:
     return f"--issue {audience.short(item)}"
 
 
-def _session(said: SessionReply | SessionShown, audience: Audience) -> Session | None:
+def _session(message: SessionReply | SessionShown, audience: Audience) -> Session | None:
     """``None`` if it was deleted since the decision, or moved to where other people may read it."""
-    session = SESSIONS.of(audience.state).get(said.session)
-    return session if session and session.item == said.item else None
+    session = SESSIONS.of(audience.state).get(message.session)
+    return session if session and session.item == message.item else None
 
 
 def _head(name: SessionId, session: Session, audience: Audience) -> Markdown:
@@ -73,42 +73,44 @@ def _warnings(
         yield say.ending(session=name, ends=day(session.ends))
 
 
-def _told(said: SessionReply, audience: Audience) -> str:
-    session, say = _session(said, audience), TEXTS[audience.language]
+def _render(message: SessionReply, audience: Audience) -> str:
+    session, say = _session(message, audience), TEXTS[audience.language]
     if session is None:
         return say.gone()
     parts = [
-        _head(said.session, session, audience),
-        say.told(news=said.news.value, option=_option(said.item, audience)),
-        *_warnings(said.session, session, audience),
+        _head(message.session, session, audience),
+        say.told(news=message.news.value, option=_option(message.item, audience)),
+        *_warnings(message.session, session, audience),
     ]
-    if said.news is News.OPENED:
+    if message.news is News.OPENED:
         if session.replicas > 1:
             parts.append(say.unchecked(replicas=session.replicas))
-        if (count := len(sessions_at(said.item, audience.state))) >= WARNING_SHARE * MOST_SESSIONS:
+        if (
+            count := len(sessions_at(message.item, audience.state))
+        ) >= WARNING_SHARE * MOST_SESSIONS:
             parts.append(say.many_sessions(count=count, most=MOST_SESSIONS))
     return "\n\n".join(parts)
 
 
-def _shown(said: SessionShown, audience: Audience) -> str:
-    session, say = _session(said, audience), TEXTS[audience.language]
+def _shown(message: SessionShown, audience: Audience) -> str:
+    session, say = _session(message, audience), TEXTS[audience.language]
     if session is None:
         return say.gone()
-    until, read = said.until or FOREVER, audience.sessions.get(said)
+    until, read = message.until or FOREVER, audience.sessions.get(message)
     logged = [one for one in session.logged if one.at <= until]
     kept = logged_notes(logged, audience.words)
     contents = read or Contents(kept)
     strong = session.strategy is Strategy.STRONG
     names = [one.name for one in session.participants if one.since <= until]
     parts = (
-        _head(said.session, session, audience),
-        say.as_of(time=minute(until)) if said.until else "",
+        _head(message.session, session, audience),
+        say.as_of(time=minute(until)) if message.until else "",
         "" if strong else say.sync(read=bool(read), unheard=contents.unheard),
         say.participants(names=names[:ROWS], more=len(names[ROWS:])),
         *_lists(contents.notes, audience),
         say.pad(text=Markdown(quoted(contents.pad, WIDTH))) if contents.pad else "",
         say.erased(count=len(logged) - len(kept)) if len(kept) < len(logged) else "",
-        *_warnings(said.session, session, audience, contents.filled),
+        *_warnings(message.session, session, audience, contents.filled),
     )
     return "\n\n".join(filter(None, parts))
 
@@ -136,12 +138,12 @@ def _row(note: Note, audience: Audience) -> str:
     )
 
 
-def _listed(said: SessionsListed, audience: Audience) -> str:
+def _listed(message: SessionsListed, audience: Audience) -> str:
     say = TEXTS[audience.language]
     found = sorted(
         (one.closed is not None, -one.index, name, one)
         for name, one in SESSIONS.of(audience.state).items()
-        if said.item in (None, one.item) and audience.readable(one.item)
+        if message.item in (None, one.item) and audience.readable(one.item)
     )
     rows = [f"- {_head(name, one, audience)}" for _, _, name, one in found[:ROWS]]
     if found[ROWS:]:
@@ -151,11 +153,13 @@ def _listed(said: SessionsListed, audience: Audience) -> str:
 
 WORDINGS = (
     MessageRenderer(SessionRefused, _refused),
-    MessageRenderer(SessionReply, _told),
-    MessageRenderer(SessionShown, _shown, lambda said: (said.session, said.until)),
+    MessageRenderer(SessionReply, _render),
+    MessageRenderer(SessionShown, _shown, lambda message: (message.session, message.until)),
     MessageRenderer(SessionsListed, _listed),
     MessageRenderer(
         SessionEnding,
-        lambda said, to: TEXTS[to.language].ending(session=said.session, ends=day(said.ends)),
+        lambda message, to: TEXTS[to.language].ending(
+            session=message.session, ends=day(message.ends)
+        ),
     ),
 )

@@ -53,13 +53,13 @@ def _read(filling: Filling) -> Session:
             raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
         values |= found
         written |= dict.fromkeys(found, word)
-    said = Session(issue=filling.filled.issue, **values)
+    command = Session(issue=filling.filled.issue, **values)
     for name, word in written.items():
-        if said.verb not in _VERBS_OF.get(name, _VERBS):
+        if command.verb not in _VERBS_OF.get(name, _VERBS):
             raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
-    if said.verb == RESTORE and said.timestamp is None:
+    if command.verb == RESTORE and command.timestamp is None:
         raise filling.refusal(MistakeKind.MISSING_ARGUMENT, written["verb"], "--timestamp <time>")
-    return said
+    return command
 
 
 def _take(filling: Filling, word: Word) -> dict[str, object]:
@@ -108,11 +108,11 @@ def _is_issue(word: Word) -> bool:
     return word.option and word.text.lower() == "issue"
 
 
-def _words(said: Session) -> Words:
-    issue = reference(said.issue) if said.issue else None
-    values = zip(_VALUES, (said.replicas, said.sync_strategy, said.timestamp), strict=True)
+def _words(command: Session) -> Words:
+    issue = reference(command.issue) if command.issue else None
+    values = zip(_VALUES, (command.replicas, command.sync_strategy, command.timestamp), strict=True)
     options = (f'--{name} "{value}"' for name, value in values if value is not None)
-    return (issue, said.id, *options, f"--{said.verb}", *remark(said.text))
+    return (issue, command.id, *options, f"--{command.verb}", *remark(command.text))
 
 
 ROW = CommandSpec(
@@ -120,7 +120,7 @@ ROW = CommandSpec(
     group=Group.WORK,
     permission=Permission.TRIAGE,
     acting=True,
-    only_asks=lambda said: said.verb in ASKING,
+    only_asks=lambda command: command.verb in ASKING,
     has_more=True,
     slots=(Slot.ISSUE,),
     build=lambda _: Session(),

@@ -19,8 +19,8 @@ LIMITS = {
 }
 
 
-def refusal(said: SessionRefused, language: Language = Language.ENGLISH) -> Markdown:
-    return TEXTS[language].refused(reason=said.reason.value, most=LIMITS.get(said.reason, 0))
+def refusal(message: SessionRefused, language: Language = Language.ENGLISH) -> Markdown:
+    return TEXTS[language].refused(reason=message.reason.value, most=LIMITS.get(message.reason, 0))
 
 
 def _opened(one: facts.SessionOpened, log: LogText) -> str:

@@ -146,15 +146,15 @@ def record_of(trial: Trial, verdicts: Iterable[Verdict], audience: Audience) -> 
     """An accepted link that was removed again counts as rejected."""
     state = audience.state
     since = (audience.now or state.recorded_at) - VERDICT_DAYS * 24 * HOUR
-    said = [
+    links = [
         one.accepted
         and any(other_end(link, one.item) == one.other for link in state.links_at(one.item))
         for one in verdicts
         if one.at > since and one.item in state.items and one.other in state.items
     ]
-    right, count = trial.right + sum(said), trial.answered + len(said)
+    right, count = trial.right + sum(links), trial.answered + len(links)
     figures = (right / count, lower_bound(right, count)) if trial.answered >= FEWEST else ()
-    return Record(sum(said), len(said) - sum(said), *figures)
+    return Record(sum(links), len(links) - sum(links), *figures)
 
 
 def still_open(match: Match, audience: Audience) -> bool:

@@ -74,8 +74,10 @@ def _keep(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> 
     VERDICTS.put(branch, " ".join(_keys(fact.link)), verdict, index)
 
 
-def _told(said: SuggestionAnswered | SuggestionJudged, log: LogText) -> str:
-    return f"{'accepted' if said.accepted else 'rejected'} the suggestion {log.link(said.link)}"
+def _describe(verdict: SuggestionAnswered | SuggestionJudged, log: LogText) -> str:
+    return (
+        f"{'accepted' if verdict.accepted else 'rejected'} the suggestion {log.link(verdict.link)}"
+    )
 
 
 NEEDS = Needs(
@@ -85,7 +87,10 @@ NEEDS = Needs(
 FOLDS = (Fold(SuggestionJudged, _keep),)
 SENTENCES = (
     LogDescription(
-        SuggestionAnswered, lambda one, log: f"on the dashboard, {one.by.login} {_told(one, log)}"
+        SuggestionAnswered,
+        lambda one, log: f"on the dashboard, {one.by.login} {_describe(one, log)}",
     ),
-    LogDescription(SuggestionJudged, lambda one, log: f"{who(one.provenance)} {_told(one, log)}"),
+    LogDescription(
+        SuggestionJudged, lambda one, log: f"{who(one.provenance)} {_describe(one, log)}"
+    ),
 )

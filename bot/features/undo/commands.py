@@ -47,7 +47,7 @@ ROWS = (
         acting=True,
         slots=(Slot.WHAT, Slot.TARGET, Slot.SOURCE),
         build=lambda filled: Undo(filled.what, filled.target, filled.source),
-        words=lambda said: (said.what, *item(said.target), *source_from(said.source)),
+        words=lambda command: (command.what, *item(command.target), *source_from(command.source)),
         usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|sub-issue|dependency"
         "|adopt] [<item>] [from <item>]",
         has_more=True,

@@ -29,13 +29,13 @@ class NothingUndone(Message):
 TEXTS = Texts(__file__)
 
 
-def _nothing(said: NothingUndone, audience: Audience) -> str:
+def _nothing(message: NothingUndone, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    if said.late is not None:
-        link = said.late.link
-        return say.late(by_hand=unlinking(link, audience) if link else "", what=said.late.what)
-    if said.others:
-        rows = [*_choices(said.others, said.item, audience)]
+    if message.late is not None:
+        link = message.late.link
+        return say.late(by_hand=unlinking(link, audience) if link else "", what=message.late.what)
+    if message.others:
+        rows = [*_choices(message.others, message.item, audience)]
         return say.others(rows=[*map(Markdown, listed(rows, audience))])
     return say.nothing()
 

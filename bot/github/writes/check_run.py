@@ -239,5 +239,5 @@ def _run(task: Task) -> CheckRun:
     return task.plan
 
 
-def _digest(told: object) -> str:
-    return sha256(json.dumps(told, sort_keys=True).encode()).hexdigest()[:20]
+def _digest(value: object) -> str:
+    return sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:20]

@@ -176,8 +176,8 @@ def _message(answer: Answer) -> str:
     message, errors = str(body.get("message") or ""), body.get("errors")
     details = map(_detail, errors if isinstance(errors, list) else ())
     more = "; ".join(one for one in details if one not in message)
-    said = ": ".join(filter(None, (message, more)))
-    return " ".join("".join(one if one.isprintable() else " " for one in said).split())
+    joined = ": ".join(filter(None, (message, more)))
+    return " ".join("".join(one if one.isprintable() else " " for one in joined).split())
 
 
 def _detail(error: object) -> str:

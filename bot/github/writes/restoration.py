@@ -33,11 +33,11 @@ async def restoration(task: Task) -> Result:
         if seen.at < since + DOUBT:
             why = "a person's edit may be lost; a webhook that tells may still come"
             return Postponed(why, Instant(since + DOUBT), uncertain=False)
-        return await _told(task) if stands else _already(task)
+        return await _notify(task) if stands else _already(task)
     if people == with_plain_ends(task.restored):
-        return await _told(task) if action.crossed else _already(task)
+        return await _notify(task) if action.crossed else _already(task)
     if not stands:
-        return await _told(task)
+        return await _notify(task)
     if (wait := too_soon(task, seen.at)) is not None:
         return wait
     whole = with_sections_of(seen.body, task.restored)
@@ -47,7 +47,7 @@ async def restoration(task: Task) -> Result:
     if not isinstance(written, Success):
         return slow_retry(task, written)
     if action.crossed:
-        return await _told(task)
+        return await _notify(task)
     return Performed(written.status, as_of=task.as_of, request_id=written.request_id)
 
 
@@ -56,7 +56,7 @@ async def settle_restoration(task: Task) -> Settlement:
     return await settle_reply(task)
 
 
-async def _told(task: Task) -> Result:
+async def _notify(task: Task) -> Result:
     """Post the notice, if there is one."""
     return _already(task) if task.text is None else await reply(task)
 

@@ -52,8 +52,14 @@ def audit(journal: Path, ledger: Path, scene: Scene, expect: tuple[Expectation, 
     actions = audit_deeds(evidence, findings)
     audit_sections(evidence, findings)
     _audit_words(evidence, findings)
-    drafted = [fact["data"] for fact in evidence.book.told() if fact["kind"] == "drafted"]
-    quoted = {one["data"]["draft"] for one in evidence.book.told() if one["kind"] == "notes-quoted"}
+    drafted = [
+        fact["data"] for fact in evidence.book.facts_in_effect() if fact["kind"] == "drafted"
+    ]
+    quoted = {
+        one["data"]["draft"]
+        for one in evidence.book.facts_in_effect()
+        if one["kind"] == "notes-quoted"
+    }
     for one in expect:
         instead = judge(one, evidence)
         if instead is not None:
@@ -82,14 +88,14 @@ def gather(journal: Path, ledger: Path, scene: Scene) -> Evidence:
     """Read both files and combine them."""
     file = read_ledger(ledger)
     book = logbook(file)
-    links = standing(book.told())
+    links = standing(book.facts_in_effect())
     return Evidence(scene, file, book, read_journal(journal, scene.bot), links, _moves(book))
 
 
 def _moves(book: Logbook) -> Mapping[Place, Place]:
     return {
         place_of(fact["data"]["item"]): place_of(fact["data"]["moved_to"])
-        for fact in book.told()
+        for fact in book.facts_in_effect()
         if fact["kind"] == "item-removed" and fact["data"]["moved_to"]
     }
 

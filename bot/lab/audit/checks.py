@@ -38,8 +38,8 @@ def pulls_of(store: Store) -> Mapping[Place, Pull]:
 
 def words_of(run: CheckRun) -> str:
     """All that people can read in a check."""
-    said, notes = run.output, run.output.annotations
-    texts = [said.title, said.summary, said.text]
+    output, notes = run.output, run.output.annotations
+    texts = [output.title, output.summary, output.text]
     texts += [part for one in notes for part in (one.title, one.message, one.raw_details)]
     return "\n".join(text for text in texts if text)
 

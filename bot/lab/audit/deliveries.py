@@ -39,8 +39,8 @@ def audit_deliveries(evidence: Evidence, findings: Findings) -> int:
     }
     for cause, event in expected.items():
         if cause not in book.received:
-            said = f"{event.event} {event.action or ''}".strip()
-            findings.missing(f"delivery {cause} ({said}), {_fate(event)}, is not in the ledger")
+            label = f"{event.event} {event.action or ''}".strip()
+            findings.missing(f"delivery {cause} ({label}), {_fate(event)}, is not in the ledger")
     for cause in book.received:
         guid = cause.removeprefix(prefix)
         if cause.startswith(prefix) and guid not in evidence.journal.events:

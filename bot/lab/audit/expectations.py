@@ -28,7 +28,7 @@ def judge(one: Expectation, evidence: Evidence) -> str | None:
     if found is None:
         raise UserMistake(f"line {one.line}: unknown expectation {one.kind!r}")
     instead = found(one, evidence)
-    return None if instead is None else f"line {one.line}: expected {_said(one)}; {instead}"
+    return None if instead is None else f"line {one.line}: expected {_describe(one)}; {instead}"
 
 
 def _link(one: Expectation, evidence: Evidence) -> str | None:
@@ -132,7 +132,7 @@ def _reaction(one: Expectation, evidence: Evidence) -> str | None:
 def _state(one: Expectation, evidence: Evidence) -> str | None:
     """Check the item's state as ecos last saw it."""
     place, seen = _item(one, one.fields["of"], evidence), None
-    for fact in evidence.book.told():
+    for fact in evidence.book.facts_in_effect():
         if fact["kind"] == "item-observed" and place_of(fact["data"]["item"]["id"]) == place:
             seen = fact["data"]["item"]["state"]
     return None if seen == one.fields["is"] else f"ecos knows it as {seen or 'nothing'}"
@@ -142,8 +142,8 @@ def _section(one: Expectation, evidence: Evidence) -> str | None:
     """Check the App's section of a body at the end. Text that must not be there must never have been there."""
     place, wanted = _item(one, one.fields["on"], evidence), one.fields.get("contains", "")
     if one.negative:
-        said = [text for text in sections_at(place, evidence) if wanted in read(text)]
-        return f"there stood {_quoted(said[0])}" if said else None
+        sections = [text for text in sections_at(place, evidence) if wanted in read(text)]
+        return f"there stood {_quoted(sections[0])}" if sections else None
     shown = standing_section(place, evidence)
     if shown is None:
         return "there stands none"
@@ -167,15 +167,15 @@ def _text(one: Expectation, evidence: Evidence) -> str | None:
     wanted = one.fields["contains"]
     if not one.negative:
         comments = [each for each in evidence.shown() if _is_there(one, each.place, evidence)]
-        said = any(wanted in read(comment.texts[-1]) for comment in comments)
-        return None if said else f"it reads {_read(comments)}"
-    for place, text in _ever_said(evidence):
+        contains = any(wanted in read(comment.texts[-1]) for comment in comments)
+        return None if contains else f"it reads {_read(comments)}"
+    for place, text in _all_texts(evidence):
         if _is_there(one, place, evidence) and (wanted in text or wanted in read(text)):
             return f"{evidence.spell(place)} read {_quoted(text)}"
     return None
 
 
-def _ever_said(evidence: Evidence) -> Iterator[tuple[Place, str]]:
+def _all_texts(evidence: Evidence) -> Iterator[tuple[Place, str]]:
     """Every text that a comment, section or check of the App ever had."""
     yield from evidence.journal.checks
     for comment in evidence.journal.comments.values():
@@ -261,12 +261,12 @@ def _replies(target: Place | int, evidence: Evidence) -> Iterator[Comment]:
 
 
 def _about(inbound: Json, target: Place | int) -> bool:
-    said = inbound["data"]
+    data = inbound["data"]
     match inbound["kind"], target:
         case "comment-written", int():
-            return bool(said["comment"]["id"] == target)
+            return bool(data["comment"]["id"] == target)
         case "item-written", tuple():
-            return place_of(said["item"]["id"]) == target
+            return place_of(data["item"]["id"]) == target
         case _:
             return False
 
@@ -283,6 +283,6 @@ def _quoted(text: str) -> str:
     return repr(text if len(text) <= 200 else f"{text[:200]}…")
 
 
-def _said(one: Expectation) -> str:
+def _describe(one: Expectation) -> str:
     words = " ".join(f"{name} {value!r}" for name, value in one.fields.items() if name != "because")
     return f"{one.kind} {words}"

@@ -56,42 +56,42 @@ class Logbook:
 
     def note(self, entry: Entry) -> None:
         """Record one entry."""
-        said = entry.payload
+        payload = entry.payload
         match entry.kind:
             case "received" if entry.first:
                 if entry.key in self.received:
                     self.twice.append(entry.key)
-                self.received[entry.key] = said["inbound"]
+                self.received[entry.key] = payload["inbound"]
             case "decided":
-                self._decided(said)
-                self.since[said["cause"]] = entry.at
+                self._decided(payload)
+                self.since[payload["cause"]] = entry.at
             case "done":
-                text, comment = said["text"], said["comment"]
-                receipt = Receipt(said["status"], comment, text, said["already"])
-                self.receipts.setdefault(said["action"], receipt)
-                self._filed(said)
-                self.twins_healed += said["twins_removed"]
+                text, comment = payload["text"], payload["comment"]
+                receipt = Receipt(payload["status"], comment, text, payload["already"])
+                self.receipts.setdefault(payload["action"], receipt)
+                self._filed(payload)
+                self.twins_healed += payload["twins_removed"]
             case "settled":
-                self.twins_healed += said["twins_removed"]
-            case "failed" if said["retry_at"] is None:
-                self.given_up[said["action"]] = said["reason"]
+                self.twins_healed += payload["twins_removed"]
+            case "failed" if payload["retry_at"] is None:
+                self.given_up[payload["action"]] = payload["reason"]
             case "parked":
-                self.parked[said["cause"]] = said["reason"]
+                self.parked[payload["cause"]] = payload["reason"]
             case "unparked":
-                self.parked.pop(said["cause"], None)
-                if said["verdict"] == "drop":
-                    self.dropped.add(said["cause"])
+                self.parked.pop(payload["cause"], None)
+                if payload["verdict"] == "drop":
+                    self.dropped.add(payload["cause"])
             case _:
                 pass
 
-    def _decided(self, said: Json) -> None:
-        cause = said["cause"]
+    def _decided(self, data: Json) -> None:
+        cause = data["cause"]
         self.parked.pop(cause, None)
         self.facts.pop(cause, None)
-        self.facts[cause] = tuple(said["facts"])
+        self.facts[cause] = tuple(data["facts"])
         for name in [name for name, deed in self.deeds.items() if deed.cause == cause]:
             del self.deeds[name]
-        self.deeds |= {deed.id: deed for deed in _deeds(cause, said["actions"])}
+        self.deeds |= {deed.id: deed for deed in _deeds(cause, data["actions"])}
 
     def _filed(self, done: Json) -> None:
         """The receipt of a discovered issue links it to the one where it was found."""
@@ -101,10 +101,10 @@ class Logbook:
                 found_at = {"repo": deed.place[0], "number": deed.place[1]}
                 new = found_at | {"number": detail["data"]["number"]}
                 link = {"source": new, "relation": "relates", "target": found_at}
-                said = {"link": link, "provenance": _AN_AGENT}
-                self.facts[deed.cause] += ({"kind": "link-declared", "data": said},)
+                declaration = {"link": link, "provenance": _AN_AGENT}
+                self.facts[deed.cause] += ({"kind": "link-declared", "data": declaration},)
 
-    def told(self) -> Iterator[Json]:
+    def facts_in_effect(self) -> Iterator[Json]:
         """Every fact of every valid decision, in log order."""
         for facts in self.facts.values():
             yield from facts
@@ -123,15 +123,15 @@ def place_of(item: Json) -> Place:
 
 def _deeds(cause: str, actions: list[Mapping[str, Json]]) -> Iterator[LoggedAction]:
     for ordinal, action in enumerate(actions):
-        said = action["data"]
+        data = action["data"]
         name = sha256(f"{cause}/{ordinal}".encode()).hexdigest()[:20]
-        link = said.get("link")
-        named = said.get("reaction") or said.get("aspect") or said.get("login")
-        what = named or (_said(link) if link else "")
-        place = place_of(link["source"] if link else said["item"])
-        yield LoggedAction(name, cause, str(action["kind"]), place, said.get("comment"), what)
+        link = data.get("link")
+        named = data.get("reaction") or data.get("aspect") or data.get("login")
+        what = named or (_describe(link) if link else "")
+        place = place_of(link["source"] if link else data["item"])
+        yield LoggedAction(name, cause, str(action["kind"]), place, data.get("comment"), what)
 
 
-def _said(link: Json) -> str:
+def _describe(link: Json) -> str:
     """The relation and the target of ``link``, such as ``part-of 17#4``."""
     return f"{link['relation']} {link['target']['repo']}#{link['target']['number']}"

@@ -34,7 +34,7 @@ _MARKER = re.compile(r"\n*<!-- ecos:[^>]*-->\s*")
 def project(evidence: Evidence, journal: Path) -> Projection:
     """``journal``: names each comment by its author, since ids differ between runs."""
     view = _View(evidence, dict(_comment_names(journal)))
-    kinds = (_links, _states, _labels, _natives, _said, _bodies, _pins, _felt, _checks)
+    kinds = (_links, _states, _labels, _natives, _comments, _bodies, _pins, _felt, _checks)
     return Counter(sentence for kind in kinds for sentence in kind(view))
 
 
@@ -100,10 +100,10 @@ def _proof(view: _View, origin: Origin, proof: Proof) -> str:
 
 def _declarations(view: _View) -> Iterator[tuple[Link, str]]:
     """The last declaration of a link says who confirmed it."""
-    for fact in view.evidence.book.told():
+    for fact in view.evidence.book.facts_in_effect():
         if fact["kind"] == "link-declared":
-            said, by = fact["data"]["link"], fact["data"]["provenance"]
-            link = Link(place_of(said["source"]), said["relation"], place_of(said["target"]))
+            linked, by = fact["data"]["link"], fact["data"]["provenance"]
+            link = Link(place_of(linked["source"]), linked["relation"], place_of(linked["target"]))
             yield link, f"{by['login']} with right {by['right']}"
 
 
@@ -120,7 +120,7 @@ def _states(view: _View) -> Iterator[str]:
 def _newest(view: _View) -> dict[Place, Json]:
     """Each item as ecos saw it last."""
     newest: dict[Place, Json] = {}
-    for fact in view.evidence.book.told():
+    for fact in view.evidence.book.facts_in_effect():
         if fact["kind"] == "item-observed":
             item = fact["data"]["item"]
             known = newest.setdefault(place_of(item["id"]), item)
@@ -176,7 +176,7 @@ def _parents(child: Place, view: _View) -> set[Place]:
     return {one.target for one in links if (one.source, one.relation) == (child, "part-of")}
 
 
-def _said(view: _View) -> Iterator[str]:
+def _comments(view: _View) -> Iterator[str]:
     for comment in view.evidence.shown():
         yield f"comment on {view.item(comment.place)}: {_text(comment)}"
 
@@ -215,8 +215,8 @@ def _checks(view: _View) -> Iterator[str]:
     """Of open pull requests: the others keep what they said when they were merged or closed."""
     for place, pull in view.evidence.scene.pulls.items():
         for run in pull.checks if pull.open else ():
-            said = f"{run.conclusion or run.status}: {_lines(words_of(run))}"
-            yield f"check {run.name} on {view.item(place)} is {said}"
+            text = f"{run.conclusion or run.status}: {_lines(words_of(run))}"
+            yield f"check {run.name} on {view.item(place)} is {text}"
 
 
 def _felt(view: _View) -> Iterator[str]:

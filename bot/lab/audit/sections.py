@@ -28,9 +28,9 @@ def sections_of(text: str) -> dict[str, str]:
 
 def theirs(text: str) -> str:
     """The text outside of the markers, without the blank line that separates the section."""
-    said = _SECTION.sub("", _plain(text))
+    stripped = _SECTION.sub("", _plain(text))
     first = _SECTION.match(_plain(text))
-    return said.removeprefix("\n\n") if first else said
+    return stripped.removeprefix("\n\n") if first else stripped
 
 
 def sections_at(place: Place, evidence: Evidence) -> Iterator[str]:
@@ -68,7 +68,7 @@ def audit_sections(evidence: Evidence, findings: Findings) -> None:
 def _audit_steps(evidence: Evidence, findings: Findings) -> None:
     """Check that no agent was asked twice for the same answer, even after a crash, and no draft proposed twice."""
     steps = Counter[tuple[str, str]]()
-    for fact in evidence.book.told():
+    for fact in evidence.book.facts_in_effect():
         if fact["kind"] == "crew-answered":
             steps[fact["data"]["draft"], fact["data"]["step"]] += 1
         if fact["kind"] == "drafted" and fact["data"]["engine"] != "person":
@@ -83,8 +83,8 @@ def _audit_steps(evidence: Evidence, findings: Findings) -> None:
 
 
 def _audit_words(where: str, bodies: list[Body], findings: Findings) -> None:
-    said = [theirs(body.text) for body in bodies if not body.ours]
-    if said and theirs(bodies[-1].text) != said[-1]:
+    versions = [theirs(body.text) for body in bodies if not body.ours]
+    if versions and theirs(bodies[-1].text) != versions[-1]:
         findings.missing(f"what a person last wrote in the body of {where} does not stand there")
 
 
@@ -108,7 +108,7 @@ def _approvals(evidence: Evidence) -> Iterator[tuple[tuple[Place, str, str | Non
             (fact["data"]["item"]["repo"], fact["data"]["item"]["number"]),
             fact["data"]["purpose"],
         )
-        for fact in book.told()
+        for fact in book.facts_in_effect()
         if fact["kind"] == "draft-asked"
     }
     for cause in reversed(book.facts):

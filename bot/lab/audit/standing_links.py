@@ -48,32 +48,32 @@ class Standing:
     silenced: dict[Link, set[Origin]] = field(default_factory=dict)
 
     def fold(self, fact: Json) -> None:
-        said = fact["data"]
+        data = fact["data"]
         match fact["kind"]:
             case "evidence-stated":
-                self.proofs[_origin(said["origin"])] = dict(_proved(said))
+                self.proofs[_origin(data["origin"])] = dict(_proved(data))
             case "link-declared":
-                link = _link(said["link"])
+                link = _link(data["link"])
                 self.declared.add(link)
                 self.overruled.pop(link, None)
             case "link-declined":
-                link = _link(said["link"])
+                link = _link(data["link"])
                 self.declared.discard(link)
-                if not said.get("native_stays"):
+                if not data.get("native_stays"):
                     self.native.discard(link)
                 self.overruled[link] = {proof.text for proof in self.proved(link)}
             case "link-vouched":
-                self.vouched[_link(said["link"])] = set(said["texts"])
+                self.vouched[_link(data["link"])] = set(data["texts"])
             case "native-observed":
-                self.native.add(_link(said["link"]))
+                self.native.add(_link(data["link"]))
             case "native-removed":
-                self.native.discard(_link(said["link"]))
-            case "item-removed" if said.get("linked"):
-                self._carry(place_of(said["item"]), place_of(said["moved_to"]))
+                self.native.discard(_link(data["link"]))
+            case "item-removed" if data.get("linked"):
+                self._carry(place_of(data["item"]), place_of(data["moved_to"]))
             case "item-removed":
-                self._forget(lambda place: place == place_of(said["item"]))
+                self._forget(lambda place: place == place_of(data["item"]))
             case "link-restored":
-                link = _link(said["link"])
+                link = _link(data["link"])
                 places = self.silenced.get(link, set())
                 read = {at for at in places if link in self.proofs.get(at, ())}
                 self.silenced[link] = places - read
@@ -81,7 +81,7 @@ class Standing:
                 self.overruled[link] = self.overruled.get(link, set()) | texts
             case "repository-removed":
                 self._silence()
-                self._forget(lambda place: place[0] == said["repo"])
+                self._forget(lambda place: place[0] == data["repo"])
             case _:
                 pass
 
@@ -90,11 +90,11 @@ class Standing:
 
     def confirmed(self) -> frozenset[Link]:
         """Links that somebody with triage rights or more stated or confirmed, except in overruled texts."""
-        said = defaultdict[Link, list[Proof]](list)
+        by_link = defaultdict[Link, list[Proof]](list)
         for proofs in self.proofs.values():
             for link, proof in proofs.items():
-                said[link].append(proof)
-        believed = {link for link, proofs in said.items() if self._believed(link, proofs)}
+                by_link[link].append(proof)
+        believed = {link for link, proofs in by_link.items() if self._believed(link, proofs)}
         return frozenset(self.declared | self.native | believed)
 
     def _believed(self, link: Link, proofs: list[Proof]) -> bool:
@@ -148,19 +148,19 @@ def standing(facts: Iterable[Json]) -> Standing:
     return links
 
 
-def _proved(said: Json) -> Iterator[tuple[Link, Proof]]:
-    for one in said["evidence"]:
-        words, by = one["words"], said["provenance"]
+def _proved(data: Json) -> Iterator[tuple[Link, Proof]]:
+    for one in data["evidence"]:
+        words, by = one["words"], data["provenance"]
         proof = Proof(words["text"], words["start"], words["end"], by["right"], by["login"])
         yield _link(one["link"]), proof
 
 
-def _link(said: Json) -> Link:
-    return Link(place_of(said["source"]), said["relation"], place_of(said["target"]))
+def _link(data: Json) -> Link:
+    return Link(place_of(data["source"]), data["relation"], place_of(data["target"]))
 
 
-def _origin(said: Json) -> Origin:
-    return place_of(said["item"]), said["comment"]
+def _origin(data: Json) -> Origin:
+    return place_of(data["item"]), data["comment"]
 
 
 def _touches(link: Link, gone: Gone) -> bool:

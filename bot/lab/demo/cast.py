@@ -39,9 +39,9 @@ class Cast:
         try:
             await self._perform(act)
         except UserMistake as refused:
-            said = str(refused)
-            line = "" if said.startswith("line ") else f"line {act.line}: "
-            raise UserMistake(f"{line}{said}") from refused
+            error_text = str(refused)
+            line = "" if error_text.startswith("line ") else f"line {act.line}: "
+            raise UserMistake(f"{line}{error_text}") from refused
 
     async def _perform(self, act: StoryAct) -> None:
         if act.verb not in AGENT_VERBS:

@@ -58,8 +58,10 @@ class Liar(AgreementWrapper):
             member = engine.member
             if topic == TOPIC and (self._forged >= FORGED_DECISIONS or member.view > 1):
                 odd = to == "replica-4"
-                said = decode(body, list[Message])
-                body = encode([lie for one in said for lie in _told(one, member.committee, odd)])
+                messages = decode(body, list[Message])
+                body = encode(
+                    [lie for one in messages for lie in _versions_of(one, member.committee, odd)]
+                )
             return honest(to, topic, body)
 
         mesh.tell = tell  # type: ignore[method-assign]
@@ -110,7 +112,7 @@ class Liar(AgreementWrapper):
         task.add_done_callback(self._trying.discard)
 
 
-def _told(message: Message, committee: Committee, odd: bool) -> list[Message]:
+def _versions_of(message: Message, committee: Committee, odd: bool) -> list[Message]:
     """What a member gets in place of ``message``. The ``odd`` one gets another proposal than the rest."""
     match message:
         case PrePrepare(vote, batch) if odd:

@@ -154,8 +154,8 @@ class Team:
             if name in self.held:
                 item, token = self.held.pop(name)
                 done = await self._call(name, tools.Done(item, token))
-                said = f"finishes {item}" if done["ok"] else f"is refused: {done['message']}"
-                await self._step(f"{name} {said}")
+                outcome = f"finishes {item}" if done["ok"] else f"is refused: {done['message']}"
+                await self._step(f"{name} {outcome}")
             await self._take(name)
 
     async def _take(self, name: str, lasting: str | None = None) -> bool:

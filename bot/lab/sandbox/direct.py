@@ -46,8 +46,8 @@ class Port:
         answer = self.world.handle(request, now)
         if not isinstance(answer, Answered):
             return NoAnswer(answer.kind, sent=True)
-        said = answer.response
-        return Answer(said.status, said.headers, decode(said.body))
+        response = answer.response
+        return Answer(response.status, response.headers, decode(response.body))
 
     def _credential(self, installation: InstallationId | None, now: Instant) -> str:
         if installation is not None:

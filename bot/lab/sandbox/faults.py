@@ -202,8 +202,8 @@ def refusal_of(fault: Refused) -> Refusal:
     wait = {} if fault.retry_after_s is None else {"retry-after": str(fault.retry_after_s)}
     if isinstance(fault, TooQuick):
         error = {"resource": "IssueComment", "code": "unprocessable", "field": "data"}
-        said = error | {"message": "was submitted too quickly"}
-        return Refusal(422, "Validation Failed", wait, (said,))
+        detail = error | {"message": "was submitted too quickly"}
+        return Refusal(422, "Validation Failed", wait, (detail,))
     return Refusal(fault.code, SECONDARY if fault.code in (403, 429) else "Server Error", wait)
 
 

@@ -29,9 +29,9 @@ def _check_fields(route: Route, call: Call) -> None:
     given = {*call.query} - {"page", "per_page"} if route.method == "GET" else {*call.body}
     lacking = sorted(given - {*route.takes.split()})
     if lacking:
-        said = f"The sandbox does not have {', '.join(lacking)} in {route.method} {route.path}"
+        message = f"The sandbox does not have {', '.join(lacking)} in {route.method} {route.path}"
         errors = tuple({"resource": "Sandbox", "field": one, "code": "custom"} for one in lacking)
-        raise Refusal(422, said, errors=errors)
+        raise Refusal(422, message, errors=errors)
 
 
 def _check_caller(route: Route, call: Call) -> None:

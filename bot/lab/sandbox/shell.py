@@ -146,9 +146,9 @@ class Sandbox:
 
     async def set_hook(self, http: HttpRequest) -> HttpResponse:
         """``PUT /_sandbox/hook`` ``{"url": …, "ping": true}``."""
-        told: dict[str, Any] = await http.json()
-        self.webhook_url = told["url"]
-        if told.get("ping"):
+        body: dict[str, Any] = await http.json()
+        self.webhook_url = body["url"]
+        if body.get("ping"):
             self.world.ping(self.clock())
         self.touched()
         return JSONResponse({})

@@ -44,8 +44,8 @@ class Electorate:
 
     def after(self, committed: Committed) -> "Electorate":
         """The electorate after a change of members, as the log entry describes it."""
-        said: MembershipChanged = codec.from_bytes(MEMBERSHIP_CHANGED, committed.entry.payload)
-        how, _, what = said.change.partition(":")
+        change: MembershipChanged = codec.from_bytes(MEMBERSHIP_CHANGED, committed.entry.payload)
+        how, _, what = change.change.partition(":")
         changes = [(kind, NodeId(int(node))) for kind, node in re.findall(r"(\w+) (\d+)", what)]
         if how == "auto" and not changes:
             return Electorate(self.incoming, NOBODY, self.learners | self.later)
@@ -284,5 +284,5 @@ def _same(one: tuple[Term, Content], other: tuple[Term, Content]) -> bool:
     (before, this), (earlier, that) = one, other
     if not (isinstance(this, Command) and isinstance(that, Command)):
         return False
-    said, heard = (replace(from_bytes(each.data), texts=()) for each in (this, that))
-    return (before, this.id, said) == (earlier, that.id, heard)
+    proposal, heard = (replace(from_bytes(each.data), texts=()) for each in (this, that))
+    return (before, this.id, proposal) == (earlier, that.id, heard)

@@ -93,9 +93,9 @@ def unpacked(data: bytes) -> Iterator[Slot]:
     """The inverse of :func:`packed`."""
     at = 0
     while at < len(data):
-        index, term, stamp, mark, said = _HEAD.unpack_from(data, at)
+        index, term, stamp, mark, encoded = _HEAD.unpack_from(data, at)
         at += _HEAD.size
-        one = from_bytes(data[at + mark : at + mark + said])
+        one = from_bytes(data[at + mark : at + mark + encoded])
         yield Slot(
             Index(index),
             Term(term),
@@ -106,10 +106,10 @@ def unpacked(data: bytes) -> Iterator[Slot]:
             one.texts,
             data[at : at + mark],
         )
-        at += mark + said
+        at += mark + encoded
 
 
 def _packed(slot: Slot) -> bytes:
-    said = to_bytes(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
-    sizes = (len(slot.mark), len(said))
-    return _HEAD.pack(slot.index, slot.term, slot.stamped_at, *sizes) + slot.mark + said
+    data = to_bytes(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
+    sizes = (len(slot.mark), len(data))
+    return _HEAD.pack(slot.index, slot.term, slot.stamped_at, *sizes) + slot.mark + data

@@ -30,14 +30,14 @@ class Roster:
         agreed = self._world.checks.agreed
         for committed in agreed[self._known :]:
             if committed.entry.kind == MEMBERSHIP_CHANGED:
-                said: MembershipChanged = codec.from_bytes(
+                membership: MembershipChanged = codec.from_bytes(
                     MEMBERSHIP_CHANGED, committed.entry.payload
                 )
-                change = from_words(said.change)
+                change = from_words(membership.change)
                 self._configuration = self._configuration.changed(change)
                 self._since.append((committed.entry.index, self._configuration))
                 self._world.counts["membership changes"] += 1
-                self._world.trace.note(f"agreed: {said.change}: {self._configuration}")
+                self._world.trace.note(f"agreed: {membership.change}: {self._configuration}")
         self._known = len(agreed)
         return self._configuration
 

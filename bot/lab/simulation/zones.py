@@ -15,7 +15,7 @@ from bot.lab.simulation.history import Call
 
 Operation = str | None
 """What is written, or None to read; a register that nobody wrote holds None."""
-Told = Call[Operation, Operation]
+RegisterCall = Call[Operation, Operation]
 _NEVER = 2**63
 
 
@@ -27,9 +27,9 @@ class _Cluster:
     written: int = -1  # when the write was invoked; -1 for the initial value
     first_end: int = _NEVER
     last_begin: int = -1
-    calls: list[Told] = field(default_factory=list)
+    calls: list[RegisterCall] = field(default_factory=list)
 
-    def add(self, call: Told) -> None:
+    def add(self, call: RegisterCall) -> None:
         self.calls.append(call)
         self.last_begin = max(self.last_begin, call.invoked)
         self.first_end = min(self.first_end, _NEVER if call.returned is None else call.returned)
@@ -38,12 +38,12 @@ class _Cluster:
         return f"{self.value or 'nothing'} ({self.first_end} … {self.last_begin})"
 
 
-def unexplained(calls: Iterable[Told]) -> Iterator[str]:
+def unexplained(calls: Iterable[RegisterCall]) -> Iterator[str]:
     """A sentence for each register whose reads cannot be explained by any order of its calls.
 
     ``op`` of a write is what is written, and no two write the same. A write with an unknown end has no ``returned``.
     """
-    by_key: defaultdict[Hashable, list[Told]] = defaultdict(list)
+    by_key: defaultdict[Hashable, list[RegisterCall]] = defaultdict(list)
     for call in calls:
         by_key[call.key].append(call)
     for key, mine in by_key.items():
@@ -52,7 +52,7 @@ def unexplained(calls: Iterable[Told]) -> Iterator[str]:
             yield f"register {key}: no order of {len(mine)} calls explains them: {why}"
 
 
-def _wrong(calls: list[Told]) -> str | None:
+def _wrong(calls: list[RegisterCall]) -> str | None:
     clusters: dict[Operation, _Cluster] = {None: _Cluster(None, first_end=-1)}
     for call in calls:
         if call.op is not None:

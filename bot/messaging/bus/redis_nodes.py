@@ -131,15 +131,19 @@ class Nodes:
             raise
         except _FAILURES as error:
             await self.close()
-            said = re.split(r", with args| script: \w{40}", str(error))[0] or "no answer in time"
+            error_text = (
+                re.split(r", with args| script: \w{40}", str(error))[0] or "no answer in time"
+            )
             kind, advice = next(
-                row[1:] for row in _ADVICE if re.search(row[0], f"{type(error).__name__} {said}")
+                row[1:]
+                for row in _ADVICE
+                if re.search(row[0], f"{type(error).__name__} {error_text}")
             )
             if password := self._options.get("password"):
-                said = said.replace(password, "***")
+                error_text = error_text.replace(password, "***")
             about = f" for {' or '.join(keys)}" if keys and isinstance(error, ResponseError) else ""
             raise kind(
-                f"ECOS_REDIS_URL does not work{about} ({said[:200].rstrip('. ')}): {advice}"
+                f"ECOS_REDIS_URL does not work{about} ({error_text[:200].rstrip('. ')}): {advice}"
             ) from None
 
     async def _primary(self, key: str) -> Node:

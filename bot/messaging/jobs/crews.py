@@ -54,21 +54,21 @@ class _Run:
             self.job.reservation.release()
 
     def take(self, output: Any) -> "asyncio.Future[None] | None":
-        told = from_plain(_Output, output)
+        decoded = from_plain(_Output, output)
         try:
-            for step in map(strict_json.step_of, told.steps):
+            for step in map(strict_json.step_of, decoded.steps):
                 if step not in self.job.done:
                     self._step(step)
         except (
             strict_json.MalformedJson
         ):  # its text may quote the answer, which must not get into the queue
             raise ValueError("a step does not fit the draft") from None
-        self.trouble, self.fault = told.trouble, told.fault
-        if len(told.booked) > self.bookings:
-            if told.booked[-1] != told.booked[-1].less(Spent()):
+        self.trouble, self.fault = decoded.trouble, decoded.fault
+        if len(decoded.booked) > self.bookings:
+            if decoded.booked[-1] != decoded.booked[-1].less(Spent()):
                 raise ValueError("a cost is negative")
-            self.bookings = len(told.booked)
-            self.booking = asyncio.ensure_future(self.job.book(told.booked[-1]))
+            self.bookings = len(decoded.booked)
+            self.booking = asyncio.ensure_future(self.job.book(decoded.booked[-1]))
         return self.booking
 
     def _step(self, step: Step) -> None:

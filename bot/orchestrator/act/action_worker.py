@@ -206,9 +206,9 @@ class ActionWorker:
 
     def _warn(self, action: ActionId, pending: Pending, reason: str) -> None:
         """Warn once for each kind of action and reason: a feature that a GitHub server lacks fails each time."""
-        said = (kind_of(pending.action), reason)
-        if said not in self._warned:
-            self._warned.add(said)
+        warning = (kind_of(pending.action), reason)
+        if warning not in self._warned:
+            self._warned.add(warning)
             self._context.warn(f"action {action}: {reason}; see `ecos why {action}`")
 
 

@@ -79,10 +79,10 @@ def worded(task: Task, context: Context, sessions: Mapping[Message, Contents]) -
         context.now,
         sessions=sessions,
     )
-    told = row_of(task.action).worded(task, task.action, audience)
+    prepared = row_of(task.action).worded(task, task.action, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()
     return replace(
-        told,
+        prepared,
         names=tuple(sorted(audience.named - {repository.snapshot.id})),
         titles=tuple(sorted(titles)),
     )

@@ -82,7 +82,7 @@ class WriteKind(Generic[Wanted]):
     """Performs the action idempotently, whatever earlier attempts left."""
     settle: Callable[[Task], Awaitable[Settlement]]
     """Checks once more, and repairs the effects of earlier writes that arrived late."""
-    told: Callable[[Wanted, LogText], str]
+    describe: Callable[[Wanted, LogText], str]
     """How `ecos why` describes it."""
     aspect: Aspect | None = None
     worded: Callable[[Task, Wanted, Audience], Task] = _as_it_is

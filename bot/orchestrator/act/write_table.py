@@ -72,7 +72,7 @@ WRITES = Registry[WriteKind[Any]](
         already="a comment of ours ends with the marker of this action",
         perform=reply,
         settle=settle_reply,
-        told=lambda action, log: f"reply in {log.item(action.item)}",
+        describe=lambda action, log: f"reply in {log.item(action.item)}",
         worded=lambda task, action, audience: replace(
             task, text=replies.reply(action.messages, audience)
         ),
@@ -89,7 +89,7 @@ WRITES = Registry[WriteKind[Any]](
         already="200 instead of 201",
         perform=reaction,
         settle=settle_reaction,
-        told=_reacted,
+        describe=_reacted,
     ),
     WriteKind(
         action=Unreact,
@@ -100,7 +100,7 @@ WRITES = Registry[WriteKind[Any]](
         already="none is ours",
         perform=unreaction,
         settle=settle_reaction,
-        told=_reacted,
+        describe=_reacted,
     ),
     WriteKind(
         action=Withdraw,
@@ -111,7 +111,7 @@ WRITES = Registry[WriteKind[Any]](
         already="404",
         perform=withdrawal,
         settle=settle_withdrawal,
-        told=_withdrawn,
+        describe=_withdrawn,
     ),
     WriteKind(
         action=CleanUp,
@@ -122,7 +122,7 @@ WRITES = Registry[WriteKind[Any]](
         already="no comment of ours from before the transfer, and no section",
         perform=clean_up,
         settle=settle_clean_up,
-        told=lambda action, log: (
+        describe=lambda action, log: (
             f"delete what we had written in {log.item(action.item)} before it was moved there"
         ),
         worded=lambda task, action, audience: replace(
@@ -138,7 +138,7 @@ WRITES = Registry[WriteKind[Any]](
         already="the body says what was to be put back, or another text than was to be replaced",
         perform=restoration,
         settle=settle_restoration,
-        told=lambda action, log: (
+        describe=lambda action, log: (
             f"put back what a person wrote in the body of {log.item(action.item)} while we did"
         ),
         worded=restored,

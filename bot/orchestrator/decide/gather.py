@@ -112,7 +112,7 @@ async def gather(
         found.append(lacks)
     asked = Asked(
         inbound,
-        tuple(questions.said),
+        tuple(questions.commands),
         state,
         own,
         around.salt,
@@ -157,10 +157,10 @@ async def _identify(asking: Asking, inbound: Inbound, around: GatherDependencies
 def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
     """The installation to ask with: the event's own, unless it is suspended or the event ends it; else another."""
     own = place_of(inbound, state)[1]
-    said = isinstance(inbound, InstallationChanged) and (
+    changed = isinstance(inbound, InstallationChanged) and (
         inbound.suspended or inbound.change is InstallationChange.DELETED
     )
-    if own is not None and not (said or state.suspended(own) or own in state.uninstalled):
+    if own is not None and not (changed or state.suspended(own) or own in state.uninstalled):
         return own
     others = (one for one in state.installations if one != own and not is_scan(one))
     return min((one for one in others if not state.suspended(one)), default=None)

@@ -78,7 +78,7 @@ class Questions:
         self.items: dict[IssueRef, ItemSeen] = {}
         self.texts: list[Text] = []
         self.overtaken: CommentId | None = None
-        self.said: list[tuple[Command, IssueId | None]] = []
+        self.commands: list[tuple[Command, IssueId | None]] = []
         self._where, self._installation = place_of(inbound, state)
         self._spoken_in = spoken_in(inbound)
         self._own = item_of(inbound)
@@ -276,7 +276,7 @@ class Questions:
         self._name(mentions_of(command), None, FOREVER)
         if isinstance(command, Mistake):
             return
-        self.said.append((command, here))
+        self.commands.append((command, here))
         self._await(command_table.awaited(command), None, by)
         self.wanted.update(command_table.reads(command, here, self._where, self._state))
         if by is not None:

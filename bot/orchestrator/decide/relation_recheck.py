@@ -13,7 +13,7 @@ from bot.state.views import ref_of
 from bot.vocabulary import Instant, IssueRef
 
 
-def told_at(changed: RelationChanged) -> Instant:
+def reported_at(changed: RelationChanged) -> Instant:
     """GitHub's time of the change."""
     return max(end.updated_at for end in changed.ends)
 
@@ -22,7 +22,7 @@ def contradicts(changed: RelationChanged, state: State) -> bool:
     """Whether an earlier webhook of the same second said the opposite."""
     record = state.links.get(changed.link)
     known = record.native if record is not None else NOT_NATIVE
-    return known.heard_at == told_at(changed) and (known.by is not None) is not changed.present
+    return known.heard_at == reported_at(changed) and (known.by is not None) is not changed.present
 
 
 def question(inbound: Inbound, state: State) -> tuple[Call, IssueRef] | None:

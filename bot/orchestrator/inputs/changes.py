@@ -25,7 +25,8 @@ Needed = frozenset[RepoId]
 class Moved:
     """A change at ``item``, visible only to readers who know of all of ``needed``.
 
-    ``face``: its title or state may have changed. ``waits``: its dependencies changed. ``told``: readers must also know
+    ``face``: its title or state may have changed. ``waits``: its dependencies changed.
+    ``reported``: readers must also know
     of one of the repositories that the event is about.
     """
 
@@ -33,7 +34,7 @@ class Moved:
     needed: Needed
     face: bool = False
     waits: bool = False
-    told: bool = False
+    reported: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,8 +54,8 @@ class Changes:
 
     def shows(self, moved: Moved, where: IssueId) -> bool:
         """Whether the readers of ``where`` can see the change. A hidden change must have no effect there."""
-        told = not moved.told or self.readers.hear(where.repo)
-        return told and self.readers.know(moved.needed, where.repo)
+        heard = not moved.reported or self.readers.hear(where.repo)
+        return heard and self.readers.know(moved.needed, where.repo)
 
     def waits_at(self, item: IssueId) -> Iterator[Link]:
         """The dependency links of ``item`` in both directions, before or after the decision."""
@@ -95,7 +96,7 @@ def _moved(
             yield Moved(link.target, ends(link))
     if isinstance(inbound, (RepositoryChanged, InstallationChanged)):
         yield from {  # all that showed a name, or what its readers may know
-            Moved(item, ends(link), face=True, told=True)
+            Moved(item, ends(link), face=True, reported=True)
             for link in before.links
             for item in (link.source, link.target)
         }

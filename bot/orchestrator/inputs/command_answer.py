@@ -52,11 +52,11 @@ class Answer:
     failed: bool = False
 
 
-Said = TypeVar("Said", bound=Command)
+AnyCommand = TypeVar("AnyCommand", bound=Command)
 
 
 @dataclass(frozen=True, slots=True)
-class CommandHandler(Generic[Said]):
+class CommandHandler(Generic[AnyCommand]):
     """``answer`` carries out a ``command`` that the speaker may give.
 
     ``reads``: the state keys that it reads in an item's thread, besides those of the items that it names.
@@ -65,13 +65,17 @@ class CommandHandler(Generic[Said]):
     ``in_order`` commands in the same text. ``awaits``: the dependencies that it adds.
     """
 
-    command: type[Said]
-    answer: Callable[[Said, Speaker, Situation], Answer]
-    reads: Callable[[Said, IssueId | None, State], Iterable[str]] = lambda *_: ()
-    elsewhere: Callable[[Said, RepositorySnapshot | None, State], Iterable[RepoId]] = lambda *_: ()
-    removes: Callable[[Said, IssueId, RepositorySnapshot, State], Iterable[Link]] = lambda *_: ()
+    command: type[AnyCommand]
+    answer: Callable[[AnyCommand, Speaker, Situation], Answer]
+    reads: Callable[[AnyCommand, IssueId | None, State], Iterable[str]] = lambda *_: ()
+    elsewhere: Callable[[AnyCommand, RepositorySnapshot | None, State], Iterable[RepoId]] = (
+        lambda *_: ()
+    )
+    removes: Callable[[AnyCommand, IssueId, RepositorySnapshot, State], Iterable[Link]] = (
+        lambda *_: ()
+    )
     in_order: bool = False
-    awaits: Callable[[Said], Iterable[Mention]] = lambda _: ()
+    awaits: Callable[[AnyCommand], Iterable[Mention]] = lambda _: ()
 
 
 def right_in(repo: RepoId, speaker: Speaker, situation: Situation) -> Permission:

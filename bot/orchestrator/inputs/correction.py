@@ -28,9 +28,9 @@ def mistaken(heard: ReadText, wrong: Collection[str], known: State) -> tuple[str
 
 def corrected_in(item: IssueId, state: State) -> Iterator[CommentId]:
     """The replies in the thread of ``item`` that explain nothing but mistakes which were corrected since."""
-    for told in state.spoken.get(item, ()):
-        if told.mistaken and not _standing(item, state).intersection(told.mistaken):
-            yield told.comment
+    for reply in state.spoken.get(item, ()):
+        if reply.mistaken and not _standing(item, state).intersection(reply.mistaken):
+            yield reply.comment
 
 
 def unreact(origin: Origin, now: Collection[str], known: State) -> Iterator[Unreact]:

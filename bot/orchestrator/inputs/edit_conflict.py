@@ -111,12 +111,12 @@ def _replaced(
     """
     newest = [one for one in people if one.at == people[-1].at]
     tied = any(one.words == stands for one in newest)
-    told = {
+    edits = {
         one.replaced
         for one in ours
         if one.at >= newest[-1].at and not (tied and (one.replaced, one.words) in put)
     }
-    found = [one for one in newest if one.words != stands and one.words in told - {None}]
+    found = [one for one in newest if one.words != stands and one.words in edits - {None}]
     return found[-1] if found else None
 
 

@@ -201,9 +201,11 @@ def brought(inbound: Inbound, text: TextId) -> IncomingText | None:
     """``text`` as ``inbound`` contains it, regardless of the state; ``None`` if it does not contain it."""
     if isinstance(inbound, PageListed):
         items = (one.item for one in inbound.items if one.item.body == text)
-        said = [(Origin(one.id), one.author, one.updated_at) for one in items]
-        said += [(one.origin, one.by, one.at) for one in inbound.texts if one.text == text]
-        return next((IncomingText(at, text, None, by, when, False) for at, by, when in said), None)
+        origins = [(Origin(one.id), one.author, one.updated_at) for one in items]
+        origins += [(one.origin, one.by, one.at) for one in inbound.texts if one.text == text]
+        return next(
+            (IncomingText(at, text, None, by, when, False) for at, by, when in origins), None
+        )
     spoken = _spoken(inbound, State(), UserId(0))
     return next((incoming for incoming in spoken if incoming.text == text), None)
 

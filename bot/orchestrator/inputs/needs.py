@@ -36,14 +36,14 @@ class Awaited:
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """What a decision is gathered for. ``said``: its commands, each with the item in whose thread it is, if any.
+    """What a decision is gathered for. ``commands``: its commands, each with the item in whose thread it is, if any.
 
     ``own``: the installation of the repository where it happened. ``wanted``: the keys that the decision reads; add
     those that an answer makes necessary.
     """
 
     inbound: Inbound
-    said: tuple[tuple[Command, IssueId | None], ...]
+    commands: tuple[tuple[Command, IssueId | None], ...]
     state: State
     own: InstallationId | None
     salt: Callable[[], bytes]

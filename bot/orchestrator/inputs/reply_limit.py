@@ -24,8 +24,8 @@ def has_room(item: IssueId, situation: Situation) -> bool:
 
 def notice(item: IssueId, situation: Situation) -> tuple[Reply, ...]:
     """The notice that the limit is reached, unless it was written within the last hour."""
-    told = situation.known.limited.get(item, Instant(0))
-    if is_recent(told, situation.now, BUDGET_WINDOW):
+    noticed_at = situation.known.limited.get(item, Instant(0))
+    if is_recent(noticed_at, situation.now, BUDGET_WINDOW):
         return ()
     return (Reply(item, (LimitReached(),)),)
 

@@ -80,7 +80,9 @@ def _showing(changed: frozenset[RepoId], state: State) -> Iterator[str]:
 
 def _tells_of(item: IssueId, state: State) -> Iterator[IssueId]:
     """The items at which ecos may have written the title of ``item``."""
-    yield from (at for at, told in state.spoken.items() if any(item in one.titles for one in told))
+    yield from (
+        at for at, posted in state.spoken.items() if any(item in one.titles for one in posted)
+    )
     for (at, _), own in state.own.items():
         if item.repo in (at.repo, *own.names):
             yield at

@@ -81,6 +81,6 @@ def reading_of(
     whole = document.read_to == len(content)
     outline = read_outline(document, grammar) if lists else None
     outline = None if outline == Outline() else outline
-    said = read_links(document, grammar, outline, description=description)
-    unread = any(not one.inverse for one in said.unread)
-    return ParsedText(said.claims, parse(document, grammar), whole, outline, unread)
+    statements = read_links(document, grammar, outline, description=description)
+    unread = any(not one.inverse for one in statements.unread)
+    return ParsedText(statements.claims, parse(document, grammar), whole, outline, unread)

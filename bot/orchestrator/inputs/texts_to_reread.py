@@ -85,12 +85,12 @@ def made(link: Link, state: State) -> tuple[Call, IssueRef, RelationChanged] | N
         IssueRef(repository.snapshot.name, end.number)
         for repository, end in ((home, link.source), (other, link.target))
     )
-    told = Source(AGAIN, home.installation, home.snapshot, Actor(by.by, by.login))
+    rereading = Source(AGAIN, home.installation, home.snapshot, Actor(by.by, by.login))
     ends = (items[link.source], items[link.target])
     return (
         standing_call(home.installation, source, link.relation),
         target,
-        RelationChanged(told, link, True, ends, other.snapshot),
+        RelationChanged(rereading, link, True, ends, other.snapshot),
     )
 
 

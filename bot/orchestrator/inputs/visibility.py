@@ -18,12 +18,12 @@ from bot.vocabulary import RepoId
 class Readers:
     """The readers of each repository, before and after one decision.
 
-    ``told``: the repositories whose name, readers or installation the event changes.
+    ``reported``: the repositories whose name, readers or installation the event changes.
     """
 
     before: State
     after: State
-    told: frozenset[RepoId]
+    reported: frozenset[RepoId]
 
     def know(self, needed: Iterable[RepoId], where: RepoId) -> bool:
         """Whether the readers of ``where`` may know of all of ``needed``, before or after the decision."""
@@ -35,21 +35,21 @@ class Readers:
 
     def hear(self, where: RepoId) -> bool:
         """Whether the readers of ``where`` may know of one of the repositories that the event changes."""
-        return any(self.know((repo,), where) for repo in self.told)
+        return any(self.know((repo,), where) for repo in self.reported)
 
 
 def readers(inbound: Inbound, before: State, after: State) -> Readers:
     """The readers for a decision on ``inbound``. A change of an installation concerns all of its repositories, unless
     only some were added or removed.
     """
-    told = repositories_of(inbound)
+    repos = repositories_of(inbound)
     if isinstance(inbound, InstallationChanged):
         id_ = inbound.installation
         if before.installations.get(id_) != after.installations.get(id_):
-            told |= {
+            repos |= {
                 repo for repo, known in before.repositories.items() if known.installation == id_
             }
-    return Readers(before, after, told)
+    return Readers(before, after, repos)
 
 
 def ends(link: Link) -> frozenset[RepoId]:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.commands import command as said
+from bot.commands import command as syntax
 from bot.commands.catalogue import row_of
 from bot.commands.parser import Placed, parse_line
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
@@ -52,7 +52,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     """The commands of one text: 👀, one reply, and 🚀 or 😕."""
     origin, text, new = heard.incoming.origin, heard.incoming.text, heard.reading.placed
     if not heard.stands:  # a mistake in a text that was edited since needs no answer
-        new = tuple(one for one in new if not isinstance(one.command, said.Mistake))
+        new = tuple(one for one in new if not isinstance(one.command, syntax.Mistake))
     if text is None or not new:
         return NOTHING
     right = situation.right(heard.incoming.by.id, repository.id)
@@ -97,7 +97,7 @@ def _failed(answered: Answer) -> bool:
 
 def _acts(placed: Placed) -> bool:
     """Whether the command changes something, so that a reaction is enough of an answer."""
-    if isinstance(placed.command, said.Mistake):
+    if isinstance(placed.command, syntax.Mistake):
         return False
     row = row_of(placed.command)
     return row.acting and not row.only_asks(placed.command)
@@ -106,7 +106,7 @@ def _acts(placed: Placed) -> bool:
 def _terminal(inbound: OperatorSpoke, situation: Situation) -> Decision:
     grammar = name_lookup.grammar_of(situation.known, situation.observed.app, None)
     meant = parse_line(inbound.words, grammar)
-    if isinstance(meant, said.Mistake):
+    if isinstance(meant, syntax.Mistake):
         return Decision((OperatorAnswered((noted(meant, TYPED),)),))
     speaker = Speaker(
         Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TYPED
@@ -127,7 +127,7 @@ def _answers(new: Sequence[Placed], speaker: Speaker, situation: Situation) -> I
 
 def _answer(placed: Placed, speaker: Speaker, situation: Situation) -> Answer:
     meant = placed.command
-    if isinstance(meant, said.Mistake):
+    if isinstance(meant, syntax.Mistake):
         return Answer(noted(meant, speaker.text))
     row = row_of(meant)
     needed = Permission.READ if row.only_asks(meant) else row.permission

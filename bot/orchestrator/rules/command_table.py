@@ -6,7 +6,7 @@ A refusal reveals nothing: an item that is hidden from the thread is treated as 
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
-from bot.commands import command as said
+from bot.commands import command as syntax
 from bot.commands.arguments import Slot
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
@@ -44,7 +44,7 @@ class LinkGuard:
 LINK_GUARDS = Registry[LinkGuard]()
 
 
-def answer(command: said.Command, speaker: Speaker, situation: Situation) -> Answer:
+def answer(command: syntax.Command, speaker: Speaker, situation: Situation) -> Answer:
     """Carry out one command that the speaker may give."""
     answered = _meaning_of(command).answer(command, speaker, situation)
     for guard in LINK_GUARDS.rows:
@@ -53,7 +53,7 @@ def answer(command: said.Command, speaker: Speaker, situation: Situation) -> Ans
 
 
 def reads(
-    command: said.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
+    command: syntax.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
 ) -> Iterator[str]:
     """The keys that ``command`` reads in the thread of ``here``, besides those of the items that it names."""
     meaning = _meaning_of(command)
@@ -64,7 +64,7 @@ def reads(
 
 
 def elsewhere(
-    command: said.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
+    command: syntax.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
     """The other repositories in which ``command`` needs a right."""
     meaning = _meaning_of(command)
@@ -76,44 +76,44 @@ def elsewhere(
             )
 
 
-def awaited(command: said.Command) -> Iterable[Mention]:
+def awaited(command: syntax.Command) -> Iterable[Mention]:
     return _meaning_of(command).awaits(command)
 
 
-def in_order(command: said.Command | said.Mistake) -> bool:
-    return isinstance(command, said.Command) and _meaning_of(command).in_order
+def in_order(command: syntax.Command | syntax.Mistake) -> bool:
+    return isinstance(command, syntax.Command) and _meaning_of(command).in_order
 
 
-def _meaning_of(command: said.Command) -> CommandHandler[Any]:
+def _meaning_of(command: syntax.Command) -> CommandHandler[Any]:
     return _meanings()[type(command)]
 
 
 @derived
-def _meanings() -> dict[type[said.Command], CommandHandler[Any]]:
+def _meanings() -> dict[type[syntax.Command], CommandHandler[Any]]:
     return {row.command: row for row in MEANINGS.rows}
 
 
-def _help(command: said.Help, speaker: Speaker, situation: Situation) -> Answer:
+def _help(command: syntax.Help, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(HelpShown(command.topic))
 
 
-def _status(command: said.Status, speaker: Speaker, situation: Situation) -> Answer:
+def _status(command: syntax.Status, speaker: Speaker, situation: Situation) -> Answer:
     item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
     return Answer(item if isinstance(item, MistakeNoted) else StatusShown(item))
 
 
-def _graph(command: said.Graph, speaker: Speaker, situation: Situation) -> Answer:
+def _graph(command: syntax.Graph, speaker: Speaker, situation: Situation) -> Answer:
     item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
     return Answer(item if isinstance(item, MistakeNoted) else GraphShown(item))
 
 
-def _doctor(command: said.Doctor, speaker: Speaker, situation: Situation) -> Answer:
+def _doctor(command: syntax.Doctor, speaker: Speaker, situation: Situation) -> Answer:
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="doctor"))
     return Answer(DoctorShown(speaker.origin.item, situation.observed.details.get(Lacks)))
 
 
-def _why(command: said.Why, speaker: Speaker, situation: Situation) -> Answer:
+def _why(command: syntax.Why, speaker: Speaker, situation: Situation) -> Answer:
     if isinstance(command.subject, str):
         return Answer(MistakeNoted(MistakeKind.NOTHING_KNOWN, command="why"))
     item = item_meant(command.subject, Slot.TARGET, command, speaker, situation)
@@ -121,9 +121,9 @@ def _why(command: said.Why, speaker: Speaker, situation: Situation) -> Answer:
 
 
 MEANINGS = Registry[CommandHandler[Any]](
-    CommandHandler(said.Help, _help),
-    CommandHandler(said.Status, _status),
-    CommandHandler(said.Graph, _graph),
-    CommandHandler(said.Why, _why),
-    CommandHandler(said.Doctor, _doctor),
+    CommandHandler(syntax.Help, _help),
+    CommandHandler(syntax.Status, _status),
+    CommandHandler(syntax.Graph, _graph),
+    CommandHandler(syntax.Why, _why),
+    CommandHandler(syntax.Doctor, _doctor),
 )

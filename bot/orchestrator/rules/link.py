@@ -156,8 +156,10 @@ def _restored(known: State) -> Iterator[Fact]:
         if link.source not in known.items or link.target not in known.items:
             continue
         record = known.links.get(link)
-        if (said := kept.declaration) is not None and not (record is not None and record.declined):
-            yield LinkDeclared(link, said.origin, said.provenance, said.at)
+        if (declaration := kept.declaration) is not None and not (
+            record is not None and record.declined
+        ):
+            yield LinkDeclared(link, declaration.origin, declaration.provenance, declaration.at)
         if kept.vouched is not None:
             yield LinkVouched(link, kept.vouched.provenance, kept.vouched.texts)
         yield LinkRestored(link)

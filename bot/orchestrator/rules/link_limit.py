@@ -28,7 +28,7 @@ def partly(inbound: Inbound, situation: Situation) -> Decision:
             not heard.reading.placed
             and leaves_out(heard, source.repository, situation)
             and situation.right(by, source.repository.id).covers(Permission.TRIAGE)
-            and not _told_before(item, situation)
+            and not _noticed_before(item, situation)
             and adopted(item.repo, situation.known)
             and silent_until(item, situation.known) <= situation.now
             and reply_limit.has_room(item, situation)
@@ -37,6 +37,6 @@ def partly(inbound: Inbound, situation: Situation) -> Decision:
     return NOTHING
 
 
-def _told_before(item: IssueId, situation: Situation) -> bool:
+def _noticed_before(item: IssueId, situation: Situation) -> bool:
     known = situation.known
     return any(known.statements[one].partly for one in known.origins_of.get(item, ()))

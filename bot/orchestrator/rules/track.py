@@ -83,9 +83,9 @@ def _shown(inbound: Inbound, source: Source | None, situation: Situation) -> Ite
     """The repository and the item as ``inbound`` shows them."""
     if source is not None and not is_imported(inbound):
         if isinstance(inbound, RepositoryChanged):
-            yield from _where(source, situation, told=True, former=inbound.former)
+            yield from _where(source, situation, reported=True, former=inbound.former)
         else:
-            yield from _where(source, situation, told=False, former=None)
+            yield from _where(source, situation, reported=False, former=None)
     item = item_of(inbound)
     if item is not None and not _is_echo(inbound, source, situation):
         item = _as_fetched(item, situation)
@@ -128,9 +128,9 @@ _STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)
 
 
 def _where(
-    source: Source, situation: Situation, told: bool, former: RepoName | None
+    source: Source, situation: Situation, reported: bool, former: RepoName | None
 ) -> Iterator[Fact]:
-    """Track the repository. Only an event about it (``told``) renames or moves it, since others may be late.
+    """Track the repository. Only an event about it (``reported``) renames or moves it, since others may be late.
 
     Its visibility is what GitHub shows now, or else the stricter one.
     """
@@ -138,9 +138,9 @@ def _where(
     assert repository is not None, "only news of an installation concerns no single repository"
     known = situation.known.repositories.get(repository.id)
     same = known == Repository(repository, installation)
-    if same and not told and installation in situation.known.installations:
+    if same and not reported and installation in situation.known.installations:
         return
-    if known is not None and not told:
+    if known is not None and not reported:
         now = situation.observed.details.get(VisibilitySeen)
         seen = (now.visibility,) if now else (known.snapshot.visibility, repository.visibility)
         repository = replace(

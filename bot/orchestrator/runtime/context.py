@@ -138,12 +138,12 @@ class Context:
     @property
     def now(self) -> Instant:
         """The current time. After a small step back of the clock, it stands still until the clock catches up."""
-        told = self._ports.now()
-        if told >= self._latest:
-            self._latest = told
-        elif is_ahead(self._latest, told):
-            self._pacer.set_back(Duration(self._latest - told))
-            self._latest = told
+        reported = self._ports.now()
+        if reported >= self._latest:
+            self._latest = reported
+        elif is_ahead(self._latest, reported):
+            self._pacer.set_back(Duration(self._latest - reported))
+            self._latest = reported
             self.clock_set_back()
         return self._latest
 

@@ -167,13 +167,13 @@ def other_end(link: Link, item: IssueId) -> IssueId:
     return link.target if link.source == item else link.source
 
 
-Said = TypeVar("Said", bound=Message)
+AnyMessage = TypeVar("AnyMessage", bound=Message)
 
 
 @dataclass(frozen=True, slots=True)
-class MessageRenderer(Generic[Said]):
+class MessageRenderer(Generic[AnyMessage]):
     """``text`` renders a ``message`` for its audience. ``session``: the session to read first, and as of when."""
 
-    message: type[Said]
-    text: Callable[[Said, Audience], str]
-    session: Callable[[Said], tuple[SessionId, Instant | None]] | None = None
+    message: type[AnyMessage]
+    text: Callable[[AnyMessage, Audience], str]
+    session: Callable[[AnyMessage], tuple[SessionId, Instant | None]] | None = None

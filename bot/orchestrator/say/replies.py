@@ -65,11 +65,11 @@ PARTLY = 10
 def reply(messages: tuple[Message, ...], audience: Audience) -> str:
     """One comment that answers all commands of one text."""
     answers = (str(_say(message, audience)) for message in messages)
-    said = list(dict.fromkeys(answers))  # equal answers once
+    unique = list(dict.fromkeys(answers))  # equal answers once
     if audience.where is None:
-        return "\n\n".join(said)
-    kept = cut(said, BODY_LIMIT)
-    left_out = len(said) - len(kept)
+        return "\n\n".join(unique)
+    kept = cut(unique, BODY_LIMIT)
+    left_out = len(unique) - len(kept)
     more = TEXTS[audience.language].unanswered(count=left_out)
     return "\n\n".join([*kept, more] if left_out else kept)
 
@@ -95,9 +95,9 @@ def _named(noun: object) -> Iterator[IssueId]:
         yield from (item for field in fields(noun) for item in _named(getattr(noun, field.name)))
 
 
-def _help(said: HelpShown, audience: Audience) -> str:
+def _help(message: HelpShown, audience: Audience) -> str:
     language = audience.language
-    row = row_named(said.topic) if said.topic else None
+    row = row_named(message.topic) if message.topic else None
     if row is None and audience.where is None:
         commands = [{"usage": row.usage, "help": row.help(language)} for row in catalogue()]
         return TEXTS[language].help_list(commands=commands)
@@ -121,13 +121,13 @@ def _help_line(row: CommandSpec[Any], language: Language) -> dict[str, str]:
     return {"form": row.shortest, "natural": natural, "help": row.help(language)}
 
 
-def _doctor(said: DoctorShown, audience: Audience) -> str:
-    item, state, say = said.item, audience.state, TEXTS[audience.language]
+def _doctor(message: DoctorShown, audience: Audience) -> str:
+    item, state, say = message.item, audience.state, TEXTS[audience.language]
     known, muted = state.repositories[item.repo], audience.silent_until(item)
     stuck = [one for one in state.waiting.values() if one.repo == item.repo and one.parked]
     faults = (
         "" if known.installation in state.installations else say.not_installed(),
-        *_lacking(said.lacks, audience),
+        *_lacking(message.lacks, audience),
         say.parked(count=len(stuck)) if stuck else "",
         *_mistaken_files(known.snapshot, audience),
     )
@@ -155,18 +155,18 @@ def _lacking(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
     if lacks is None:
         yield say.grant_unknown()
     else:
-        for said, missing in (
+        for problem, missing in (
             (say.permissions_missing, lacks.permissions),
             (say.events_missing, lacks.events),
         ):
             if missing:
-                yield said(
+                yield problem(
                     missing=Markdown(", ").join(Markdown("`{}`").format(one) for one in missing)
                 )
 
 
-def _status(said: StatusShown, audience: Audience) -> str:
-    item, say = said.item, TEXTS[audience.language]
+def _status(message: StatusShown, audience: Audience) -> str:
+    item, say = message.item, TEXTS[audience.language]
     links, known = audience.shown(item), audience.state.items.get(item)
     head = say.status(
         name=audience.name(item),
@@ -235,8 +235,8 @@ def _unconfirmed(item: IssueId, audience: Audience) -> str:
     return TEXTS[audience.language].unconfirmed(names=names, more=more) if others else ""
 
 
-def _graph(said: GraphShown, audience: Audience) -> str:
-    item, say = said.item, TEXTS[audience.language]
+def _graph(message: GraphShown, audience: Audience) -> str:
+    item, say = message.item, TEXTS[audience.language]
     near = mermaid.neighbourhood(item, audience)
     if not near:
         return f"{say.nothing_to_draw(name=audience.name(item))} {say.unlinked()}"
@@ -245,8 +245,8 @@ def _graph(said: GraphShown, audience: Audience) -> str:
     return f"{drawing}\n\n{say.left_out(count=left_out)}" if left_out > 0 else drawing
 
 
-def _why(said: WhyShown, audience: Audience) -> str:
-    item, say = said.item, TEXTS[audience.language]
+def _why(message: WhyShown, audience: Audience) -> str:
+    item, say = message.item, TEXTS[audience.language]
     links = audience.shown(item, confirmed=False)
     rows = listed(["\n".join(_reasons(item, link, audience)) for link in links], audience)
     name = audience.name(item)
@@ -264,11 +264,11 @@ def _partly(item: IssueId, audience: Audience) -> str:
     texts = [
         say.partly_read(
             comment=bool(origin.comment),
-            login=said.provenance.login,
-            at=minute(said.at),
+            login=statement.provenance.login,
+            at=minute(statement.at),
         )
-        for origin, said in known
-        if said.partly
+        for origin, statement in known
+        if statement.partly
     ]
     named = Markdown("; ").join(texts[:PARTLY])
     return say.partly(texts=named, more=max(0, len(texts) - PARTLY)) if texts else ""
@@ -291,8 +291,8 @@ def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
         grounds.append(say.made_native(login=login, native=native))
     if audience.where is None and record.native.unmirrored:
         # the reason may be hidden from the readers of a thread
-        said = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)
-        grounds.append(say.unmirrored(end=record.native.unmirrored.value, said=Markdown(said)))
+        quote = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)
+        grounds.append(say.unmirrored(end=record.native.unmirrored.value, said=Markdown(quote)))
     grounds += [
         _proof(proof, audience) for proof in record.live if audience.readable(proof.origin.item)
     ]
@@ -302,11 +302,11 @@ def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
 def _proof(proof: Proof, audience: Audience) -> Markdown:
     say, comment = TEXTS[audience.language], proof.origin.comment
     words = audience.words(proof.words.text)
-    said = quoted(words[proof.words.start : proof.words.end]) if words is not None else ""
+    quote = quoted(words[proof.words.start : proof.words.end]) if words is not None else ""
     return say.proof(
         login=proof.provenance.login,
         right=proof.provenance.right.name.lower(),
-        words=Markdown(said),
+        words=Markdown(quote),
         place=say.place(comment=comment_of(comment)[0].value if comment else ""),
         name=audience.name(proof.origin.item),
     )

@@ -65,12 +65,12 @@ def texts_of(item: IssueId, state: State) -> dict[Origin, TextId]:
     known = state.items.get(item)
     found = {Origin(item): known.body} if known is not None and known.body else {}
     for origin in state.origins_of.get(item, ()) if known else ():
-        said = state.statements[origin]
-        counts = said.provenance.right.covers(Permission.TRIAGE) or (
-            known and said.provenance.by == known.author.id
+        statement = state.statements[origin]
+        counts = statement.provenance.right.covers(Permission.TRIAGE) or (
+            known and statement.provenance.by == known.author.id
         )
-        if origin.comment and said.waits and said.text and counts:
-            found[origin] = said.text
+        if origin.comment and statement.waits and statement.text and counts:
+            found[origin] = statement.text
     return found
 
 
@@ -93,17 +93,17 @@ def _in_text(
     source: str, origin: Origin, grammar: Grammar, audience: Audience
 ) -> Iterator[Unresolved]:
     document = read(source)
-    said = read_links(document, grammar, description=not origin.comment)
+    statements = read_links(document, grammar, description=not origin.comment)
 
     def at(start: int, end: int, cause: Cause, meant: str | None, *, inverse: bool) -> Unresolved:
         line = source.count("\n", 0, start) + 1
         return Unresolved(origin, line, source[start:end], cause, meant, inverse)
 
     found: dict[int, Unresolved] = {}
-    for one in said.unread:
+    for one in statements.unread:
         why = _cause_of(source[one.start : one.end], shaped=one.shaped)
         found[one.start] = at(one.start, one.end, why, one.meant, inverse=one.inverse)
-    for claim in said.claims:
+    for claim in statements.claims:
         named = claim.mention
         if claim.relation is Relation.DEPENDS_ON and not (claim.inverse and origin.comment):
             cause = _cause(named, origin, audience)
@@ -119,9 +119,11 @@ def _states_more(source: str, read_to: int, grammar: Grammar) -> bool:
     if not rest:
         return False
     document = read(rest)
-    said = read_links(document, grammar)
+    statements = read_links(document, grammar)
     return (
-        document.read_to < len(rest) or bool(said.unread) or any(one.waits for one in said.claims)
+        document.read_to < len(rest)
+        or bool(statements.unread)
+        or any(one.waits for one in statements.claims)
     )
 
 

@@ -24,8 +24,8 @@ def verb(link: Link, language: Language = Language.ENGLISH) -> str:
 def phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:
     """The link from the side of ``item``, with the name of the other end."""
     inward = link.source != item
-    said = TEXTS[audience.language].verb(relation=link.relation.value, inward=inward)
-    return Markdown("{} {}").format(said, audience.name(link.source if inward else link.target))
+    verb = TEXTS[audience.language].verb(relation=link.relation.value, inward=inward)
+    return Markdown("{} {}").format(verb, audience.name(link.source if inward else link.target))
 
 
 def sentence(link: Link, audience: Audience) -> Markdown:

@@ -215,9 +215,9 @@ class Entries:
         item = work.state.items[IssueId(work.repo, found.number)]
         await self._prepare(found.author, [body])
         texts = work.texts(Place(work.repo, found.number, found.id))
-        said = found.author, texts.lay_aside(body), found.created_at, found.updated_at
+        fields = found.author, texts.lay_aside(body), found.created_at, found.updated_at
         written = CommentWritten(
-            work.source(), item, CommentSnapshot(found.id, *said), imported=True
+            work.source(), item, CommentSnapshot(found.id, *fields), imported=True
         )
         await work.say(Piece(name, written, texts.all))
 

@@ -100,13 +100,13 @@ class Batch:
 
     def name(self) -> str:
         """A digest of the parts, which tells this batch from others."""
-        said = (
+        parts = (
             [(one.item.id, one.item.updated_at) for one in self.items],
             [(one.origin, one.at) for one in self.texts],
             [one.link for one in self.relations],
             self.step,
         )
-        return sha256(codec.dump(said)).hexdigest()[:8]
+        return sha256(codec.dump(parts)).hexdigest()[:8]
 
 
 @dataclass(frozen=True, slots=True)

@@ -57,9 +57,9 @@ class Sentences(LogText):
                 return f"listed: {self.item(item.id)}"
             case PageListed(source, _, _, items, texts, relations):
                 counts = {"items": items, "texts": texts, "relations": relations}
-                said = ", ".join(f"{name}: {len(some)}" for name, some in counts.items() if some)
+                summary = ", ".join(f"{name}: {len(some)}" for name, some in counts.items() if some)
                 name = source.repository.name if source.repository else "a repository"
-                return f"listed in {name}: {said or 'nothing new'}"
+                return f"listed in {name}: {summary or 'nothing new'}"
             case CommentWritten(source, item, comment, edited):
                 verb = "edited" if edited else "wrote"
                 return f"{source.sender.login} {verb} {self.place(Origin(item.id, comment.id))}"
@@ -131,7 +131,7 @@ class Sentences(LogText):
         return sentence(ended, self)
 
     def action(self, action: Action) -> str:
-        return row_of(action).told(action, self)
+        return row_of(action).describe(action, self)
 
 
 def _people(inbound: Inbound | None) -> dict[UserId, str]:

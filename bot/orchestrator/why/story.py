@@ -103,10 +103,10 @@ class Story:
             case MembershipChanged(change):
                 yield f"the group of replicas changed: {change}"
             case GroupChanged(group, added, joined, removed, agreed):
-                told = [f"{seat.name} added" for seat in added]
-                told += [f"{replica} joined" for _, replica in joined]
-                told += [f"certificate {serial[:8]} revoked" for serial in removed]
-                yield f"{group}: {', '.join([*told, f'now at {agreed}'] if agreed else told)}"
+                lines = [f"{seat.name} added" for seat in added]
+                lines += [f"{replica} joined" for _, replica in joined]
+                lines += [f"certificate {serial[:8]} revoked" for serial in removed]
+                yield f"{group}: {', '.join([*lines, f'now at {agreed}'] if agreed else lines)}"
             case TokenChanged(digest, grant):
                 yield f"token {digest[:8]} " + (f"added as {grant.name}" if grant else "revoked")
             case InboxRead(holder, index):
@@ -137,7 +137,7 @@ class Story:
         }
 
     def _done(self, done: Done, actions: Mapping[str, str]) -> str:
-        told = f"done: {actions.get(done.action, 'an action')} ({done.action}), in {self._led(done.term)}"
+        text = f"done: {actions.get(done.action, 'an action')} ({done.action}), in {self._led(done.term)}"
         needless = done.already and not (done.refused and done.status)
         parts = [
             "it was so already" if needless else f"GitHub answered {done.status}",
@@ -147,7 +147,7 @@ class Story:
             f"{done.twins_removed} late copies removed" if done.twins_removed else "",
             f"request {done.request_id}" if done.request_id else "",
         ]
-        return f"{told}; {', '.join(part for part in parts if part)}"
+        return f"{text}; {', '.join(part for part in parts if part)}"
 
     def _led(self, term: Term) -> str:
         leader = leader_of(term, self.history) or "?"

@@ -41,27 +41,27 @@ class Wait:
         return f"{counted}, since {_minute(self.since)}: {self.why}"
 
 
-def waits(state: State, history: Reading, told: Mapping[str, Any] | None) -> Iterator[Wait]:
-    """The pending work. ``told``: the running bot's report; ``None`` for a state in the past."""
+def waits(state: State, history: Reading, report: Mapping[str, Any] | None) -> Iterator[Wait]:
+    """The pending work. ``report``: the running bot's report; ``None`` for a state in the past."""
     for group in backlog(state, partial(recorded_at, history)):
-        why = _why(group, state, history, told)
+        why = _why(group, state, history, report)
         yield Wait(group.what, len(group.works), group.since, why)
 
 
-def _why(group: Backlog, state: State, history: Reading, told: Mapping[str, Any] | None) -> str:
+def _why(group: Backlog, state: State, history: Reading, report: Mapping[str, Any] | None) -> str:
     if group.what is WaitKind.PARKED:
         return "`ecos parked` lists them"
     if state.suspended(group.home) and group.home is not None:
         return f"{state.installations[group.home].login} is suspended on GitHub"
-    if told == STOPPED:
+    if report == STOPPED:
         return "ecos does not answer: does `ecos serve` run?"
-    told = told or {}
+    report = report or {}
     calls = ("read", "write") if group.what is WaitKind.UPDATES else ("read",)
-    held = told.get("held", {})
+    held = report.get("held", {})
     until = max((held.get(f"{call} {group.home}", 0) for call in calls), default=0)
     if until:
         return f"GitHub's rate limit until {_minute(until)}"
-    delays = told.get("delays", {})
+    delays = report.get("delays", {})
     named = [delays[work] for work in (*group.works, SURVEY) if work in delays]
     if named:
         return f"{named[0]['why']}; tried again at {_minute(named[0]['until'])}"

@@ -173,8 +173,12 @@ def is_promised(link: Link, state: State) -> bool:
 
     Such a declaration has no origin and triage rights. Others have a thread, or the full rights of the terminal.
     """
-    said = record.declaration if (record := state.links.get(link)) else None
-    return said is not None and said.origin is None and said.provenance.right is Permission.TRIAGE
+    declaration = record.declaration if (record := state.links.get(link)) else None
+    return (
+        declaration is not None
+        and declaration.origin is None
+        and declaration.provenance.right is Permission.TRIAGE
+    )
 
 
 def closed_by(pull: IssueId, state: State) -> list[IssueId]:

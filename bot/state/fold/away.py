@@ -65,7 +65,7 @@ def keep(branch: State, repo: RepoId) -> None:
     for name in lost if len(lost) > MOST else ():
         branch.former = branch.former.delete(name)
     for link, record in [*branch.links.items()]:
-        if repo in (link.source.repo, link.target.repo) and (kept := _said(record)) is not None:
+        if repo in (link.source.repo, link.target.repo) and (kept := _declared(record)) is not None:
             branch.away = branch.away.set(link, kept)
     for link in sorted(branch.away, key=lambda link: (branch.away[link].since, link))[:-MOST]:
         branch.away = branch.away.delete(link)
@@ -107,7 +107,7 @@ def restore(branch: State, link: Link, index: Index) -> None:
         branch.away = branch.away.set(link, left)
 
 
-def _said(record: LinkRecord) -> LinkRecord | None:
+def _declared(record: LinkRecord) -> LinkRecord | None:
     """The part of ``record`` that reading the texts again cannot rebuild, with its overruled proofs."""
     overruled = {*record.declined, *(record.native.declined or ())}
     proofs = tuple(proof for proof in record.proofs if proof.words.text in overruled)

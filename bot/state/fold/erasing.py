@@ -38,9 +38,9 @@ def schedule(branch: State, fact: Fact, cause: str, index: Index) -> None:
         waiting = branch.waiting.get(cause)
         upto = index if place.number or waiting is None else waiting.received
         branch.erasing = branch.erasing.set(place, DueErasure(upto, cause, why))
-        for told in told_of(branch, place):
-            branch.erasing = branch.erasing.set(told, DueErasure(index, cause, why))
-            branch.briefed = branch.briefed.delete(IssueId(told.repo, told.number))
+        for copy in dependent_places(branch, place):
+            branch.erasing = branch.erasing.set(copy, DueErasure(index, cause, why))
+            branch.briefed = branch.briefed.delete(IssueId(copy.repo, copy.number))
 
 
 def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
@@ -55,7 +55,7 @@ def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
         )
 
 
-def told_of(state: State, gone: Place) -> list[Place]:
+def dependent_places(state: State, gone: Place) -> list[Place]:
     """The places of crews' inputs and outputs that are based on texts at ``gone``. Crews are never given comments."""
     return [
         Place(target.repo, target.number, CREW)
@@ -90,16 +90,16 @@ def schedule_words(branch: State, origin: Origin, cause: str, index: Index) -> N
 
 def _schedule_report(branch: State, inbound: CrewInbound, cause: str, index: Index) -> None:
     """Store whose texts the crew was given. If one of these items is gone, the crew's texts must be erased at once."""
-    target, told = inbound.item, branch.briefed.get(inbound.item)
-    if inbound.told is not None:
-        told = tuple(sorted({*(told or ()), *inbound.told} - {target}))
-        branch.briefed = branch.briefed.set(target, told)
-    if told is None or any(one not in branch.items for one in told):
+    target, briefed = inbound.item, branch.briefed.get(inbound.item)
+    if inbound.described_items is not None:
+        briefed = tuple(sorted({*(briefed or ()), *inbound.described_items} - {target}))
+        branch.briefed = branch.briefed.set(target, briefed)
+    if briefed is None or any(one not in branch.items for one in briefed):
         place = Place(target.repo, target.number, CREW)
         branch.erasing = branch.erasing.set(
             place, DueErasure(index, cause, "what it tells of is gone")
         )
-        branch.briefed = branch.briefed.delete(target) if told is not None else branch.briefed
+        branch.briefed = branch.briefed.delete(target) if briefed is not None else branch.briefed
 
 
 def settle(branch: State, erased: Erased, key: str) -> None:

@@ -27,14 +27,14 @@ def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
             )
             branch.outbox = branch.outbox.set(action, named)
     for place, spoken in [*branch.spoken.items()]:
-        told = tuple(
+        moved = tuple(
             replace(one, names=_and(one.names, to.repo), titles=(*one.titles, to))
             if item in one.titles
             else one
             for one in spoken
         )
-        if told != spoken:
-            branch.spoken = branch.spoken.set(place, told)
+        if moved != spoken:
+            branch.spoken = branch.spoken.set(place, moved)
             graph.touch(branch, place, index)
     for (place, aspect), own in [*branch.own.items()]:
         if own.comment is not None and item.repo in (place.repo, *own.names):
@@ -73,8 +73,8 @@ def _moved(link: Link, item: IssueId, to: IssueId) -> Link:
 
 def _retold(statement: Statement, item: IssueId, to: IssueId) -> Statement:
     """``statement`` with ``to`` in place of ``item``."""
-    told = (replace(one, link=_moved(one.link, item, to)) for one in statement.evidence)
-    evidence = tuple(one for one in told if one.link.source != one.link.target)
+    renamed = (replace(one, link=_moved(one.link, item, to)) for one in statement.evidence)
+    evidence = tuple(one for one in renamed if one.link.source != one.link.target)
     return replace(statement, evidence=evidence)
 
 
@@ -88,8 +88,8 @@ def _carried(
             proofs.append(proof)
             statement = branch.statements.get(proof.origin)
             if statement is not None:
-                told = _retold(statement, item, to)
-                branch.statements = branch.statements.set(proof.origin, told)
+                moved = _retold(statement, item, to)
+                branch.statements = branch.statements.set(proof.origin, moved)
         elif proof.origin in texts:
             proofs.append(replace(proof, origin=texts[proof.origin]))
     return replace(record, proofs=tuple(proofs))

@@ -218,11 +218,11 @@ def _keep_spoken(branch: State, pending: Pending, done: Done, index: Index) -> N
     gone = pending.action.comment if isinstance(pending.action, Withdraw) else None
     kept = tuple(one for one in before if one.comment != gone and one.at > now - SPOKEN_WINDOW)
     if isinstance(pending.action, Reply) and done.comment is not None:
-        told = PostedReply(
+        reply = PostedReply(
             done.comment, pending.names, now, pending.titles, pending.action.mistaken
         )
-        if told.names or told.titles or told.mistaken:
-            kept = (*kept, told)
+        if reply.names or reply.titles or reply.mistaken:
+            kept = (*kept, reply)
     if kept != before:
         branch.spoken = branch.spoken.set(item, kept) if kept else branch.spoken.delete(item)
         graph.touch(branch, item, index)

@@ -60,20 +60,20 @@ class Above:
         nested = self._child is not None and line.depth > self._child
         if not nested:
             self._child = line.depth if line.depth and named.opens and named.names else None
-        said = self._over(named, source)
-        said = Over(None) if nested and said is None else said
-        return said if said is None or said.word or _is_in_list(line, source) else None
+        context = self._over(named, source)
+        context = Over(None) if nested and context is None else context
+        return context if context is None or context.word or _is_in_list(line, source) else None
 
     def _below(self, heading: Line, source: str, *, named: bool) -> None:
         level = source.count("#", whole_row(source, heading.start)[0], heading.start)
-        said = None if named else self._label(heading)
-        if said is not None and said.word == NEEDS:
-            self._outer = (level, said)
+        context = None if named else self._label(heading)
+        if context is not None and context.word == NEEDS:
+            self._outer = (level, context)
         elif level <= self._outer[0]:
             self._outer = (0, None)
-        elif said is None and not named:
-            said = _continued(self._outer[1], heading)
-        self._heading, self._line, self._child = said, None, None
+        elif context is None and not named:
+            context = _continued(self._outer[1], heading)
+        self._heading, self._line, self._child = context, None, None
 
     def _over(self, named: Named, source: str) -> Over | None:
         line = named.line
@@ -88,9 +88,9 @@ class Above:
             self._line = None
         if named.groups:
             return self.label()
-        said = self._label(line)
-        if said is not None:
-            self._line = (line.depth, said)
+        context = self._label(line)
+        if context is not None:
+            self._line = (line.depth, context)
         elif self._line is None or line.depth <= self._line[0]:
             introduces = line.text.rstrip().endswith(":")
             self._line = (line.depth, _continued(self._heading, line)) if introduces else None
@@ -112,16 +112,16 @@ class Above:
         if len(line.text) > LONGEST_LABEL:
             return None
         words = tokens(line.text)
-        said, word = [one.word for one in words if one.word.isalpha()], label(words, self.grammar)
-        if 0 < len(said) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
-            if said[0] in RETRACTED and (len(said) == 1 or said[1] in VAGUE):
+        plain, word = [one.word for one in words if one.word.isalpha()], label(words, self.grammar)
+        if 0 < len(plain) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
+            if plain[0] in RETRACTED and (len(plain) == 1 or plain[1] in VAGUE):
                 return Over(None, void=True) if line.block is not Block.HEADING else None
-            if said[-1] in OPTIONS:
+            if plain[-1] in OPTIONS:
                 return Over(None)
         if word is None or word.relation is Relation.CLOSES:
             return None
         either = line.start + 1 if _ONE_OF.search(line.text) else 0
-        return Over(word, line.folded or not VAGUE.isdisjoint(said), either)
+        return Over(word, line.folded or not VAGUE.isdisjoint(plain), either)
 
 
 def _is_in_list(line: Line, source: str) -> bool:
@@ -133,13 +133,15 @@ def _continued(heading: Over | None, line: Line) -> Over | None:
     """What a heading still says after a sentence that introduces the list, or after the name of a group."""
     if heading is None or heading.word is None:
         return heading
-    said = {one.word for one in tokens(line.text[: 3 * LONGEST_LABEL])}
-    if not said.isdisjoint(OTHERWISE):
+    plain = {one.word for one in tokens(line.text[: 3 * LONGEST_LABEL])}
+    if not plain.isdisjoint(OTHERWISE):
         return None
-    if heading.word == NEEDS and not said.isdisjoint(WAITING):
-        denied = not said.isdisjoint(NOT) and said.isdisjoint(("until", "before", "avant", "tant"))
+    if heading.word == NEEDS and not plain.isdisjoint(WAITING):
+        denied = not plain.isdisjoint(NOT) and plain.isdisjoint(
+            ("until", "before", "avant", "tant")
+        )
         either = line.start + 1 if _ONE_OF.search(line.text) else heading.either
         return None if denied else replace(heading, either=either)
-    if not said.isdisjoint(NOT) or topic_of(line.text) in (Topic.EXCLUDED, Topic.REMARKS):
+    if not plain.isdisjoint(NOT) or topic_of(line.text) in (Topic.EXCLUDED, Topic.REMARKS):
         return None
-    return replace(heading, sure=heading.word != NEEDS and len(said) <= 6)
+    return replace(heading, sure=heading.word != NEEDS and len(plain) <= 6)

@@ -86,13 +86,14 @@ class Stated:
 class _Sentence:
     """The words before and behind one :data:`ITEM`.
 
-    ``told``: the items named before it in the line have a relation. ``continues``: the sentence follows a semicolon.
+    ``has_subject``: the items named before it in the line have a relation.
+    ``continues``: the sentence follows a semicolon.
     """
 
-    said: Sequence[str]
+    before: Sequence[str]
     rest: Sequence[str]
     naming: Naming
-    told: bool
+    has_subject: bool
     continues: bool
 
 
@@ -100,70 +101,74 @@ def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
     """What is said of each :data:`ITEM` of a line, in order; ``None`` if it is only named."""
     spelt = [one.word for one in words]
     same, quoted = _is_same_and_closed(words, spelt), _quoted(spelt)
-    first, told = 0, False
+    first, has_subject = 0, False
     ends = [nth for nth, word in enumerate(spelt) if word in ENDS and _ends(words, nth)]
     for last in [*ends, len(words)]:
         asked, continues = spelt[last : last + 1] == ["?"], spelt[first - 1 : first] == [";"]
         for at in [nth for nth in range(first, last) if spelt[nth] == ITEM]:
             begin = max(first, at - REACH)
-            said, rest = spelt[begin:at], spelt[at + 1 : min(last, at + REACH)]
+            before, rest = spelt[begin:at], spelt[at + 1 : min(last, at + REACH)]
             found = None
-            if not (asked and _asks(said, rest)) and not (at in quoted and at - 1 in quoted):
-                sentence = _Sentence(said, rest, words[at].naming, told, continues)
+            if not (asked and _asks(before, rest)) and not (at in quoted and at - 1 in quoted):
+                sentence = _Sentence(before, rest, words[at].naming, has_subject, continues)
                 found = _stated(sentence, words[begin : at + 1], grammar)
             if same and (found is None or found.word == _DUPLICATES):
                 found = Stated(_DUPLICATES, found.begin if found else words[at].begin)
             if found is None and words[at].naming in _NO_ITEM:
                 spelt[at] = "x"
             else:
-                told = found is not None
+                has_subject = found is not None
             yield found
         first = last + 1
 
 
 def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> Stated | None:
     """``words``: those before the items, and the items."""
-    said, rest = sentence.said, sentence.rest
-    if _is_conditional(said) or _is_retracted(said):
+    before, rest = sentence.before, sentence.rest
+    if _is_conditional(before) or _is_retracted(before):
         return None
-    phrase = phrase_before(said, grammar)
+    phrase = phrase_before(before, grammar)
     ordered = sentence.naming not in _NO_ITEM or not (
-        ORDER.isdisjoint(said) and ORDER.isdisjoint(rest)
+        ORDER.isdisjoint(before) and ORDER.isdisjoint(rest)
     )
     if ordered and (phrase is None or not phrase.direct):
-        meaning = constructions.stated(said, rest)
+        meaning = constructions.stated(before, rest)
         if meaning is not None and (meaning.sure or phrase is None):
             sure = meaning.sure and sentence.naming is not Naming.ADDRESS
             return Stated(meaning.word, words[-1].begin, sure)
     if phrase is None or not _holds(sentence, phrase):
         return None
-    subject = subject_of(said[: phrase.begin], told=sentence.told)
-    if subject is Subject.UNCLEAR and not phrase.direct and not _is_a_thing(said[: phrase.begin]):
+    subject = subject_of(before[: phrase.begin], has_subject=sentence.has_subject)
+    if subject is Subject.UNCLEAR and not phrase.direct and not _is_a_thing(before[: phrase.begin]):
         return None
     return Stated(phrase.word, words[phrase.begin].begin, _is_sure(sentence, phrase, subject))
 
 
 def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
     """Whether ``phrase`` is true now, and may be said of this item."""
-    said, rest = sentence.said, sentence.rest
-    clause = clause_of(said[: phrase.begin])
-    other = constructions.is_of_another(said[: phrase.begin - len(clause)], clause)
-    if other and phrase.word == NEEDS and said[0] in _CLOSING and said.count(ITEM) == 1:
+    before, rest = sentence.before, sentence.rest
+    clause = clause_of(before[: phrase.begin])
+    other = constructions.is_of_another(before[: phrase.begin - len(clause)], clause)
+    if other and phrase.word == NEEDS and before[0] in _CLOSING and before.count(ITEM) == 1:
         other = False  # "Fixes #3 (blocked by #4)": this waits for what the issue waits for
     passed = (
-        phrase.word in (NEEDS, CLOSES) and not clause and _follows_an_object(said[: phrase.begin])
+        phrase.word in (NEEDS, CLOSES) and not clause and _follows_an_object(before[: phrase.begin])
     )
     if (other and not passed) or _is_denied(clause) or constructions.is_over(rest):
         return False
-    if said[phrase.begin : phrase.end] == ["use"] and {"please"}.issuperset(clause):
+    if before[phrase.begin : phrase.end] == ["use"] and {"please"}.issuperset(clause):
         return False  # "Use #3 for questions"
-    if _lists_parts(said, phrase):
+    if _lists_parts(before, phrase):
         return True
-    if ITEM in said and not (sentence.told or passed) and (not clause or clause[0] == "it"):
+    if (
+        ITEM in before
+        and not (sentence.has_subject or passed)
+        and (not clause or clause[0] == "it")
+    ):
         return False  # "#3 is late, blocked by #4", "For whoever takes #3: it needs #4"
     if clause:
         return ITEM not in clause and "you" not in clause and "that one" not in " ".join(clause)
-    if not POINTERS.isdisjoint(said[phrase.end :]) or said[phrase.end - 1] in BEFORE:
+    if not POINTERS.isdisjoint(before[phrase.end :]) or before[phrase.end - 1] in BEFORE:
         return True
     if not rest or (phrase.word == NEEDS and rest[0] in _COMPLEMENTS):
         return True  # "Needs #7 merged"
@@ -173,45 +178,45 @@ def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
 
 
 def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
-    said, rest = sentence.said, sentence.rest
-    if not phrase.direct or not is_whole(said, rest, phrase):
+    before, rest = sentence.before, sentence.rest
+    if not phrase.direct or not is_whole(before, rest, phrase):
         return False
-    if _lists_parts(said, phrase):
+    if _lists_parts(before, phrase):
         return True
-    if list(said[: phrase.begin][-2:]) == [ITEM, "("] and said[0] not in _CLOSING:
+    if list(before[: phrase.begin][-2:]) == [ITEM, "("] and before[0] not in _CLOSING:
         return False  # "Follow-up of #3 (depends on #5)" may be said of either
-    if not _REBASED.isdisjoint(clause_of(said)):
+    if not _REBASED.isdisjoint(clause_of(before)):
         return False  # it tells what was done, as often after the other was merged as before
-    if said[: phrase.end] == ["as", "part", "of"] and SELF.isdisjoint(rest):
+    if before[: phrase.end] == ["as", "part", "of"] and SELF.isdisjoint(rest):
         return False  # "As part of #3, it turned out that"
-    if " ".join(said[phrase.begin : phrase.end]).removesuffix(" this") not in EVERYDAY:
+    if " ".join(before[phrase.begin : phrase.end]).removesuffix(" this") not in EVERYDAY:
         return subject is not Subject.UNCLEAR
-    proposed = not _PROPOSED.isdisjoint(clause_of(said[: phrase.begin]))
-    if rest[:1] == ["by"] or (proposed and said[phrase.begin] not in ("wait", "done", "do")):
+    proposed = not _PROPOSED.isdisjoint(clause_of(before[: phrase.begin]))
+    if rest[:1] == ["by"] or (proposed and before[phrase.begin] not in ("wait", "done", "do")):
         return False  # "Based on #3 by Ada", "I'd like to see this based on #3"
-    if sentence.continues and not phrase.begin and not sentence.told:
+    if sentence.continues and not phrase.begin and not sentence.has_subject:
         return False  # "Tighter warnings; solved by #3"
     return subject is Subject.NAMED and sentence.naming is Naming.PLAIN and not phrase.described
 
 
-def _follows_an_object(said: Sequence[str]) -> bool:
+def _follows_an_object(preceding: Sequence[str]) -> bool:
     """Whether the last item named is an object, as in ``Split from #3,`` but not ``The fix for #3 is late,``."""
-    if ITEM not in said:
+    if ITEM not in preceding:
         return False
-    at = len(said) - 1 - said[::-1].index(ITEM)
-    before = [word for word in clause_of(said[:at]) if word not in FILLERS]
-    return not _BEFORE_OBJECT.isdisjoint(before[-1:]) and _OF_A_SUBJECT.isdisjoint(said[at:])
+    at = len(preceding) - 1 - preceding[::-1].index(ITEM)
+    before = [word for word in clause_of(preceding[:at]) if word not in FILLERS]
+    return not _BEFORE_OBJECT.isdisjoint(before[-1:]) and _OF_A_SUBJECT.isdisjoint(preceding[at:])
 
 
-def _is_a_thing(said: Sequence[str]) -> bool:
+def _is_a_thing(before: Sequence[str]) -> bool:
     """Whether the subject may be what this item is about: ``the export needs the parser from #3``."""
-    clause = clause_of(said)
+    clause = clause_of(before)
     return 0 < len(clause) <= 3 and (clause[0] in ARTICLES or clause[0] in ("ces", "these"))
 
 
-def _lists_parts(said: Sequence[str], phrase: Phrase) -> bool:
+def _lists_parts(before: Sequence[str], phrase: Phrase) -> bool:
     """``Every chapter has its own sub-issue: #3, #4``."""
-    return phrase.word == PARTS and said[phrase.end : phrase.end + 1] == [":"]
+    return phrase.word == PARTS and before[phrase.end : phrase.end + 1] == [":"]
 
 
 def _is_denied(clause: Sequence[str]) -> bool:
@@ -220,20 +225,20 @@ def _is_denied(clause: Sequence[str]) -> bool:
     return not NOT.isdisjoint(clause) and "que" not in clause  # "ne … que" is "only"
 
 
-def _is_conditional(said: Sequence[str]) -> bool:
+def _is_conditional(before: Sequence[str]) -> bool:
     """Whether the sentence is conditional. What follows ``If you review this, note that`` is not."""
-    if CONDITIONS.isdisjoint(said):
+    if CONDITIONS.isdisjoint(before):
         return False
-    return not CONDITIONS.isdisjoint(" ".join(said).rpartition(" note that ")[2].split())
+    return not CONDITIONS.isdisjoint(" ".join(before).rpartition(" note that ")[2].split())
 
 
-def _is_retracted(said: Sequence[str]) -> bool:
+def _is_retracted(before: Sequence[str]) -> bool:
     """``Removed: depends on #3``, ``(was: blocked by #3)``."""
-    return not RETRACTED.isdisjoint(said) and any(
+    return not RETRACTED.isdisjoint(before) and any(
         word in RETRACTED
         and sign in (":", "]", ")")
-        and len(clause_of(said[:nth])) <= (1 if sign == ":" else 0)
-        for nth, (word, sign) in enumerate(pairwise(said))
+        and len(clause_of(before[:nth])) <= (1 if sign == ":" else 0)
+        for nth, (word, sign) in enumerate(pairwise(before))
     )
 
 
@@ -252,16 +257,16 @@ def _quoted(spelt: Sequence[str]) -> set[int]:
     return found
 
 
-def _is_same_and_closed(words: Sequence[Token], said: Sequence[str]) -> bool:
+def _is_same_and_closed(words: Sequence[Token], before: Sequence[str]) -> bool:
     """Whether a line closes its item for another: ``It is the same crash as #3, closing here``."""
-    if not constructions.closes(said) or said.count(ITEM) != 1 or "?" in said:
+    if not constructions.closes(before) or before.count(ITEM) != 1 or "?" in before:
         return False
-    first = last = said.index(ITEM)
+    first = last = before.index(ITEM)
     while first and not _ends(words, first - 1):
         first -= 1
     while last < len(words) and not _ends(words, last):
         last += 1
-    return constructions.is_same(said[first:last]) and not _is_denied(said[first:last])
+    return constructions.is_same(before[first:last]) and not _is_denied(before[first:last])
 
 
 def _ends(words: Sequence[Token], at: int) -> bool:
@@ -272,10 +277,10 @@ def _ends(words: Sequence[Token], at: int) -> bool:
     return following.word != ":" and (words[at].word != "." or words[at].end < following.begin)
 
 
-def _asks(said: Sequence[str], rest: Sequence[str]) -> bool:
+def _asks(before: Sequence[str], rest: Sequence[str]) -> bool:
     """Whether the question is about the relation. In ``Part of #3, can somebody set the parent?`` it is not."""
     pause = next((nth for nth, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None)
-    if (said and said[0] in QUESTIONS) or pause is None:
+    if (before and before[0] in QUESTIONS) or pause is None:
         return True
     asked = rest[pause + 1 :]
     return len(asked) < 5 or asked[0] in TAGS

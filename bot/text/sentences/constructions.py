@@ -195,17 +195,17 @@ def stated(before: Sequence[str], behind: Sequence[str]) -> Meaning | None:
     clause = clause_of(before, _ENDS)
     if not (UNSURE.isdisjoint(clause) and PAST.isdisjoint(clause)):
         return None
-    said, rest = " ".join(clause), " ".join(behind).removeprefix(") ")
+    joined, rest = " ".join(clause), " ".join(behind).removeprefix(") ")
     apposed = before[-1:] == ["("] and behind[:1] == [")"]  # "the parser (#3) has to land first"
     direct = apposed or not before or before[-1] not in PREPOSITIONS
-    if clause and ITEM not in clause and "did not" not in said:
+    if clause and ITEM not in clause and "did not" not in joined:
         for pattern, word in _ANY_BEFORE:
-            if match := pattern.search(said):
-                verb = len(before) - len(clause) + said.count(" ", 0, match.start())
+            if match := pattern.search(joined):
+                verb = len(before) - len(clause) + joined.count(" ", 0, match.start())
                 clear = subject_of(before[:verb]) is not Subject.UNCLEAR
                 return Meaning(word, clear and not match.groupdict().get("noun"))
         for first, then, word, sure in _ANY_AROUND:
-            if then.match(rest) and first.search(said):
+            if then.match(rest) and first.search(joined):
                 return Meaning(word, sure and direct)
     for pattern, word in _ANY_BEHIND:
         if pattern.match(rest):
@@ -216,9 +216,9 @@ def stated(before: Sequence[str], behind: Sequence[str]) -> Meaning | None:
     return found
 
 
-def label(said: Sequence[str]) -> RelationWord | None:
+def label(words: Sequence[str]) -> RelationWord | None:
     """What a line says of the list below it: ``These must be merged before we can tag``."""
-    text = " ".join(said)
+    text = " ".join(words)
     return next((word for pattern, word in _OVER_A_LIST if re.search(pattern, text)), None)
 
 

@@ -134,7 +134,9 @@ def _is_choice(members: Sequence[Member], text: str) -> bool:
     offered = [bool(_OR.search(one)) for one in joints]
     if one_of:
         return all(one.strip() in (",", "/", "") or _OR.search(one) for one in joints[:-1])
-    listed = (one.strip() == "," or said for one, said in zip(joints, offered, strict=True))
+    listed = (
+        one.strip() == "," or is_offered for one, is_offered in zip(joints, offered, strict=True)
+    )
     return offered[-1] and all(listed)
 
 

@@ -34,15 +34,15 @@ def label(line: Sequence[Token], grammar: Grammar) -> RelationWord | None:
 
 
 def label_of(line: Sequence[str], grammar: Grammar) -> RelationWord | None:
-    said = [word for word in line if word not in _SIGNS]
-    if "(" in said:
-        said = said[: said.index("(")]
-    if said[:1] == ["blocked"] and not ITEM_KINDS.isdisjoint(said[1:2]):
+    plain = [word for word in line if word not in _SIGNS]
+    if "(" in plain:
+        plain = plain[: plain.index("(")]
+    if plain[:1] == ["blocked"] and not ITEM_KINDS.isdisjoint(plain[1:2]):
         return None  # "Blocked issues" may wait for this one
-    word = constructions.label(said)
-    while word is None and said:
-        word = _ending(said, grammar)
-        last = said.pop()
+    word = constructions.label(plain)
+    while word is None and plain:
+        word = _ending(plain, grammar)
+        last = plain.pop()
         if last not in _TRAILING and not last.isdigit():
             break
     return word
@@ -58,21 +58,21 @@ def known(phrase: str, grammar: Grammar) -> RelationWord | None:
 
 def is_self(line: Sequence[Token]) -> bool:
     """Whether a cell means the item itself: ``this one``, ``celle-ci``."""
-    said = [one.word for one in line if one.word not in POINTERS]
-    return 0 < len(said) <= 3 and said[0] in SELF and ITEM not in said
+    plain = [one.word for one in line if one.word not in POINTERS]
+    return 0 < len(plain) <= 3 and plain[0] in SELF and ITEM not in plain
 
 
-def _ending(said: Sequence[str], grammar: Grammar) -> RelationWord | None:
-    """The relation that the last words of ``said`` state of this item."""
-    for begin in range(max(0, len(said) - LONGEST), len(said)):
-        phrase = " ".join(said[begin:])
+def _ending(words: Sequence[str], grammar: Grammar) -> RelationWord | None:
+    """The relation that the last words of ``words`` state of this item."""
+    for begin in range(max(0, len(words) - LONGEST), len(words)):
+        phrase = " ".join(words[begin:])
         word = known(phrase, grammar) or LABELS.get(phrase)
         if word is not None:
             parts = word == PARTS  # "We split it into these sub-tasks", "The work consists of"
-            return word if parts or is_this(said[:begin]) else None
-    if len(said) > 1 and said[-1] in THIS and NOT.isdisjoint(said):  # "Duplicates of this"
-        for begin in range(max(0, len(said) - 1 - LONGEST), len(said) - 1):
-            word = PHRASES.get(" ".join(said[begin:-1]))
+            return word if parts or is_this(words[:begin]) else None
+    if len(words) > 1 and words[-1] in THIS and NOT.isdisjoint(words):  # "Duplicates of this"
+        for begin in range(max(0, len(words) - 1 - LONGEST), len(words) - 1):
+            word = PHRASES.get(" ".join(words[begin:-1]))
             if word is not None:
                 return RelationWord(word.relation, not word.inverse)
     return None

@@ -58,38 +58,40 @@ class Phrase:
     described: bool = False
 
 
-def phrase_before(said: Sequence[str], grammar: Grammar) -> Phrase | None:
-    """The phrase that connects ``said`` with the items after it."""
-    end = len(said)
-    far = end > _LONGEST_NOUN and _LEADS.isdisjoint(said[-_LONGEST_NOUN - 1 :])
+def phrase_before(before: Sequence[str], grammar: Grammar) -> Phrase | None:
+    """The phrase that connects ``before`` with the items after it."""
+    end = len(before)
+    far = end > _LONGEST_NOUN and _LEADS.isdisjoint(before[-_LONGEST_NOUN - 1 :])
     if far and grammar.words is default_words():
         return None
     if (
-        said[-1:] == [")"] and "(" in said[-5:] and ITEM not in said[-5:]
+        before[-1:] == [")"] and "(" in before[-5:] and ITEM not in before[-5:]
     ):  # "on top of (the new) #3"
-        end -= said[::-1].index("(") + 1
-    while (found := _ending(said, end, grammar)) is None:
-        if " ".join(said[max(0, end - 2) : end]) in _ONE_OF:
+        end -= before[::-1].index("(") + 1
+    while (found := _ending(before, end, grammar)) is None:
+        if " ".join(before[max(0, end - 2) : end]) in _ONE_OF:
             end -= 2
-        elif end and (said[end - 1] in FILLERS or " ".join(said[max(0, end - 2) : end]) in _STRUCK):
+        elif end and (
+            before[end - 1] in FILLERS or " ".join(before[max(0, end - 2) : end]) in _STRUCK
+        ):
             end -= 1
         else:
-            return _over_colon(said, grammar) or _misspelt(said) or _over_noun(said)
-    if said[found.begin : found.end] == ["blocked"] and not ITEM_KINDS.isdisjoint(
-        said[end : end + 1]
+            return _over_colon(before, grammar) or _misspelt(before) or _over_noun(before)
+    if before[found.begin : found.end] == ["blocked"] and not ITEM_KINDS.isdisjoint(
+        before[end : end + 1]
     ):
         return Phrase(found.begin, end, RelationWord(NEEDS.relation, inverse=True), direct=False)
     return found
 
 
-def is_whole(said: Sequence[str], rest: Sequence[str], phrase: Phrase) -> bool:
+def is_whole(before: Sequence[str], rest: Sequence[str], phrase: Phrase) -> bool:
     """Whether the whole items are meant, unlike in ``#3 task 2``, ``the #3 checkout`` or ``#3 only partly``."""
     if len(rest) > 1 and rest[0] in PIECES and rest[1].isdigit():
         return False
-    if phrase.word.relation is Relation.CLOSES and _is_unfinished(said[: phrase.begin], rest):
+    if phrase.word.relation is Relation.CLOSES and _is_unfinished(before[: phrase.begin], rest):
         return False
     qualifies = bool(rest) and rest[0].isalpha() and rest[0] not in _NO_NOUN_BEHIND
-    return not (qualifies and said[-1] in ARTICLES)
+    return not (qualifies and before[-1] in ARTICLES)
 
 
 def _is_unfinished(before: Sequence[str], rest: Sequence[str]) -> bool:
@@ -102,16 +104,16 @@ def _is_unfinished(before: Sequence[str], rest: Sequence[str]) -> bool:
     return partly or "todo" in before or _LATER.match(" ".join(rest[:4])) is not None
 
 
-def _ending(said: Sequence[str], end: int, grammar: Grammar) -> Phrase | None:
+def _ending(before: Sequence[str], end: int, grammar: Grammar) -> Phrase | None:
     """The longest phrase that ends at ``end``. A label must be followed by a sign, or begin the sentence."""
     usual = grammar.words is default_words()
-    if not end or (usual and said[end - 1] not in _LAST):
+    if not end or (usual and before[end - 1] not in _LAST):
         return None
-    pointed = not POINTERS.isdisjoint(said[end:])
+    pointed = not POINTERS.isdisjoint(before[end:])
     for begin in range(max(0, end - LONGEST), end):
-        if usual and said[begin] not in _FIRST:
+        if usual and before[begin] not in _FIRST:
             continue
-        phrase = " ".join(said[begin:end])
+        phrase = " ".join(before[begin:end])
         word = known(phrase, grammar)
         if word is None and (pointed or begin == 0):
             word = LABELS.get(phrase)
@@ -122,24 +124,30 @@ def _ending(said: Sequence[str], end: int, grammar: Grammar) -> Phrase | None:
     return None
 
 
-def _over_noun(said: Sequence[str]) -> Phrase | None:
+def _over_noun(before: Sequence[str]) -> Phrase | None:
     """The phrase before the thing that the items are about: ``needs the new buckets from #3``."""
-    if _LAST.isdisjoint(said[-_LONGEST_NOUN - 1 : -1]):
+    if _LAST.isdisjoint(before[-_LONGEST_NOUN - 1 : -1]):
         return None
-    if said[-1] in NO_NOUN or not TALK.isdisjoint(said[-3:]):
+    if before[-1] in NO_NOUN or not TALK.isdisjoint(before[-3:]):
         return None
-    for end in range(len(said) - 1, max(0, len(said) - _LONGEST_NOUN - 1), -1):
-        if said[end] in NOT or said[end] in (ITEM, "to", "merged", "see", "voir", "cf"):
+    for end in range(len(before) - 1, max(0, len(before) - _LONGEST_NOUN - 1), -1):
+        if before[end] in NOT or before[end] in (ITEM, "to", "merged", "see", "voir", "cf"):
             return None
-        for begin in range(max(0, end - LONGEST), end) if said[end - 1] in _LAST else ():
-            phrase = " ".join(said[begin:end])
+        for begin in range(max(0, end - LONGEST), end) if before[end - 1] in _LAST else ():
+            phrase = " ".join(before[begin:end])
             word = PHRASES.get(phrase)
             if word and word.relation not in _NEEDS_NO_NOUN:
-                if word == NEEDS and _is_its_end(said[end:]):
+                if word == NEEDS and _is_its_end(before[end:]):
                     return Phrase(begin, end, word)
-                if _is_name(said[end:]):
+                if _is_name(before[end:]):
                     return Phrase(begin, end, word, described=True)
-                articled = said[end] in ARTICLES or said[end - 1] in ("du", "des", "d", "au", "aux")
+                articled = before[end] in ARTICLES or before[end - 1] in (
+                    "du",
+                    "des",
+                    "d",
+                    "au",
+                    "aux",
+                )
                 if articled or phrase in default_words() or (word == NEEDS and not begin):
                     return Phrase(begin, end, word, direct=False)
     return None
@@ -161,24 +169,24 @@ def _is_name(noun: Sequence[str]) -> bool:
     return 0 < len(name) <= 4 and plain and name[-1] in ITEM_KINDS
 
 
-def _over_colon(said: Sequence[str], grammar: Grammar) -> Phrase | None:
+def _over_colon(before: Sequence[str], grammar: Grammar) -> Phrase | None:
     """A label of several words: ``Known duplicates of this issue: #3``."""
-    if not said or said[-1] not in POINTERS:
+    if not before or before[-1] not in POINTERS:
         return None
-    begin = len(said) - 1 - len(clause_of(said[:-1]))
-    word = label_of(said[begin:-1], grammar)
-    return Phrase(begin, len(said) - 1, word) if word is not None else None
+    begin = len(before) - 1 - len(clause_of(before[:-1]))
+    word = label_of(before[begin:-1], grammar)
+    return Phrase(begin, len(before) - 1, word) if word is not None else None
 
 
-def _misspelt(said: Sequence[str]) -> Phrase | None:
+def _misspelt(before: Sequence[str]) -> Phrase | None:
     """A label with one wrong, missing, added or swapped letter: ``bloked by #3``."""
-    end = len(said)
-    while end and said[end - 1] in POINTERS:
+    end = len(before)
+    while end and before[end - 1] in POINTERS:
         end -= 1
-    begin = end - len(clause_of(said[:end]))
+    begin = end - len(clause_of(before[:end]))
     word = (
-        meant(" ".join(said[begin:end]))
-        if 2 <= end - begin <= 4 and ITEM not in said[begin:]
+        meant(" ".join(before[begin:end]))
+        if 2 <= end - begin <= 4 and ITEM not in before[begin:]
         else None
     )
     return Phrase(begin, end, word) if word is not None else None

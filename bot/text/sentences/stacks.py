@@ -39,7 +39,10 @@ def stacked(all_named: Sequence[Named], source: str) -> dict[int, Stated]:
     """The statement about the first items of each stack entry, by the start of its line."""
     runs = groupby(all_named, lambda one: one.line.depth > 0 and one.line.block is Block.PARAGRAPH)
     return {
-        start: said for listed, run in runs if listed for start, said in _of_list([*run], source)
+        start: stated
+        for listed, run in runs
+        if listed
+        for start, stated in _of_list([*run], source)
     }
 
 

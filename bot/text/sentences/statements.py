@@ -61,20 +61,20 @@ class GroupStatement:
         return self.stated is not None and self.stated.sure and self.stated.word == CLOSES
 
 
-def told(
+def statements_of(
     named: Named, trailers: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
 ) -> Iterator[GroupStatement]:
     """The statement about each group of the line. ``over``: what a heading or label above says of it."""
     text, form = named.line.text, is_unticked(named, source)
     last: GroupStatement | None = None
     reached = nth = 0
-    for group, said in zip(named.groups, stated(named.words, grammar), strict=True):
+    for group, statement in zip(named.groups, stated(named.words, grammar), strict=True):
         while nth < len(trailers) and trailers[nth].end <= group.begin:
             nth += 1
         trailer = trailers[nth] if nth < len(trailers) else None
         remark = bool(reached) and _OPENED.match(text, reached, group.begin) is not None
         found = GroupStatement(
-            None if form and said is not None and not _holds_unticked(said) else said
+            None if form and statement is not None and not _holds_unticked(statement) else statement
         )
         if over is not None and not reached:
             found = _in_entry(found, named, over, grammar)
@@ -102,9 +102,9 @@ def _is_waiting(found: GroupStatement, label: Trailer, over: Over | None) -> boo
     return found.stated is None or not found.stated.sure or found.stated.word == NEEDED
 
 
-def _holds_unticked(said: Stated) -> bool:
-    """Whether ``said`` counts after an empty checkbox, which may be an unused row of a form or a task to do."""
-    return said.word == NEEDS or not (said.begin or said.word == CLOSES)
+def _holds_unticked(stated: Stated) -> bool:
+    """Whether ``stated`` counts after an empty checkbox, which may be an unused row of a form or a task to do."""
+    return stated.word == NEEDS or not (stated.begin or stated.word == CLOSES)
 
 
 def _weakened(found: GroupStatement, over: Over | None) -> GroupStatement:
@@ -115,14 +115,14 @@ def _weakened(found: GroupStatement, over: Over | None) -> GroupStatement:
 
 def _in_entry(found: GroupStatement, named: Named, over: Over, grammar: Grammar) -> GroupStatement:
     """What the label above says of the first items of a line, unless its own words say something else."""
-    said = found.stated
-    if over.word is None or (said is not None and said.word != over.word):
+    stated = found.stated
+    if over.word is None or (stated is not None and stated.word != over.word):
         return found
-    if said is not None and said.sure:
+    if stated is not None and stated.sure:
         return replace(found, either=over.either)
     if over.word == NEEDS and _NOT_NEEDED.match(named.line.text, named.groups[0].end):
         return GroupStatement(None)
-    sure = True if said is not None else _stands_for(named, over, grammar)
+    sure = True if stated is not None else _stands_for(named, over, grammar)
     if sure is None:
         return found
     least = _least(vague=over.vague or not named.opens)
@@ -155,8 +155,8 @@ def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
 
 def _in_value(found: GroupStatement, group: Group, trailer: Trailer, text: str) -> GroupStatement:
     """Every item in the value of a label is waited for, unless its own words say something else."""
-    said = found.stated
-    if said is not None and said.sure and said.word != NEEDS:
+    stated = found.stated
+    if stated is not None and stated.sure and stated.word != NEEDS:
         return found
     none = trailer.none and not (
         _AFTER_ALL.fullmatch(text, trailer.begin, group.begin)

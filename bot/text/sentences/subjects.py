@@ -30,29 +30,29 @@ class Subject(Enum):
     UNCLEAR = "unclear"
 
 
-def clause_of(said: Sequence[str], ends: frozenset[str] = SOFT_ENDS) -> Sequence[str]:
+def clause_of(words: Sequence[str], ends: frozenset[str] = SOFT_ENDS) -> Sequence[str]:
     """The words after the last comma, bracket or conjunction."""
-    if ends.isdisjoint(said):
-        return said
-    begin = len(said)
-    while said[begin - 1] not in ends:
+    if ends.isdisjoint(words):
+        return words
+    begin = len(words)
+    while words[begin - 1] not in ends:
         begin -= 1
-    return said[begin:]
+    return words[begin:]
 
 
-def subject_of(said: Sequence[str], *, told: bool = False) -> Subject:
-    """``said``: the sentence up to its verb. ``told``: it has already stated a relation of this item."""
-    if not said:
+def subject_of(preceding: Sequence[str], *, has_subject: bool = False) -> Subject:
+    """``preceding``: the sentence up to its verb. ``has_subject``: it has already stated a relation of this item."""
+    if not preceding:
         return Subject.NAMED
-    clause = clause_of(said)
-    earlier = said[: len(said) - len(clause)]
+    clause = clause_of(preceding)
+    earlier = preceding[: len(preceding) - len(clause)]
     if not is_this(clause) or (clause and earlier and _follows_a_quote(earlier, clause)):
         return Subject.UNCLEAR
     words = _bare(clause)
     borrowed = not words or words in (["it"], ["il"], ["elle"])
     if not words and not _RELATIVE.isdisjoint(clause):
         return Subject.LIKELY
-    if not borrowed or (told and ITEM in earlier) or _is_about_this(earlier):
+    if not borrowed or (has_subject and ITEM in earlier) or _is_about_this(earlier):
         return Subject.NAMED
     return Subject.LIKELY
 

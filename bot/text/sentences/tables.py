@@ -91,9 +91,9 @@ def _field(row: Sequence[Cell], grammar: Grammar) -> RelationWord | None:
     """What one of the two cells of a row says of the items in the other."""
     if len(row) != 2 or row[0].names == row[1].names:
         return None
-    said = row[1] if row[0].names else row[0]
-    of_this = any(word.word in SELF for word in said.words)
-    return label(said.words, grammar) if said is row[0] or of_this else None
+    cell = row[1] if row[0].names else row[0]
+    of_this = any(word.word in SELF for word in cell.words)
+    return label(cell.words, grammar) if cell is row[0] or of_this else None
 
 
 def tables_of(cells: Sequence[Line], source: str) -> Iterator[list[list[Line]]]:

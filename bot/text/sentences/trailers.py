@@ -66,20 +66,20 @@ def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar)
     if ":" not in line.text and "：" not in line.text:
         return []
     labels = [
-        (match, said, word == NEEDED)
+        (match, name, word == NEEDED)
         for match in _LABEL.finditer(line.text)
-        if (word := _means(said := _bare(match["label"]), grammar)) in (NEEDS, NEEDED)
+        if (word := _means(name := _bare(match["label"]), grammar)) in (NEEDS, NEEDED)
     ]
     if not labels:
         return []
     text, breaks = _masked(line.text, groups), sorted(line.breaks(source))
     limits = [*(match.start() for match, *_ in labels[1:]), len(text)]
     found, nth = [], 0
-    for (match, said, inverse), limit in zip(labels, limits, strict=True):
+    for (match, name, inverse), limit in zip(labels, limits, strict=True):
         while nth < len(breaks) and breaks[nth] < match.end():
             nth += 1
         stop = min(limit, breaks[nth]) if nth < len(breaks) else limit
-        one = _trailer(text, match.start("label"), match.end(), stop, said)
+        one = _trailer(text, match.start("label"), match.end(), stop, name)
         found.append(replace(one, inverse=inverse))
     return [replace(one, vague=True) for one in found] if line.folded else found
 
@@ -89,8 +89,8 @@ def of_row(
 ) -> Iterator[Trailer]:
     """A trailer that is written as two cells of a table: ``| Blocked by | #3 |``."""
     match = _CELL.fullmatch(label.text)
-    if match and _means(said := _bare(match["label"]), grammar) == NEEDS:
-        found = _trailer(_masked(value.text, groups), 0, 0, len(value.text), said)
+    if match and _means(bare := _bare(match["label"]), grammar) == NEEDS:
+        found = _trailer(_masked(value.text, groups), 0, 0, len(value.text), bare)
         yield replace(found, vague=found.vague or value.folded)
 
 
@@ -127,12 +127,12 @@ def _bare(label: str) -> str:
     return _AROUND.sub("", folded(label.replace("'", " ").replace("’", " "))).strip()
 
 
-def _means(said: str, grammar: Grammar) -> RelationWord | None:
-    if said.startswith(("blocked pr", "blocked issue")):
+def _means(label: str, grammar: Grammar) -> RelationWord | None:
+    if label.startswith(("blocked pr", "blocked issue")):
         return None  # it names what waits
-    if said == "depends":
+    if label == "depends":
         return NEEDS  # only as a whole label, unlike "it depends:"
-    return grammar.words.get(said) or PHRASES.get(said) or LABELS.get(said) or meant(said)
+    return grammar.words.get(label) or PHRASES.get(label) or LABELS.get(label) or meant(label)
 
 
 def _masked(text: str, groups: Sequence[Group]) -> str:
@@ -143,7 +143,7 @@ def _masked(text: str, groups: Sequence[Group]) -> str:
     return "".join(letters)
 
 
-def _trailer(text: str, label: int, begin: int, limit: int, said: str) -> Trailer:
+def _trailer(text: str, label: int, begin: int, limit: int, wording: str) -> Trailer:
     """The value ends with its sentence."""
     blank = _BLANK.match(text, begin, max(begin, limit))
     begin, depth = blank.end() if blank else begin, 0
@@ -154,4 +154,4 @@ def _trailer(text: str, label: int, begin: int, limit: int, said: str) -> Traile
             break
     value = text[begin:limit].rstrip(" \x00\x02")
     none = not value.startswith("?") and bool(_NONE.match(value.replace("\x01", "x")))
-    return Trailer(label, begin, begin + len(value), none, said in VAGUE)
+    return Trailer(label, begin, begin + len(value), none, wording in VAGUE)

@@ -59,15 +59,17 @@ def _is_wrapped(above: Sequence[Named], below: Named, source: str, grammar: Gram
         return False
     if folded(line.text[-_NEAR:]).rpartition(" ")[2] not in _WORDS:
         return False
-    said, ended = _last_sentence(line)
+    last_words, ended = _last_sentence(line)
     words = [one.word for one in below.words]
     at = words.index(ITEM)
-    phrase = phrase_before([*said, *words[:at]], grammar)
+    phrase = phrase_before([*last_words, *words[:at]], grammar)
     if phrase is None or phrase.word != NEEDS or not phrase.direct:
         return False
-    if not phrase.begin < len(said) <= phrase.end or (at and _CAPITAL.match(below.line.text)):
+    if not phrase.begin < len(last_words) <= phrase.end or (at and _CAPITAL.match(below.line.text)):
         return False
-    if phrase.end == len(said) and _may_end(above[-1], said[phrase.begin :], words[at:], grammar):
+    if phrase.end == len(last_words) and _may_end(
+        above[-1], last_words[phrase.begin :], words[at:], grammar
+    ):
         return False
     if ENDS.isdisjoint(words[at:]) and _ASKED.match(source, below.line.end):
         return False
@@ -79,8 +81,8 @@ def _begins_plainly(above: Sequence[Named], source: str) -> bool:
     for later, one in pairwise(reversed(above)):
         if not _follows(one.line, later.line, source):
             break
-        said, ended = _last_sentence(one.line)
-        if not _DOUBTS.isdisjoint(said) or "#" in said:
+        words, ended = _last_sentence(one.line)
+        if not _DOUBTS.isdisjoint(words) or "#" in words:
             return False
         if ended:
             break

@@ -24,13 +24,13 @@ class _CommentParts:
 def comment_written(
     collector: TextCollector, event: CommentEvent | ReviewCommentEvent, *, edited: bool
 ) -> Inbound:
-    return _written(collector, event, _said(event), edited=edited)
+    return _written(collector, event, _comment_parts(event), edited=edited)
 
 
 def comment_deleted(collector: TextCollector, event: CommentEvent | ReviewCommentEvent) -> Inbound:
-    said = _said(event)
-    item = collector.item(said.item, event.repository, said.kind)
-    return CommentDeleted(collector.source(event), item, said.id)
+    parts = _comment_parts(event)
+    item = collector.item(parts.item, event.repository, parts.kind)
+    return CommentDeleted(collector.source(event), item, parts.id)
 
 
 def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool) -> Inbound | None:
@@ -49,7 +49,7 @@ def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool
     )
 
 
-def _said(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
+def _comment_parts(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
     comment = event.comment
     if isinstance(event, CommentEvent):
         return _CommentParts(event.issue, comment, comment_id(CommentKind.COMMENT, comment.id))
@@ -60,21 +60,21 @@ def _said(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
 def _written(
     collector: TextCollector,
     event: CommentEvent | ReviewCommentEvent | ReviewEvent,
-    said: _CommentParts,
+    parts: _CommentParts,
     *,
     edited: bool,
 ) -> Inbound:
-    comment = said.comment
-    place = Place(event.repository.id, said.item.number, said.id)
+    comment = parts.comment
+    place = Place(event.repository.id, parts.item.number, parts.id)
     before = event.changes.body.from_ if event.changes and event.changes.body else None
     author, source = actor(comment.user), collector.source(event)
     # the text of an ignored bot's own comment, such as one by ecos, is never used, so it is not kept
     kept = not (collector.ignores(author, place.repo) and author.id == source.sender.id)
     return CommentWritten(
         source,
-        collector.item(said.item, event.repository, said.kind),
+        collector.item(parts.item, event.repository, parts.kind),
         CommentSnapshot(
-            said.id,
+            parts.id,
             author,
             collector.lay_aside(comment.body, place) if comment.body and kept else None,
             instant(comment.created_at),
@@ -82,5 +82,5 @@ def _written(
         ),
         edited,
         replaced=collector.lay_aside(before, place) if before is not None and kept else None,
-        not_planned=said.item.state_reason in NOT_PLANNED,
+        not_planned=parts.item.state_reason in NOT_PLANNED,
     )

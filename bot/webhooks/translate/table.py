@@ -64,10 +64,13 @@ def _dependency(
 
 
 def _relation(
-    collector: TextCollector, event: InRepository, said: tuple[End, Relation, End], present: bool
+    collector: TextCollector,
+    event: InRepository,
+    relation_ends: tuple[End, Relation, End],
+    present: bool,
 ) -> Inbound | None:
     """``None`` where GitHub left out the other end: the repository that may see both gets an event of its own."""
-    (first, here), relation, (second, there) = said
+    (first, here), relation, (second, there) = relation_ends
     if first is None or second is None:
         return None
     ends = tuple(

@@ -4,7 +4,7 @@ from hypothesis import event, given
 from hypothesis import strategies as st
 
 from bot.lab.simulation.history import Call
-from bot.lab.simulation.zones import Operation, Told, unexplained
+from bot.lab.simulation.zones import Operation, RegisterCall, unexplained
 from tests.lab.simulation.wing_gong import Model
 from tests.lab.simulation.wing_gong import unexplained as searched
 
@@ -15,10 +15,10 @@ MANY = 60
 
 
 @st.composite
-def histories(draw: st.DrawFn) -> list[Told]:
+def histories(draw: st.DrawFn) -> list[RegisterCall]:
     """Few moments, so that calls touch; reads say anything that is written, or not."""
     names = [str(n) for n in range(draw(st.integers(1, 4)))]
-    calls: list[Told] = []
+    calls: list[RegisterCall] = []
     for name in names:
         invoked, lasts = draw(st.integers(0, 9)), draw(st.none() | st.integers(0, 6))
         calls.append(Call("x", name, invoked, None if lasts is None else invoked + lasts))
@@ -30,7 +30,7 @@ def histories(draw: st.DrawFn) -> list[Told]:
 
 
 @given(histories())
-def test_both_judges_agree(calls: list[Told]) -> None:
+def test_both_judges_agree(calls: list[RegisterCall]) -> None:
     found = list(unexplained(calls))
 
     event("linearizable" if not found else found[0].split(": ")[2].lstrip("0123456789 ")[:12])
@@ -39,12 +39,12 @@ def test_both_judges_agree(calls: list[Told]) -> None:
 
 def test_many_writes_at_once_take_no_time() -> None:
     """A search tries orders of writes that overlap before it finds that a read fits none of them."""
-    writes: list[Told] = [Call("x", str(n), n, MANY * 2) for n in range(MANY)]
-    seen: Told = Call("x", None, MANY * 2 + 1, MANY * 2 + 2, str(MANY - 1))
-    stale: Told = Call("x", None, MANY * 2 + 3, MANY * 2 + 4, "0")
+    writes: list[RegisterCall] = [Call("x", str(n), n, MANY * 2) for n in range(MANY)]
+    seen: RegisterCall = Call("x", None, MANY * 2 + 1, MANY * 2 + 2, str(MANY - 1))
+    stale: RegisterCall = Call("x", None, MANY * 2 + 3, MANY * 2 + 4, "0")
 
     assert list(unexplained([*writes, seen])) == []
-    again: Told = Call("x", None, 300, 301, str(MANY - 1))
+    again: RegisterCall = Call("x", None, 300, 301, str(MANY - 1))
     (found,) = unexplained([*writes, seen, stale, again])
     assert found.endswith("neither 0 (120 … 123) nor 59 (120 … 300) can be the first")
 

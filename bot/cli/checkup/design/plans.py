@@ -5,7 +5,7 @@ from functools import cache
 
 from bot.cli.checkup.design.model import START_THE_BOT, Finding, Level, Setup, unchecked
 from bot.record.session import SessionId, Strategy
-from bot.state.cycles import circles
+from bot.state.cycles import find_cycles
 from bot.state.feature_tables.sessions import MOST_LOGGED, SESSIONS, WARNING_SHARE, Session
 from bot.state.model import State
 from bot.state.repo_settings import masters
@@ -23,7 +23,7 @@ def master_cycles(setup: Setup) -> Iterator[Finding]:
     if unknown or state.imports:
         reason = f"ecos has not read {', '.join(unknown) or 'all issues yet'}."
         yield unchecked("circles", reason, "`ecos doctor` says why.")
-    for path in circles(plans, cache(for_readers(state, None).awaited)):
+    for path in find_cycles(plans, cache(for_readers(state, None).awaited)):
         if names := sorted(_name(one, state) for one in plans.intersection(path)):
             yield Finding(
                 f"circle:{'+'.join(names)}",

@@ -145,9 +145,9 @@ def _down(group: Group, needed: int, mend: str = "Start it, or remove it.") -> I
 
 
 def _gates(state: State, mend: str = _THREE_MEMBERS) -> Iterator[Finding]:
-    said = state.policy.checks
+    checks = state.policy.checks
     levels: set[CheckLevel | None] = {level_of(state, repo) for repo in state.repositories}
-    if CheckLevel.GATE in (levels or {said.default, *dict(said.named).values()}):
+    if CheckLevel.GATE in (levels or {checks.default, *dict(checks.named).values()}):
         yield Finding(
             "gate-without-spare",
             "`checks: gate` is set, and one failure stops ecos. Where its check is required, nobody can merge then.",

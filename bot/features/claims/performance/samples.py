@@ -107,11 +107,11 @@ class Samples:
         for fact in decided.facts:
             self._fact(fact)
         for one in (*decided.facts, *decided.actions):
-            for said in one.messages if isinstance(one, OperatorAnswered | Reply) else ():
-                if isinstance(said, WorkRefused):
+            for message in one.messages if isinstance(one, OperatorAnswered | Reply) else ():
+                if isinstance(message, WorkRefused):
                     worker = self._speaker(inbound)
-                    if worker and said.lost_by(worker):
-                        self._refusal(said.item, worker)
+                    if worker and message.lost_by(worker):
+                        self._refusal(message.item, worker)
 
     def _refusal(self, item: IssueId, worker: str) -> None:
         if worker not in self._refused[item]:

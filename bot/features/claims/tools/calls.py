@@ -31,17 +31,17 @@ class ClaimCalls:
         cause, messages = await self._calls.decide(call, *texts)
         return next((message for message in messages if isinstance(message, WorkRefused)), cause)
 
-    async def note_refusal(self, said: WorkRefused, by: Holder) -> None:
+    async def note_refusal(self, message: WorkRefused, by: Holder) -> None:
         """Logs it once for each claim and asker. If the log is away, the refusal is not counted."""
-        claim = CLAIMS.of(self.replica.state).get(said.item)
-        name = sha256(codec.dump((said.item, by.agent, claim.token if claim else said.taken)))
+        claim = CLAIMS.of(self.replica.state).get(message.item)
+        name = sha256(codec.dump((message.item, by.agent, claim.token if claim else message.taken)))
         cause = f"call:{name.hexdigest()[:32]}"
         if cause in self._noting or self.ports.history.by_key(cause):
             return
         self._noting.add(cause)
         try:
             with suppress(Outage, TimeoutError):
-                await wait_for(self._calls.send(cause, ClaimRefused(said.item, by), ()), BRIEFLY)
+                await wait_for(self._calls.send(cause, ClaimRefused(message.item, by), ()), BRIEFLY)
         finally:
             self._noting.discard(cause)
 

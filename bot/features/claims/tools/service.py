@@ -185,15 +185,15 @@ class ClaimTools:
             await self._calls.note_refusal(refused, call.by)
         return refused or await self._calls.decide(call, *texts)
 
-    async def _refused(self, caller: Caller, said: WorkRefused) -> Outcome:
-        lost = said.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
+    async def _refused(self, caller: Caller, message: WorkRefused) -> Outcome:
+        lost = message.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
         best = self._backlog.best(caller, None, Selection(caller.works)) if lost else None
-        own = SAME_NAME if lost and said.item in caller.claims() else ""
+        own = SAME_NAME if lost and message.item in caller.claims() else ""
         return {
             "ok": False,
-            "reason": said.reason.value,
-            "message": str(refusal(said, caller.work(), caller.name)) + own,
-            **caller.status(said.item),
+            "reason": message.reason.value,
+            "message": str(refusal(message, caller.work(), caller.name)) + own,
+            **caller.status(message.item),
             "next": await described(caller, best) if best else None,
         }
 

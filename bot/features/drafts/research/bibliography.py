@@ -51,8 +51,10 @@ async def bibliography(
         away=[one.value for one in survey.away],
         stand_ins=library.settings.stand_ins,
     )
-    told = any(one.verdict is not Verdict.NOT_CHECKED for one in checked) if checked else skipped
-    return Bibliography(str(shown), survey.away, not (new or told))
+    has_news = (
+        any(one.verdict is not Verdict.NOT_CHECKED for one in checked) if checked else skipped
+    )
+    return Bibliography(str(shown), survey.away, not (new or has_news))
 
 
 def _cited(title: str, authors: tuple[str, ...], year: int | None) -> str:

@@ -23,13 +23,13 @@ class SessionWatcher(FeatureWorker):
         context = self._context
         changed = context.watch(lambda state: state.tables)
         context.watch(lambda _: context.words.forgotten, changed)
-        said: Due = {}
+        announced: Due = {}
         while True:
             due, unmuted = self._closed()
             due |= self._outdated()
-            for cause in sorted(due.keys() - said.keys()):
+            for cause in sorted(due.keys() - announced.keys()):
                 context.scheduler.start(context.propose(Received(due[cause]), cause))
-            said = due
+            announced = due
             await changed.wait(unmuted)
 
     def _closed(self) -> tuple[Due, Instant | None]:

@@ -73,9 +73,9 @@ def _charge(branch: State, fact: CostBooked, index: Index, now: Instant) -> None
     spend(branch, fact.spent, fact.booked, now)
 
 
-def _booked(said: CrewBooked | CostBooked, log: LogText) -> str:
-    cost = f"{said.spent.calls} calls and at most {said.spent.tokens} tokens"
-    return f"draft {said.draft}: {cost} are booked for its next step"
+def _booked(booking: CrewBooked | CostBooked, log: LogText) -> str:
+    cost = f"{booking.spent.calls} calls and at most {booking.spent.tokens} tokens"
+    return f"draft {booking.draft}: {cost} are booked for its next step"
 
 
 FOLD = Fold(CostBooked, _charge)

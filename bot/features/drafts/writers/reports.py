@@ -159,24 +159,26 @@ class Updates(Report):
     def _lines(self) -> Iterator[str]:
         parts = {}
         for master in self._briefed(self._links):
-            told = [one for one in (master, *self._work_of(master)) if self._statements.get(one)]
-            if told or self._links[master].source == self._draft.item:
-                parts[master] = told
+            quoted_items = [
+                one for one in (master, *self._work_of(master)) if self._statements.get(one)
+            ]
+            if quoted_items or self._links[master].source == self._draft.item:
+                parts[master] = quoted_items
         changed = {
-            master: [one for one in told if one == master or one in self._news]
-            for master, told in parts.items()
-            if self._has_news(master, told)
+            master: [one for one in quoted_items if one == master or one in self._news]
+            for master, quoted_items in parts.items()
+            if self._has_news(master, quoted_items)
         }
         if shown := changed or ({} if self._draft.unasked else parts):
             yield f"## {self._say.updates_title()}"
-        for master, told in shown.items():
+        for master, quoted_items in shown.items():
             yield f"\n{self._head(master)}\n"
-            if master not in told:
+            if master not in quoted_items:
                 yield f"- {sentence(self._links[master], self._audience)}."
-            for item in told:
+            for item in quoted_items:
                 yield from (self._row(item, one) for one in self._statements[item][:FEW])
 
-    def _has_news(self, master: IssueId, told: Iterable[IssueId]) -> bool:
+    def _has_news(self, master: IssueId, quoted_items: Iterable[IssueId]) -> bool:
         """Finished work also counts if the approved section names it, for example as a blocker."""
         audience = self._audience
         section = SECTIONS[Purpose.UPDATES].of(audience.state).get(self._draft.item)
@@ -184,7 +186,7 @@ class Updates(Report):
         found = self._progress[master]
         finished = self._news.intersection(found.ended)
         named = (one for one in finished if audience.name(one) in approved)
-        return not self._news.isdisjoint((master, *told, *named))
+        return not self._news.isdisjoint((master, *quoted_items, *named))
 
     def _head(self, master: IssueId) -> str:
         found, item = self._progress[master], self._draft.item

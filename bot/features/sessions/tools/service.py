@@ -272,7 +272,7 @@ async def _erase(
             changed.append(name)
         shared = shared or gone != texts[name]
     await sessions.documents.follow()
-    said = (
+    erased = (
         f"{WHOLE.get(what, f'Note {what}')} of session {call.session} is erased.",
         changed and f"So is its copy in {', '.join(changed)}.",
         notes and "If a reply or an approved section on GitHub shows it, remove it there.",
@@ -280,7 +280,7 @@ async def _erase(
         contents.unheard
         and "Unreachable replicas erase it when they return. Edits that only they have are not erased.",
     )
-    return " ".join(str(one) for one in said if one)
+    return " ".join(str(one) for one in erased if one)
 
 
 async def _erase_texts(calls: Calls, texts: list[TextId], why: str) -> None:

@@ -36,9 +36,9 @@ def set_assignees(
         return Change(store, effect)
     item = replace(item, assignees=after, updated_at=now)
     store = store.with_issue(item)
-    told: list[Happening] = []
+    happenings: list[Happening] = []
     for action, changed in (("unassigned", lost), ("assigned", new)):
         for one in changed:
             shown = {"assignee": simple_user(store, store.users[one])}
-            told.extend(about_item(store, item, action, by.user, shown))
-    return Change(store, effect, tuple(told))
+            happenings.extend(about_item(store, item, action, by.user, shown))
+    return Change(store, effect, tuple(happenings))

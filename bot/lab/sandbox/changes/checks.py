@@ -9,7 +9,7 @@ from bot.lab.sandbox.model.merging import check_plan
 from bot.lab.sandbox.model.records import Issue, Repository
 from bot.lab.sandbox.model.refusal import Refusal, invalid
 from bot.lab.sandbox.model.store import Store
-from bot.lab.sandbox.shapes.checks import check_suite, pull_of, told_run
+from bot.lab.sandbox.shapes.checks import check_suite, pull_of, run_in_webhook
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import branch_of
 
@@ -20,10 +20,10 @@ def _effect(store: Store, kind: EffectKind, one: CheckRun, by: By, content: str 
     return Effect(kind, one.id, one.repo, number, content or one.name, login, check=one)
 
 
-def _told(
+def _happenings(
     store: Store, by: By, one: CheckRun, action: str, extra: Json | None = None
 ) -> tuple[Happening, ...]:
-    payload = {"check_run": told_run(store, one)} | (extra or {})
+    payload = {"check_run": run_in_webhook(store, one)} | (extra or {})
     return about(store, store.repositories[one.repo], ("check_run", action), by.user, payload)
 
 
@@ -32,24 +32,24 @@ def create(store: Store, by: By, draft: CheckRun) -> Change:
     store, fresh = store.fresh()
     made = replace(draft, id=fresh)
     store = store.with_check(made)
-    told = _told(store, by, made, "created")
+    happenings = _happenings(store, by, made, "created")
     if made.status == "completed":
-        told += _told(store, by, made, "completed")
-    return Change(store, _effect(store, "check-created", made, by), told)
+        happenings += _happenings(store, by, made, "completed")
+    return Change(store, _effect(store, "check-created", made, by), happenings)
 
 
 def update(store: Store, by: By, after: CheckRun) -> Change:
     before = store.checks[after.id]
     store = store.with_check(after)
     ended = after.status == "completed" != before.status
-    told = _told(store, by, after, "completed") if ended else ()
-    return Change(store, _effect(store, "check-updated", after, by), told)
+    happenings = _happenings(store, by, after, "completed") if ended else ()
+    return Change(store, _effect(store, "check-updated", after, by), happenings)
 
 
 def rerequest(store: Store, by: By, one: CheckRun) -> Change:
     """The run itself stays as it is. Only the App that owns it is told."""
-    told = _told(store, by, one, "rerequested") if one.app == store.app.id else ()
-    return Change(store, _effect(store, "check-rerequested", one, by), told)
+    happenings = _happenings(store, by, one, "rerequested") if one.app == store.app.id else ()
+    return Change(store, _effect(store, "check-rerequested", one, by), happenings)
 
 
 def rerequest_all(store: Store, by: By, pull: Issue) -> Change:
@@ -72,8 +72,10 @@ def press(store: Store, by: By, one: CheckRun, button: str) -> Change:
         has = ", ".join(each.label for each in one.actions) or "none"
         raise Refusal(422, f"{one.name} has no button {button}; it has: {has}")
     pressed = {"requested_action": {"identifier": found[0].identifier}}
-    told = _told(store, by, one, "requested_action", pressed) if one.app == store.app.id else ()
-    return Change(store, _effect(store, "check-pressed", one, by, found[0].label), told)
+    happenings = (
+        _happenings(store, by, one, "requested_action", pressed) if one.app == store.app.id else ()
+    )
+    return Change(store, _effect(store, "check-pressed", one, by, found[0].label), happenings)
 
 
 def require(store: Store, by: By, repo: Repository, check: str, *, off: bool) -> Change:

@@ -25,13 +25,13 @@ _REPO = r"([\w-]+/[\w.-]+)"
 
 def close_named(store: Store, stamp: Stamp, pull: Issue) -> tuple[Store, tuple[Happening, ...]]:
     """Closes what the description names. A pull request that it names is closed too, as on GitHub."""
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     for at in tuple(named_to_close(store, pull.at.repo, pull.body or "")):
         item = store.issues.get(at)
         if item is not None and (at.repo == pull.at.repo or _may_close(store, stamp.by, item)):
             made = close_item(store, By(stamp.by), item, stamp.at, "completed")
-            store, told = made.store, told + made.happened
-    return store, told
+            store, happenings = made.store, happenings + made.happened
+    return store, happenings
 
 
 def named_to_close(store: Store, here: RepoId, text: str) -> Iterator[IssueId]:
@@ -64,14 +64,14 @@ def _moved(store: Store, ref: Ref, made: Commit) -> tuple[Store, tuple[Happening
     ]
     for one in pulls:
         store = store.with_issue(one)
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     if ref.fork is None:
         payload = push_shape(store, ref.name, before, made)
-        told = about(store, store.repositories[ref.repo], ("push", None), stamp.by, payload)
+        happenings = about(store, store.repositories[ref.repo], ("push", None), stamp.by, payload)
     for one in pulls:
         steps = {"before": before, "after": made.sha}
-        told += about_item(store, one, "synchronize", stamp.by, steps)
-    return store, told
+        happenings += about_item(store, one, "synchronize", stamp.by, steps)
+    return store, happenings
 
 
 def write_files(store: Store, by: By, repo: Repository, now: Instant, files: Files) -> Change:
@@ -80,10 +80,10 @@ def write_files(store: Store, by: By, repo: Repository, now: Instant, files: Fil
     message = f"Change {', '.join(files)}"
     draft = Draft(repo.id, before, MAIN, f"{before}/{MAIN}", files, message)
     store, made = commit(store, Stamp(by.user, now), draft)
-    store, told = _moved(store, Ref(repo.id, MAIN), made)
+    store, happenings = _moved(store, Ref(repo.id, MAIN), made)
     login = store.users[by.user].login
     effect = Effect("commits-pushed", repo.id, repo.id, None, made.sha, login)
-    return Change(store, effect, told)
+    return Change(store, effect, happenings)
 
 
 def push(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Change:
@@ -94,10 +94,10 @@ def push(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Chang
     name = branch.ref.name
     draft = Draft(repo, branch.head, name, f"{branch.head}/{name}", files, item.title, item.at)
     store, made = commit(store, Stamp(by.user, now), draft)
-    store, told = _moved(store, branch.ref, made)
+    store, happenings = _moved(store, branch.ref, made)
     login = store.users[by.user].login
     return Change(
-        store, Effect("commits-pushed", item.id, repo, item.at.number, made.sha, login), told
+        store, Effect("commits-pushed", item.id, repo, item.at.number, made.sha, login), happenings
     )
 
 
@@ -111,10 +111,10 @@ def merge_pull(store: Store, by: By, item: Issue, now: Instant) -> Change:
     parent = tip_of(store, Ref(item.at.repo, into))
     draft = Draft(item.at.repo, parent, into, f"{parent}/{into}", files, message)
     store, made = commit(store, Stamp(by.user, now), draft)
-    store, told = merged(store, made.author, item, made)
+    store, happenings = merged(store, made.author, item, made)
     login = store.users[by.user].login
     effect = Effect("issue-merged", item.id, item.at.repo, item.at.number, "", login)
-    return Change(store, effect, told)
+    return Change(store, effect, happenings)
 
 
 def merged(
@@ -129,10 +129,10 @@ def merged(
         branch=replace(branch_of(item), merged=made.sha),
     )  # fmt: skip
     store = replace(store, commits=store.commits.set(made.sha, made)).with_issue(after)
-    told = about_item(store, after, "closed", stamp.by)
+    happenings = about_item(store, after, "closed", stamp.by)
     store, pushed = _moved(store, base, made)
     store, closed = close_named(store, stamp, after) if base.name == MAIN else (store, ())
-    return store, (*told, *pushed, *closed)
+    return store, (*happenings, *pushed, *closed)
 
 
 def brought(store: Store, item: Issue) -> Files:

@@ -27,7 +27,7 @@ def _check(body: str) -> None:
     check_body("IssueComment", body)
 
 
-def _told(
+def _happenings(
     store: Store, by: By, one: Comment, action: str, extra: Json | None = None
 ) -> tuple[Happening, ...]:
     repo, item = store.repositories[one.on.repo], store.issues[one.on]
@@ -63,14 +63,14 @@ def create_comment(store: Store, by: By, item: Issue, now: Instant, body: str) -
     made = Comment(CommentId(fresh), item.at, by.user, body, now, now, by.app)
     store = _touched(store.with_comment(made), item, now)
     effect = _effect(store, "comment-created", made, by)
-    return Change(store, effect, _told(store, by, made, "created"))
+    return Change(store, effect, _happenings(store, by, made, "created"))
 
 
 def create_review(store: Store, by: By, item: Issue, now: Instant, body: str) -> Change:
     store, made = _reviewed(store, by, item, now, body)
     store = _touched(store.with_comment(made), item, now)
     effect = _effect(store, "comment-created", made, by)
-    return Change(store, effect, _told(store, by, made, "submitted"))
+    return Change(store, effect, _happenings(store, by, made, "submitted"))
 
 
 def create_review_comment(store: Store, by: By, item: Issue, now: Instant, body: str) -> Change:
@@ -80,8 +80,8 @@ def create_review_comment(store: Store, by: By, item: Issue, now: Instant, body:
     made = replace(review, id=comment_id(CommentKind.REVIEW_COMMENT, number))
     store = _touched(store.with_comment(made), item, now)
     effect = _effect(store, "comment-created", made, by)
-    told = _told(store, by, replace(review, body=""), "submitted")
-    return Change(store, effect, told + _told(store, by, made, "created"))
+    happenings = _happenings(store, by, replace(review, body=""), "submitted")
+    return Change(store, effect, happenings + _happenings(store, by, made, "created"))
 
 
 def _reviewed(store: Store, by: By, item: Issue, now: Instant, body: str) -> tuple[Store, Comment]:
@@ -101,7 +101,7 @@ def edit_comment(store: Store, by: By, one: Comment, now: Instant, body: str) ->
         return Change(store, effect)
     store = _touched(store.with_comment(after), store.issues[one.on], now)
     changes = {"changes": {"body": {"from": one.body}}}
-    return Change(store, effect, _told(store, by, after, "edited", changes))
+    return Change(store, effect, _happenings(store, by, after, "edited", changes))
 
 
 def delete_comment(store: Store, by: By, one: Comment, now: Instant) -> Change:
@@ -110,7 +110,7 @@ def delete_comment(store: Store, by: By, one: Comment, now: Instant) -> Change:
         raise Refusal(422, "Can not delete a non-pending pull request review")
     store = _touched(store.without_comment(one), store.issues[one.on], now)
     effect = _effect(store, "comment-deleted", one, by)
-    return Change(store, effect, _told(store, by, one, "deleted"))
+    return Change(store, effect, _happenings(store, by, one, "deleted"))
 
 
 def pin_comment(store: Store, by: By, one: Comment, now: Instant) -> Change:
@@ -120,14 +120,14 @@ def pin_comment(store: Store, by: By, one: Comment, now: Instant) -> Change:
     effect = _effect(store, "comment-pinned", one, by)
     if one.pin is not None:
         return Change(store, effect)
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     former = store.pinned_on(one.on)
     if former is not None:
         freed = unpin_comment(store, by, former)
-        store, told = freed.store, freed.happened
+        store, happenings = freed.store, freed.happened
     after = replace(one, pin=Stamp(by.user, now))
     store = store.with_comment(after)
-    return Change(store, effect, (*told, *_told(store, by, after, "pinned")))
+    return Change(store, effect, (*happenings, *_happenings(store, by, after, "pinned")))
 
 
 def unpin_comment(store: Store, by: By, one: Comment) -> Change:
@@ -136,7 +136,7 @@ def unpin_comment(store: Store, by: By, one: Comment) -> Change:
         return Change(store, effect)
     after = replace(one, pin=None)
     store = store.with_comment(after)
-    return Change(store, effect, _told(store, by, after, "unpinned"))
+    return Change(store, effect, _happenings(store, by, after, "unpinned"))
 
 
 def minimize_comment(store: Store, by: By, one: Comment) -> Change:

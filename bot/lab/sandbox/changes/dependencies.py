@@ -39,13 +39,13 @@ def _changed(store: Store, by: By, ends: tuple[Issue, Issue], now: Instant, verb
     item, blocker = (store.issues[one.at] for one in ends)
     shown = Ends("issue_dependencies", {"blocked_issue": item, "blocking_issue": blocker})
     heard = ((item, f"blocked_by_{verb}"), (blocker, f"blocking_{verb}"))
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     for place, action in heard:
-        told += about_both(store, shown, place, action, by.user)
+        happenings += about_both(store, shown, place, action, by.user)
     kind: EffectKind = "blocker-added" if verb == "added" else "blocker-removed"
     content, login = f"{blocker.at.repo}#{blocker.at.number}", store.users[by.user].login
     effect = Effect(kind, item.id, item.at.repo, item.at.number, content, login)
-    return Change(store, effect, told)
+    return Change(store, effect, happenings)
 
 
 def _check(store: Store, item: Issue, blocker: Issue) -> None:

@@ -18,7 +18,7 @@ def _effect(store: Store, kind: EffectKind, one: Installation, by: By) -> Effect
     return Effect(kind, one.id, None, None, account, store.users[by.user].login)
 
 
-def _told(
+def _happenings(
     store: Store, by: By, one: Installation, event: tuple[str, str], extra: Json
 ) -> tuple[Happening, ...]:
     payload: Json = {"installation": installation_shape(store, one)}
@@ -36,22 +36,22 @@ def install(
     store = replace(store, installations=store.installations.set(made.id, made))
     reached = [brief_repository(store, repo) for repo in store.covered(made)]
     extra: Json = {"repositories": reached, "requester": None}
-    told = _told(store, by, made, ("installation", "created"), extra)
-    return Change(store, _effect(store, "installed", made, by), told)
+    happenings = _happenings(store, by, made, ("installation", "created"), extra)
+    return Change(store, _effect(store, "installed", made, by), happenings)
 
 
 def uninstall(store: Store, by: By, one: Installation) -> Change:
     """Its tokens become invalid."""
     reached = [brief_repository(store, repo) for repo in store.covered(one)]
     extra: Json = {"repositories": reached, "requester": None}
-    told = _told(store, by, one, ("installation", "deleted"), extra)
+    happenings = _happenings(store, by, one, ("installation", "deleted"), extra)
     effect = _effect(store, "uninstalled", one, by)
     tokens = store.tokens
     for text, token in store.tokens.items():
         if token.installation == one.id:
             tokens = tokens.delete(text)
     left = store.installations.delete(one.id)
-    return Change(replace(store, installations=left, tokens=tokens), effect, told)
+    return Change(replace(store, installations=left, tokens=tokens), effect, happenings)
 
 
 def choose(
@@ -64,9 +64,9 @@ def choose(
     reached = {repo.id: repo for repo in store.covered(after)}
     added = [brief_repository(store, r) for key, r in reached.items() if key not in before]
     removed = [brief_repository(store, r) for key, r in before.items() if key not in reached]
-    told = _regrouped(store, by, after, ("added", added))
-    told += _regrouped(store, by, after, ("removed", removed))
-    return Change(store, _effect(store, "installation-changed", after, by), told)
+    happenings = _regrouped(store, by, after, ("added", added))
+    happenings += _regrouped(store, by, after, ("removed", removed))
+    return Change(store, _effect(store, "installation-changed", after, by), happenings)
 
 
 def moved(before: Store, after: Store, by: By, repo: Repository) -> tuple[Happening, ...]:
@@ -74,12 +74,12 @@ def moved(before: Store, after: Store, by: By, repo: Repository) -> tuple[Happen
     shown = [brief_repository(after, after.repositories[repo.id])]
     lost = before.installation_for(before.repositories[repo.id])
     won = after.installation_for(after.repositories[repo.id])
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     if lost is not None:
-        told += _regrouped(after, by, lost, ("removed", shown))
+        happenings += _regrouped(after, by, lost, ("removed", shown))
     if won is not None:
-        told += _regrouped(after, by, won, ("added", shown))
-    return told
+        happenings += _regrouped(after, by, won, ("added", shown))
+    return happenings
 
 
 def _regrouped(
@@ -95,7 +95,7 @@ def _regrouped(
         "repositories_removed": repos if action == "removed" else [],
         "requester": None,
     }
-    return _told(store, by, one, ("installation_repositories", action), extra)
+    return _happenings(store, by, one, ("installation_repositories", action), extra)
 
 
 def rename(store: Store, by: By, account: User, login: str) -> Change:
@@ -106,7 +106,7 @@ def rename(store: Store, by: By, account: User, login: str) -> Change:
     store = replace(store, logins=store.logins.delete(account.login.casefold())).with_user(after)
     for repo in [one for one in store.repositories.values() if one.owner == account.id]:
         store = store.with_repository(repo)
-    told = tuple(
+    happenings = tuple(
         Happening(
             *("installation_target", "renamed", by.user),
             {
@@ -120,7 +120,7 @@ def rename(store: Store, by: By, account: User, login: str) -> Change:
         if one.account == account.id
     )
     effect = Effect("account-renamed", account.id, None, None, login, store.users[by.user].login)
-    return Change(store, effect, told)
+    return Change(store, effect, happenings)
 
 
 def suspend(store: Store, by: By, one: Installation, now: Instant) -> Change:
@@ -139,4 +139,4 @@ def _halted(store: Store, by: By, after: Installation) -> Change:
     store = replace(store, installations=store.installations.set(after.id, after))
     reached = [brief_repository(store, repo) for repo in store.covered(after)]
     event = ("installation", "unsuspend" if going else "suspend")
-    return Change(store, effect, _told(store, by, after, event, {"repositories": reached}))
+    return Change(store, effect, _happenings(store, by, after, event, {"repositories": reached}))

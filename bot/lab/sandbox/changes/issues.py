@@ -95,11 +95,13 @@ def change_base(store: Store, by: By, item: Issue, now: Instant, into: str) -> C
 
 
 def close_item(store: Store, by: By, item: Issue, now: Instant, reason: StateReason) -> Change:
-    told = reason if item.kind is ItemKind.ISSUE else None
-    effect = _effect("issue-closed", item, told or "", store.users[by.user].login)
+    state_reason = reason if item.kind is ItemKind.ISSUE else None
+    effect = _effect("issue-closed", item, state_reason or "", store.users[by.user].login)
     if not item.open:
         return Change(store, effect)
-    after = replace(item, open=False, reason=told, closed_at=now, closed_by=by.user, updated_at=now)
+    after = replace(
+        item, open=False, reason=state_reason, closed_at=now, closed_by=by.user, updated_at=now
+    )
     store = store.with_issue(after)
     return Change(store, effect, about_item(store, after, "closed", by.user))
 
@@ -110,8 +112,10 @@ def reopen_item(store: Store, by: By, item: Issue, now: Instant) -> Change:
     effect = _effect("issue-reopened", item, "", store.users[by.user].login)
     if item.open:
         return Change(store, effect)
-    told: StateReason | None = "reopened" if item.kind is ItemKind.ISSUE else None
-    after = replace(item, open=True, reason=told, closed_at=None, closed_by=None, updated_at=now)
+    state_reason: StateReason | None = "reopened" if item.kind is ItemKind.ISSUE else None
+    after = replace(
+        item, open=True, reason=state_reason, closed_at=None, closed_by=None, updated_at=now
+    )
     if item.branch is not None:
         after = replace(after, branch=aimed(store, item, item.branch, item.branch.into))
     store = store.with_issue(after)
@@ -119,12 +123,12 @@ def reopen_item(store: Store, by: By, item: Issue, now: Instant) -> Change:
 
 
 def delete_item(store: Store, by: By, item: Issue) -> Change:
-    told = about_item(store, item, "deleted", by.user)
+    happenings = about_item(store, item, "deleted", by.user)
     effect = _effect("issue-deleted", item, "", store.users[by.user].login)
     for comment in store.comments_on(item.at):
         store = store.without_comment(comment)
     store = replace(store, relations=store.relations.without(item.at))
-    return Change(store.without_issue(item, None), effect, told)
+    return Change(store.without_issue(item, None), effect, happenings)
 
 
 def transfer_item(store: Store, by: By, item: Issue, now: Instant, to: Repository) -> Change:
@@ -144,9 +148,9 @@ def transfer_item(store: Store, by: By, item: Issue, now: Instant, to: Repositor
     left: Json = {"new_issue": issue(store, new), "new_repository": repository(store, to)}
     came: Json = {"old_issue": old_shape, "old_repository": repository(store, old_repo)}
     gone = {"issue": old_shape, "changes": left}
-    told = about(store, old_repo, ("issues", "transferred"), by.user, gone)
+    happenings = about(store, old_repo, ("issues", "transferred"), by.user, gone)
     opened = about_item(store, new, "opened", by.user, {"changes": came})
     effect = Effect(
         "issue-transferred", new.id, to.id, at.number, str(at), store.users[by.user].login
     )
-    return Change(store, effect, (*told, *opened))
+    return Change(store, effect, (*happenings, *opened))

@@ -62,22 +62,22 @@ def create_label(store: Store, by: By, repo: Repository, label: Label) -> Change
 def add_labels(store: Store, by: By, item: Issue, now: Instant, names: tuple[str, ...]) -> Change:
     """Unknown labels are created, as on GitHub. Each label that is new on the item sends a webhook."""
     repo = store.repositories[item.at.repo]
-    told: list[Happening] = []
+    happenings: list[Happening] = []
     for name in names:
         label = store.label_named(repo.id, name)
         if label is None:
             made = create_label(store, by, repo, Label(0, repo.id, name))
             store, label = made.store, made.store.labels[made.effect.id]
-            told.extend(made.happened)
+            happenings.extend(made.happened)
         if label.id in item.labels:
             continue
         item = replace(item, labels=(*item.labels, label.id), updated_at=now)
         store = store.with_issue(item)
         shown = {"label": label_shape(store, label)}
-        told.extend(about_item(store, item, "labeled", by.user, shown))
+        happenings.extend(about_item(store, item, "labeled", by.user, shown))
     login = store.users[by.user].login
     effect = Effect("label-added", item.id, item.at.repo, item.at.number, ", ".join(names), login)
-    return Change(store, effect, tuple(told))
+    return Change(store, effect, tuple(happenings))
 
 
 def remove_label(store: Store, by: By, item: Issue, now: Instant, name: str) -> Change:
@@ -97,10 +97,10 @@ def remove_label(store: Store, by: By, item: Issue, now: Instant, name: str) -> 
 def set_labels(store: Store, by: By, item: Issue, now: Instant, names: tuple[str, ...]) -> Change:
     """Exactly these labels afterwards. Each that is new or gone sends a webhook."""
     wanted = {name.casefold() for name in names}
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     for one in (store.labels[number] for number in item.labels):
         if one.name.casefold() not in wanted:
             left = remove_label(store, by, store.issues[item.at], now, one.name)
-            store, told = left.store, told + left.happened
+            store, happenings = left.store, happenings + left.happened
     made = add_labels(store, by, store.issues[item.at], now, names)
-    return replace(made, happened=told + made.happened)
+    return replace(made, happened=happenings + made.happened)

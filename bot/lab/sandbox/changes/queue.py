@@ -50,38 +50,38 @@ def _unqueued(store: Store, by: By, item: Issue) -> Effect:
 
 def settle(store: Store, now: Instant) -> tuple[Store, tuple[Happening, ...]]:
     """Continue every queue after any change: build what has a new base, drop what failed, merge what passed."""
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     for repo, queue in store.queues.items():
         if queue:
             store, more = _settled(store, repo, now)
-            told += more
-    return store, told
+            happenings += more
+    return store, happenings
 
 
 def _settled(store: Store, repo: RepoId, now: Instant) -> tuple[Store, tuple[Happening, ...]]:
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     kept: list[Queued] = []
     base = tip(store, repo)
     for one in store.queues[repo]:
         item = store.issues.get(one.pull)
         if item is None or not _stays(one, item):
-            told += _told(store, one, "destroyed", "dequeued")
+            happenings += _happenings(store, one, "destroyed", "dequeued")
             continue
         if one.base != base:
-            told += _told(store, one, "destroyed", "invalidated")
+            happenings += _happenings(store, one, "destroyed", "invalidated")
             store, one = _built(store, one, item, base, now)  # noqa: PLW2901
-            told += _told(store, one, "checks_requested")
+            happenings += _happenings(store, one, "checks_requested")
         lacking = missing(store, repo, one.group)
         if any(each.why == "failing" for each in lacking):
-            told += _told(store, one, "destroyed", "dequeued")
+            happenings += _happenings(store, one, "destroyed", "dequeued")
         elif lacking or kept:
             kept.append(one)
             base = one.group
         else:
             store, more = merged(store, Stamp(one.by, now), item, store.commits[one.group])
-            told += (*more, *_told(store, one, "destroyed", "merged"))
+            happenings += (*more, *_happenings(store, one, "destroyed", "merged"))
             base = one.group
-    return replace(store, queues=store.queues.set(repo, tuple(kept))), told
+    return replace(store, queues=store.queues.set(repo, tuple(kept))), happenings
 
 
 def _stays(one: Queued, item: Issue) -> bool:
@@ -97,7 +97,7 @@ def _built(store: Store, one: Queued, item: Issue, base: str, now: Instant) -> t
     return store, replace(one, base=base, group=made.sha)
 
 
-def _told(store: Store, one: Queued, action: str, reason: str = "") -> tuple[Happening, ...]:
+def _happenings(store: Store, one: Queued, action: str, reason: str = "") -> tuple[Happening, ...]:
     """Nothing for what was never built."""
     made = store.commits.get(one.group)
     if made is None:

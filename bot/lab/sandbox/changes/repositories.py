@@ -26,8 +26,8 @@ def rename(store: Store, by: By, repo: Repository, name: str) -> Change:
     after = replace(repo, name=name)
     store = store.with_repository(after)
     changes = {"changes": {"repository": {"name": {"from": repo.name}}}}
-    told = about(store, after, ("repository", "renamed"), by.user, changes)
-    return Change(store, _effect(store, "repository-renamed", after, name, by), told)
+    happenings = about(store, after, ("repository", "renamed"), by.user, changes)
+    return Change(store, _effect(store, "repository-renamed", after, name, by), happenings)
 
 
 def change_visibility(store: Store, by: By, repo: Repository, to: Visibility) -> Change:
@@ -72,18 +72,18 @@ def transfer(store: Store, by: By, repo: Repository, to: User) -> Change:
     kind = "organization" if owner.kind == "Organization" else "user"
     shown = organization(store, owner) if kind == "organization" else simple_user(store, owner)
     changes = {"changes": {"owner": {"from": {kind: shown}}}}
-    told = about(store, after, ("repository", "transferred"), by.user, changes)
+    happenings = about(store, after, ("repository", "transferred"), by.user, changes)
     effect = _effect(store, "repository-transferred", after, str(store.full_name(after)), by)
-    return Change(store, effect, (*told, *moved(before, store, by, repo)))
+    return Change(store, effect, (*happenings, *moved(before, store, by, repo)))
 
 
 def delete(store: Store, by: By, repo: Repository) -> Change:
-    told = about(store, repo, ("repository", "deleted"), by.user, {})
+    happenings = about(store, repo, ("repository", "deleted"), by.user, {})
     effect = _effect(store, "repository-deleted", repo, repo.name, by)
     for item in tuple(store.issues_in(repo.id)):
         store = delete_item(store, by, item).store
     store = replace(store, repositories=store.repositories.delete(repo.id))
-    return Change(store, effect, told)
+    return Change(store, effect, happenings)
 
 
 def set_role(store: Store, by: By, repo: Repository, user: User, role: Permission) -> Change:

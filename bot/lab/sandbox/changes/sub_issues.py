@@ -21,7 +21,9 @@ def _effect(store: Store, kind: EffectKind, child: Issue, parent: Issue, by: By)
     return Effect(kind, child.id, child.at.repo, child.at.number, content, login)
 
 
-def _told(store: Store, by: By, verb: str, child: Issue, parent: Issue) -> tuple[Happening, ...]:
+def _happenings(
+    store: Store, by: By, verb: str, child: Issue, parent: Issue
+) -> tuple[Happening, ...]:
     """``verb``: added or removed. The event for the parent comes first."""
     child, parent = store.issues[child.at], store.issues[parent.at]
     ends = Ends("sub_issues", {"sub_issue": child, "parent_issue": parent})
@@ -46,15 +48,15 @@ def add_sub_issue(
     """
     child, parent = ends
     former = store.relations.parents.get(child.at)
-    told: tuple[Happening, ...] = ()
+    happenings: tuple[Happening, ...] = ()
     if former is not None and replacing and former != parent.at:
         left = remove_sub_issue(store, by, (child, store.issues[former]), now)
-        store, told = left.store, left.happened
+        store, happenings = left.store, left.happened
     _check(store, child, parent)
     relations = store.relations.with_parent(child.at, parent.at)
     store = _touched(replace(store, relations=relations), now, child, parent)
-    told += _told(store, by, "added", child, parent)
-    return Change(store, _effect(store, "sub-issue-added", child, parent, by), told)
+    happenings += _happenings(store, by, "added", child, parent)
+    return Change(store, _effect(store, "sub-issue-added", child, parent, by), happenings)
 
 
 def remove_sub_issue(store: Store, by: By, ends: tuple[Issue, Issue], now: Instant) -> Change:
@@ -64,8 +66,8 @@ def remove_sub_issue(store: Store, by: By, ends: tuple[Issue, Issue], now: Insta
         raise not_found()
     relations = store.relations.without_parent(child.at)
     store = _touched(replace(store, relations=relations), now, child, parent)
-    told = _told(store, by, "removed", child, parent)
-    return Change(store, _effect(store, "sub-issue-removed", child, parent, by), told)
+    happenings = _happenings(store, by, "removed", child, parent)
+    return Change(store, _effect(store, "sub-issue-removed", child, parent, by), happenings)
 
 
 def _check(store: Store, child: Issue, parent: Issue) -> None:

@@ -48,7 +48,7 @@ def end(store: Store, by: By, on: Repository | Issue, now: Instant, result: Resu
     )
     store = replace(store, workflows=store.workflows.set(fresh, run))
     payload = {"workflow_run": workflow_run(store, run), "workflow": workflow(store, run)}
-    told = about(store, repo, ("workflow_run", "completed"), by.user, payload)
+    happenings = about(store, repo, ("workflow_run", "completed"), by.user, payload)
     number, login = None if pull is None else pull.at.number, store.users[by.user].login
     effect = Effect("workflow-ended", fresh, repo.id, number, f"{name}: {conclusion}", login)
-    return Change(store, replace(effect, check=made.effect.check), (*made.happened, *told))
+    return Change(store, replace(effect, check=made.effect.check), (*made.happened, *happenings))

@@ -24,8 +24,8 @@ _LABEL, _DESCRIPTION = 20, 40
 _Body = Mapping[str, Any]
 
 
-def _wrong(said: str) -> Refusal:
-    return Refusal(422, f"Invalid request.\n\n{said}")
+def _wrong(message: str) -> Refusal:
+    return Refusal(422, f"Invalid request.\n\n{message}")
 
 
 def _text(given: _Body, name: str, most: int | None = None) -> str | None:
@@ -90,17 +90,17 @@ def _annotation(row: _Body) -> Annotation:
 
 def _output(given: _Body, before: Output) -> Output:
     """New annotations are added to those that the run has."""
-    told = given.get("output")
-    if told is None:
+    output = given.get("output")
+    if output is None:
         return before
-    if not isinstance(told, dict):
+    if not isinstance(output, dict):
         raise _wrong("For 'properties/output', it is not an object.")
-    rows = _rows(told, "annotations", MOST_ANNOTATIONS) or ()
-    title = _text(told, "title") if before.title else _needed(told, "title")
+    rows = _rows(output, "annotations", MOST_ANNOTATIONS) or ()
+    title = _text(output, "title") if before.title else _needed(output, "title")
     return Output(
         title or before.title,
-        _needed(told, "summary", MOST_TEXT),
-        _text(told, "text", MOST_TEXT),
+        _needed(output, "summary", MOST_TEXT),
+        _text(output, "text", MOST_TEXT),
         (*before.annotations, *map(_annotation, rows)),
     )
 

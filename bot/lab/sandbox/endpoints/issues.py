@@ -119,13 +119,13 @@ def _after(
     made: Change, item: Issue, steps: list[Step], status: int, main: Change | None = None
 ) -> Outcome:
     """Take more steps after the first one. The journal gets the effect of ``main``, or else of the last one."""
-    told = made.happened
+    happenings = made.happened
     for step in steps:
         made = step(made.store, made.store.issues[item.at])
-        told += made.happened
+        happenings += made.happened
     item = made.store.issues[item.at]
     shown = shape(made.store, item) | closer(made.store, item)
-    return changed(replace(made, effect=(main or made).effect, happened=told), status, shown)
+    return changed(replace(made, effect=(main or made).effect, happened=happenings), status, shown)
 
 
 def _title(call: Call) -> str | None:

@@ -87,8 +87,8 @@ def _tip(at: Point, away: int, canvas: Canvas) -> str:
 
 def _words(text: str, start: Point, end: Point, canvas: Canvas) -> str:
     x, y = canvas.xy(((start[0] + end[0]) / 2, (start[1] + end[1]) / 2))
-    wide, said = width(text) + 8, str(escape(text)).replace("\n", " ")
+    wide, label = width(text) + 8, str(escape(text)).replace("\n", " ")
     return (
         f'<rect class="behind" x="{x - wide / 2:.1f}" y="{y - 9:.1f}" width="{wide:.1f}" '
-        f'height="18" rx="4"/><text class="words" x="{x:.1f}" y="{y:.1f}">{said}</text>'
+        f'height="18" rx="4"/><text class="words" x="{x:.1f}" y="{y:.1f}">{label}</text>'
     )

@@ -60,8 +60,8 @@ def base_for(store: Store, pull: Issue, head: Ref, into: str) -> str:
     base = tip_of(store, Ref(head.repo, into)) if isinstance(into, str) else None
     repo = store.repositories[head.repo]
     if base is None:
-        said = f"Validation Failed: {store.full_name(repo)} has no branch {into}"
-        raise Refusal(422, said, errors=invalid("PullRequest", "base").errors)
+        message = f"Validation Failed: {store.full_name(repo)} has no branch {into}"
+        raise Refusal(422, message, errors=invalid("PullRequest", "base").errors)
     if base == tip_of(store, head):
         raise unfit("PullRequest", f"No commits between {into} and {head.name}")
     for other in store.open_from(head):

@@ -89,7 +89,7 @@ def check_run(store: Store, one: CheckRun) -> Json:
     }
 
 
-def told_run(store: Store, one: CheckRun) -> Json:
+def run_in_webhook(store: Store, one: CheckRun) -> Json:
     """``check-run-with-simple-check-suite``, for webhooks."""
     return check_run(store, one) | {"check_suite": _suite(store, one)}
 

@@ -15,7 +15,7 @@ def respond(world: World, request: Request, now: Instant, kill: Kill | None) -> 
         try:
             smash(world, kill, forms.fields_of(request.body), now)
         except UserMistake as wrong:
-            view, status = view.told(str(wrong)), 422
+            view, status = view.with_mistake(str(wrong)), 422
         else:
             return Response(303, {"location": "/break"}, b"")
     page = pages.breaking(view, world.faults, killable=kill is not None)

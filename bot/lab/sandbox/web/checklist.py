@@ -77,7 +77,7 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
         Row(one.check, None, "running", one.why, True) for one in lacking if one.why == "expected"
     ]
     rows.sort(key=lambda row: (_LOOKS.index(row.look), row.name))
-    said = Counter(row.said for row in rows)
+    counts = Counter(row.said for row in rows)
     looks = {row.look for row in rows}
     heading = "All checks have passed"
     if not rows:
@@ -90,7 +90,7 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
         sha,
         tuple(rows),
         heading,
-        ", ".join(f"{count} {word}" for word, count in said.items()),
+        ", ".join(f"{count} {word}" for word, count in counts.items()),
         tuple(f"Required check “{one.check}” is {one.why}." for one in lacking),
         any(one.pull == pull.at for one in store.queues.get(repo, ())),
     )

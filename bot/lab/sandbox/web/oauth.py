@@ -30,11 +30,11 @@ def admins(store: Store) -> tuple[str, ...]:
 
 def respond(world: World, request: Request, now: Instant) -> Response:
     if (request.method, request.path) == ("POST", PATH.format(step="access_token")):
-        told = _exchange(world, {**request.query, **forms.fields_of(request.body)}, now)
+        body = _exchange(world, {**request.query, **forms.fields_of(request.body)}, now)
         if "json" in request.headers.get("accept", ""):
-            return Response(200, {"content-type": "application/json"}, json.dumps(told).encode())
+            return Response(200, {"content-type": "application/json"}, json.dumps(body).encode())
         return Response(
-            200, {"content-type": "application/x-www-form-urlencoded"}, urlencode(told).encode()
+            200, {"content-type": "application/x-www-form-urlencoded"}, urlencode(body).encode()
         )
     store, query = world.store, request.query
     view, back = pages.View(store, world.journal, now), query.get("redirect_uri", "")

@@ -81,7 +81,9 @@ def _create(world: World, view: pages.View, form: Mapping[str, str]) -> Response
     owner = _owner(world.store, form.get("account", ""))
     holder = world.store.user_named(slug)
     if not slug or len(name) > LONGEST_NAME or (holder is not None and holder.id != owner.id):
-        wrong = view.told("Name is already taken" if holder else "Name is missing or too long")
+        wrong = view.with_mistake(
+            "Name is already taken" if holder else "Name is missing or too long"
+        )
         fields = {"account": form.get("account", ""), "state": form.get("state", "")}
         return _confirming(wrong, manifest, fields, 422)
     hook = manifest.get("hook_attributes", {}).get("url")
@@ -93,8 +95,8 @@ def _create(world: World, view: pages.View, form: Mapping[str, str]) -> Response
     number = len(world.journal) + len(world.store.registered)
     code = hashlib.sha256(f"{slug}/{view.now}/{number}".encode()).hexdigest()[:40]
     world.store = replace(world.store, registered=world.store.registered.set(code, made))
-    told = urlencode({"code": code, "state": form.get("state", "")})
-    return Response(303, {"location": f"{manifest['redirect_url']}?{told}"}, b"")
+    query = urlencode({"code": code, "state": form.get("state", "")})
+    return Response(303, {"location": f"{manifest['redirect_url']}?{query}"}, b"")
 
 
 def _owner(store: Store, account: str) -> User:
@@ -109,15 +111,15 @@ def _owner(store: Store, account: str) -> User:
 
 def _manifest(form: Mapping[str, str]) -> Mapping[str, Any]:
     try:
-        told = json.loads(form.get("manifest", ""))
+        document = json.loads(form.get("manifest", ""))
     except ValueError:
         raise UserMistake("The manifest is no JSON.") from None
-    match told:
+    match document:
         case {"url": str(), "redirect_url": str(), "hook_attributes": {"url": str()}}:
             pass
         case _:
             raise UserMistake("The manifest lacks url, redirect_url or hook_attributes.")
-    if refused := _ALWAYS_SENT & set(told.get("default_events", ())):
+    if refused := _ALWAYS_SENT & set(document.get("default_events", ())):
         raise UserMistake(f"Default events unsupported: {', '.join(sorted(refused))}")
-    manifest: Mapping[str, Any] = told
+    manifest: Mapping[str, Any] = document
     return manifest

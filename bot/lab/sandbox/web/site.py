@@ -131,7 +131,7 @@ def _open(world: World, request: Request, now: Instant, args: Args) -> Response:
     try:
         made = _act(world, (forms.new_issue(name, form),), now)
     except UserMistake as wrong:
-        view = _view(world, request, now, form).told(str(wrong))
+        view = _view(world, request, now, form).with_mistake(str(wrong))
         return _html(pages.repository(view, name), 422)
     return _onward(f"/{name}/issues/{made[0].number}", form)
 
@@ -141,7 +141,7 @@ def _branch(world: World, request: Request, now: Instant, args: Args) -> Respons
     try:
         (made,) = _act(world, (forms.branch(name, form),), now)
     except UserMistake as wrong:
-        view = _view(world, request, now, form).told(str(wrong))
+        view = _view(world, request, now, form).with_mistake(str(wrong))
         return _html(pages.repository(view, name), 422)
     opened = f"/pull/{made.number}" if made.number is not None else ""
     return _onward(f"/{name}{opened}", form)
@@ -152,10 +152,10 @@ def _say(world: World, request: Request, now: Instant, args: Args) -> Response:
     try:
         made = _act(world, forms.issue_acts(name, number, form), now)
     except UserMistake as wrong:
-        view = _view(world, request, now, form).told(str(wrong))
+        view = _view(world, request, now, form).with_mistake(str(wrong))
         return _html(pages.issue(view, name, number), 422)
-    said = [anchor(CommentId(one.id)) for one in made if one.kind == "comment-created"]
-    return _onward(request.path + "".join(said), form)
+    anchors = [anchor(CommentId(one.id)) for one in made if one.kind == "comment-created"]
+    return _onward(request.path + "".join(anchors), form)
 
 
 def _react(world: World, request: Request, now: Instant, args: Args) -> Response:
@@ -183,7 +183,9 @@ def _press(
     try:
         _act(world, (act(),), now)
     except UserMistake as wrong:
-        return _html(pages.issue(view.told(str(wrong)), _name(args), int(args["number"])), 422)
+        return _html(
+            pages.issue(view.with_mistake(str(wrong)), _name(args), int(args["number"])), 422
+        )
     if view.draft.strip():
         view = _view(world, request, now, form)
         return _html(pages.issue(view, _name(args), int(args["number"])))
@@ -195,7 +197,7 @@ def _edit(world: World, request: Request, now: Instant, args: Args) -> Response:
     try:
         _act(world, (forms.edit(_text(world.store, args), form),), now)
     except UserMistake as wrong:
-        view = _view(world, request, now, form).told(str(wrong))
+        view = _view(world, request, now, form).with_mistake(str(wrong))
         view = replace(view, draft_of=args["text"])
         return _html(pages.issue(view, _name(args), int(args["number"])), 422)
     return _back_to_text(args, form)

@@ -87,9 +87,9 @@ class Note:
 
 def timeline(store: Store, journal: Sequence[Entry], item: Issue) -> list[Card | Note]:
     """The body, the pinned comment, and everything else by date."""
-    first, *said = _cards(store, item)
-    pinned = [one for one in said if one.pinned]
-    rest: list[Card | Note] = [one for one in said if not one.pinned]
+    first, *comments = _cards(store, item)
+    pinned = [one for one in comments if one.pinned]
+    rest: list[Card | Note] = [one for one in comments if not one.pinned]
     rest += _notes(store, journal, item)
     return [first, *pinned, *sorted(rest, key=lambda one: one.at)]
 

@@ -99,5 +99,5 @@ class GitHub:
 @cache
 def _jwt(since: Instant) -> str:
     seconds = since // 1000
-    told = {"iat": seconds - 60, "exp": seconds + 500, "iss": str(APP_ID)}
-    return jwt.encode(told, _key(), algorithm="RS256")
+    claims = {"iat": seconds - 60, "exp": seconds + 500, "iss": str(APP_ID)}
+    return jwt.encode(claims, _key(), algorithm="RS256")

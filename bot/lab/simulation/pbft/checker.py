@@ -130,8 +130,8 @@ def _parts(messages: list[m.Message]) -> Iterator[m.Vote | m.Statement]:
             case m.PrePrepare(vote) | m.Prepare(vote):
                 yield vote
             case m.Signed():
-                said: m.Statement = m.decode(one.body, m.Statement)
-                yield from said.proposals if isinstance(said, m.NewView) else (said,)
+                message: m.Statement = m.decode(one.body, m.Statement)
+                yield from message.proposals if isinstance(message, m.NewView) else (message,)
             case _:
                 pass
 

@@ -84,8 +84,8 @@ class Liar(Process):
                 statement: m.Statement = m.decode(one.body, m.Statement)
                 self._requests += statement.submitted if isinstance(statement, m.Requests) else ()
             if isinstance(one, m.Prepare) and self._does(Lie.EQUIVOCATE):  # it agrees with each
-                said = (one.vote.view, one.vote.seq, one.vote.digest)
-                votes = [self._own.vote(phase, *said) for phase in (Phase.PREPARE, Phase.COMMIT)]
+                vote = (one.vote.view, one.vote.seq, one.vote.digest)
+                votes = [self._own.vote(phase, *vote) for phase in (Phase.PREPARE, Phase.COMMIT)]
                 self._post(sender, m.encode(votes))
 
     def _does(self, lie: Lie, rate: float = 1.0) -> bool:
@@ -140,32 +140,32 @@ class Liar(Process):
             case m.Vote(phase, view, seq) if deceived and self._does(Lie.EQUIVOCATE, 0.02):
                 return [own.vote(phase, view, seq, bytes(32))]
             case m.Signed(signer, body) if signer == own.me:
-                return [own.sign(self._said(m.decode(body, m.Statement)))]
+                return [own.sign(self._falsified(m.decode(body, m.Statement)))]
             case _:
                 return [message]
 
-    def _said(self, said: m.Statement) -> m.Statement:
+    def _falsified(self, message: m.Statement) -> m.Statement:
         forger = self._forger
-        match said:
+        match message:
             case m.Status() if self._does(Lie.CHECKPOINT, 0.5):
-                return replace(said, stable=forger.checkpoint())
+                return replace(message, stable=forger.checkpoint())
             case m.Status() if self._does(Lie.COMPLAIN):
-                return replace(said, wants=said.view + self._dice.choice((1, 2, 1_000)))
+                return replace(message, wants=message.view + self._dice.choice((1, 2, 1_000)))
             case m.ViewChange() if self._does(Lie.OMIT):
-                return replace(said, prepared=())
+                return replace(message, prepared=())
             case m.ViewChange() if self._does(Lie.CHECKPOINT, 0.5):
-                return m.ViewChange(said.view, forger.checkpoint(), ())
+                return m.ViewChange(message.view, forger.checkpoint(), ())
             case m.ViewChange() if self._does(Lie.FORGE):
-                return forger.view_change(said.view)
-            case m.NewView() if said.proposals and self._does(Lie.OMIT):
-                *kept, last = said.proposals
+                return forger.view_change(message.view)
+            case m.NewView() if message.proposals and self._does(Lie.OMIT):
+                *kept, last = message.proposals
                 null = m.hashed(m.Batch(last.seq)).digest
-                instead = [self._own.vote(Phase.PREPARE, said.view, last.seq, null)]
-                return replace(said, proposals=(*kept, *instead[: self._dice.between(0, 1)]))
-            case m.Transfer() if said.batches and self._does(Lie.TRANSFER):
-                return self._wrong_transfer(said)
+                instead = [self._own.vote(Phase.PREPARE, message.view, last.seq, null)]
+                return replace(message, proposals=(*kept, *instead[: self._dice.between(0, 1)]))
+            case m.Transfer() if message.batches and self._does(Lie.TRANSFER):
+                return self._wrong_transfer(message)
             case _:
-                return said
+                return message
 
     def _wrong_transfer(self, right: m.Transfer) -> m.Transfer:
         certificate, _ = right.batches[0]
