@@ -4,13 +4,34 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.frozen import dataclass
+from bot.record.link import Link
 from bot.state.events import Transition
 from bot.vocabulary import IssueId, RepoId
 from bot.work.changes import affected, changed, shape, touched
 from bot.work.status import Dependency, Work, for_readers
 
-Blockers = dict[IssueId, frozenset[RepoId]]
-"""Each blocker, with the repositories that a viewer must see to know that it blocks the item."""
+Path = tuple[IssueId, Link]
+"""A blocker, and the link by which an item or its ancestor depends on it."""
+Repos = frozenset[RepoId]
+
+
+@dataclass(frozen=True, slots=True)
+class Blocking:
+    """One path from ``item`` to ``blocker`` begins or ends, for viewers who see all of ``repos``.
+
+    ``others``: the item's other paths, each with its blocker and the further repositories that a viewer must see.
+    """
+
+    item: IssueId
+    blocker: IssueId
+    begins: bool
+    repos: Repos
+    others: tuple[tuple[IssueId, Repos], ...]
+
+    def unless_all(self, *, same_blocker: bool = False) -> tuple[Repos, ...] | None:
+        """For ``Change``: who sees another path gets no event. ``None`` if that leaves nobody."""
+        groups = {repos for to, repos in self.others if to == self.blocker or not same_blocker}
+        return tuple(sorted(groups, key=sorted)) if all(groups) else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,14 +42,17 @@ class WorkStep:
     after: Work
     items: dict[IssueId, bool]
 
-    def reblocked(self) -> Iterator[tuple[IssueId, Blockers, Blockers]]:
-        """The items whose blockers changed, with the old and new blockers. Closing an item does not unblock it."""
-        known = self.after.state.items
-        for item in (one for one, reshaped in self.items.items() if reshaped and one in known):
-            before = _blockers(item, self.before, self.after)
-            after = _blockers(item, self.after, self.before)
-            if before.keys() != after.keys():
-                yield item, before, after
+    def blockings(self) -> Iterator[Blocking]:
+        """Closing an item does not unblock it. New paths come first, so an item that exchanges one is never free."""
+        items = self.after.state.items
+        for item in (item for item, reshaped in self.items.items() if reshaped and item in items):
+            before = _paths(item, self.before, self.after)
+            after = _paths(item, self.after, self.before)
+            repos, present = before | after, {*before}
+            for path in (*sorted(after.keys() - before), *sorted(before.keys() - after)):
+                others = tuple((other[0], repos[other] - repos[path]) for other in present - {path})
+                yield Blocking(item, path[0], path in after, repos[path], others)
+                present ^= {path}
 
 
 _LAST: list[tuple[Transition, WorkStep]] = []
@@ -44,10 +68,12 @@ def work_step(step: Transition) -> WorkStep:
     return _LAST[0][1]
 
 
-def _blockers(item: IssueId, work: Work, other: Work) -> Blockers:
+def _paths(item: IssueId, work: Work, other: Work) -> dict[Path, Repos]:
+    """Each with the repositories that a viewer must see to know that it blocks ``item``."""
     return {
-        one.item: frozenset((*_way(item, one, work), *_exemption(item, one, other)))
-        for one in work.unmet(item)
+        (path.item, path.link): frozenset((*_way(item, path, work), *_exemption(item, path, other)))
+        for path in work.paths_to_dependencies(item)
+        if work.holds_up(item, path)
     }
 
 

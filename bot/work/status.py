@@ -356,15 +356,20 @@ class Work(Graph):
             known = self._unmet[item] = tuple(one for one in needed if self.holds_up(item, one))
         return known
 
-    def _inherited(self, item: IssueId) -> Sequence[Dependency]:
+    def paths_to_dependencies(self, item: IssueId) -> Iterator[Dependency]:
         """The dependencies of ``item``, then of its ancestors. An ancestor's own work blocks none of its parts."""
-        found, wholes = {one.item: one for one in self.dependencies(item)}, self.ancestors(item)
-        for whole in filter(self.is_open, wholes):
-            for one in self.dependencies(whole):
-                inside = whole in self.ancestors(one.item) or whole in self.wholes(one.item)
-                if not inside and one.item not in wholes:
-                    found.setdefault(one.item, one)
-        return [*found.values()]
+        yield from self.dependencies(item)
+        for whole in filter(self.is_open, wholes := self.ancestors(item)):
+            for needed in self.dependencies(whole):
+                inside = whole in self.ancestors(needed.item) or whole in self.wholes(needed.item)
+                if not inside and needed.item not in wholes:
+                    yield needed
+
+    def _inherited(self, item: IssueId) -> Sequence[Dependency]:
+        first: dict[IssueId, Dependency] = {}
+        for needed in self.paths_to_dependencies(item):
+            first.setdefault(needed.item, needed)
+        return [*first.values()]
 
     def holds_up(self, item: IssueId, dependency: Dependency) -> bool:
         waiver = WAIVED.of(self.state).get(item)

@@ -185,6 +185,25 @@ def test_a_blocker_that_is_hidden_is_not_reported_as_gone() -> None:
     assert not harness.said(CHORE)
 
 
+@pytest.mark.parametrize("hidden", [False, True])
+def test_a_hidden_path_to_a_blocker_does_not_hide_the_events_of_a_visible_one(hidden: bool) -> None:
+    harness = AgentHarness()
+    harness.call("ada", tools.Claim(CHORE))
+    if hidden:
+        harness.says("anna", "Vault#7", f"Contains {CHORE}")
+        harness.says("anna", "Vault#7", f"Depends on {FLUENCE}")
+    harness.says("anna", CHORE, f"Depends on {FLUENCE}")
+    harness.says("anna", CHORE, f"/ecos unlink {FLUENCE}")
+    harness.settle()
+
+    def types(user: str) -> list[str]:
+        events = heard(harness, as_user(harness, user), "type=blocked,free,claim.blocker")
+        return [line.split()[0] for line in events if CHORE in line.split()[1]]
+
+    assert types("stranger") == ["blocked", "claim.blocker", "free", "claim.blocker"]
+    assert types("anna") == (["blocked", "claim.blocker"] if hidden else types("stranger"))
+
+
 def test_labels_choose_among_ready_issues() -> None:
     harness = AgentHarness()
     for where, label in ((CHORE, "Good first issue"), (CHORE, "docs"), (TOOLS, "good first issue")):

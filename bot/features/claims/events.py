@@ -22,12 +22,20 @@ def _changes(step: Transition) -> Iterator[Change]:
         return
     for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
         yield from _of_fact(fact, step)
-    for item, before, after in work_step(step).reblocked():
-        claim = CLAIMS.of(step.after).get(item)
-        for one in sorted(before.keys() ^ after.keys()) if claim else ():
-            holder = str(claim and claim.holder)
-            data: dict[str, Scalar] = {"holder": holder, "blocks": one in after}
-            yield Change(BLOCKER, item, one, data, inbox=holder, also=(before | after)[one])
+    for path in work_step(step).blockings():
+        claim, unless = CLAIMS.of(step.after).get(path.item), path.unless_all(same_blocker=True)
+        if claim and unless is not None:
+            holder = str(claim.holder)
+            data: dict[str, Scalar] = {"holder": holder, "blocks": path.begins}
+            yield Change(
+                BLOCKER,
+                path.item,
+                path.blocker,
+                data,
+                inbox=holder,
+                also=path.repos,
+                unless_all=unless,
+            )
 
 
 def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:

@@ -15,20 +15,10 @@ def _linked(step: Transition) -> Iterator[Change]:
 
 
 def _blocked(step: Transition) -> Iterator[Change]:
-    """New blockers come first, so an item that exchanges one for another is not free in between."""
-    for item, before, after in work_step(step).reblocked():
-        ways, blockers = before | after, {*before}
-        for one in (*sorted(after.keys() - before), *sorted(before.keys() - after)):
-            others = {ways[other] - ways[one] for other in blockers if other != one}
-            if all(others):  # else no reader would get it
-                yield Change(
-                    "blocked" if one in after else "free",
-                    item,
-                    one,
-                    also=ways[one],
-                    unless_all=tuple(sorted(others, key=sorted)),
-                )
-            blockers ^= {one}
+    for path in work_step(step).blockings():
+        if (unless := path.unless_all()) is not None:
+            kind = "blocked" if path.begins else "free"
+            yield Change(kind, path.item, path.blocker, also=path.repos, unless_all=unless)
 
 
 EVENTS = (EventSource(("linked", "unlinked"), _linked), EventSource(("blocked", "free"), _blocked))
