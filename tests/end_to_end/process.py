@@ -109,10 +109,10 @@ async def ecos(environment: Mapping[str, str], *arguments: str) -> tuple[int, st
 
 @asynccontextmanager
 async def serving(
-    environment: Mapping[str, str], command: tuple[str, ...] | None = None
+    environment: Mapping[str, str], command: tuple[str, ...] | None = None, *options: str
 ) -> AsyncIterator[Served]:
     """``ecos serve``, from the line that says where it listens; told to stop at the end, if it still runs."""
-    process = await begin(environment, "serve", command=command)
+    process = await begin(environment, "serve", *options, command=command)
     assert process.stdout is not None
     try:
         line = (await process.stdout.readline()).decode()

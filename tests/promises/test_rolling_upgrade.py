@@ -1,0 +1,108 @@
+"""A Raft group of the last release, as real processes, is upgraded one member at a time while people write."""
+
+import asyncio
+import io
+import json
+import subprocess
+import sys
+import tarfile
+from contextlib import AsyncExitStack
+from pathlib import Path
+
+import pytest
+
+from bot.orchestrator.rules.ruleset import RULES_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
+from tests.cli.living import Life, sandbox
+from tests.cluster.group.bots import free_address
+from tests.end_to_end.process import FRESH, ROOT, Served, begin, ecos, serving, until
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+
+RELEASE = "72cb5ce3"
+MEMBERS = "abc"
+RELEASED = (sys.executable, "-P", "-m", "bot")
+"""With ``PYTHONPATH``, it runs the release."""
+
+
+@pytest.fixture
+def release(tmp_path: Path) -> dict[str, str]:
+    """The variables with which ``RELEASED`` finds its code."""
+    archive = subprocess.run(
+        ["git", "archive", RELEASE, "bot"], cwd=ROOT, capture_output=True, check=False
+    )
+    if archive.returncode:
+        pytest.skip(f"this checkout lacks the commit {RELEASE}")
+    with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as files:
+        files.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
+        files.extractall(tmp_path / "release")
+    return {"PYTHONPATH": str(tmp_path / "release")}
+
+
+class Group:
+    def __init__(self, life: Life, folder: Path, release: dict[str, str]) -> None:
+        self.life, self.folder, self.release = life, folder, release
+        self.served: dict[str, Served] = {}
+        self.stacks = {name: AsyncExitStack() for name in MEMBERS}
+
+    def environment(self, name: str) -> dict[str, str]:
+        return self.life.environment | {"ECOS_DATA_DIR": str(self.folder / name)}
+
+    async def found(self) -> None:
+        seats = (f"{name}={free_address()}" for name in MEMBERS)
+        words = "group", "init", *seats, "--folder", str(self.folder / "files")
+        run = Served(
+            await begin(self.environment("a") | self.release, *words, command=RELEASED), ""
+        )
+        assert await run.ends() == 0, run.err
+
+    async def start(self, name: str, *, old: bool) -> None:
+        environment = self.environment(name) | (self.release if old else {})
+        member = serving(
+            environment, RELEASED if old else FRESH, f"--group={self.folder}/files/{name}.yml"
+        )
+        self.served[name] = await self.stacks[name].enter_async_context(member)
+
+    async def versions_when_healthy(self) -> list[str]:
+        while True:
+            assert all(member.process.returncode is None for member in self.served.values())
+            code, out, _ = await ecos(self.environment("a"), "group", "status", "--json")
+            if code == 0:
+                return [
+                    member["version"].partition(" ")[2] for member in json.loads(out)["members"]
+                ]
+            await asyncio.sleep(0.2)
+
+    async def command(self, at: str, words: str, reply: str) -> None:
+        self.life.box.webhook_url = f"{self.served[at].url}/webhooks"
+        self.life.say("anna", words)
+        processes = (member.process for member in self.served.values())
+        await until(lambda: any(reply in text for text in self.life.comments()), *processes)
+
+
+async def test_a_group_upgrades_member_by_member(tmp_path: Path, release: dict[str, str]) -> None:
+    commands = {
+        "a": ("/ecos link FLUENCE#20 as uses", "Linked"),
+        "b": ("/ecos help mute", "/ecos mute"),
+        "c": ("/ecos unlink FLUENCE#20", "Link removed"),
+    }
+    async with sandbox(tmp_path) as life, AsyncExitStack() as running:
+        group = Group(life, tmp_path, release)
+        await group.found()
+        for name in MEMBERS:
+            await running.enter_async_context(group.stacks[name])
+            await group.start(name, old=True)
+        assert await group.versions_when_healthy() == ["(fold 7, rules 7)"] * 3
+
+        for upgraded, name in enumerate(MEMBERS, 1):
+            await group.stacks[name].aclose()
+            await group.start(name, old=False)
+            versions = await group.versions_when_healthy()
+            assert versions.count(f"(fold {FOLD_VERSION}, rules {RULES_VERSION})") == upgraded
+            await group.command(name, *commands[name])
+
+    for _, reply in commands.values():
+        assert sum(reply in text for text in life.comments()) == 1
+    for name in MEMBERS:
+        code, out, err = await ecos(group.environment(name), "rebuild", "--check")
+        assert code == 0, out + err
