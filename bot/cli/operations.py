@@ -20,15 +20,6 @@ Answer = TypeVar("Answer", bound=Mapping[str, Any])
 
 READ = 30_000
 """Characters that are read from standard input; more than any text may have."""
-USAGE = {
-    "unknown-option",
-    "unknown-relation",
-    "missing-argument",
-    "too-many-arguments",
-    "unclosed-quote",
-    "bad-duration",
-}
-"""The reasons of a refusal that are wrong usage."""
 
 
 def parameters(params: type) -> Iterator[click.Parameter]:
@@ -95,7 +86,7 @@ def arguments(params: type[Params], given: Mapping[str, Any]) -> Params:
 def exit_code(result: Answer, show_text: Callable[[Answer], None]) -> int:
     """Prints ``result``, which has ``ok``."""
     (show_json if wants_json() else show_text)(result)
-    return 0 if result["ok"] else 2 if result.get("reason") in USAGE else 1
+    return 0 if result["ok"] else 1
 
 
 def answer(request: Callable[[], Answer], show_text: Callable[[Answer], None]) -> int:

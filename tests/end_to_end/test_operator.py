@@ -50,7 +50,7 @@ async def test_a_command_on_the_terminal_acts_through_the_running_bot(
     assert unlinked[1].startswith("Link removed: ")
     assert wrong[0] == 1
     assert "There is no such issue" in wrong[1]
-    assert unknown[0] == 2
+    assert unknown[0] == 1
     assert "Unknown relation: `foo`." in unknown[1]
     assert "If you typed #12: a shell takes that for a comment." in nothing[2]
 
