@@ -125,13 +125,14 @@ class Caller:
         return {**row, "work_status": standing.status.value, "reasons": reasons}
 
     async def provenance(self, repo: RepoId) -> Provenance:
-        """In whose name it acts in one of ``works``: an agent in that of its user, else its bot's or its own."""
+        """Who acts, in one of ``works``. An agent has its user's id and right, and a name that no person can have."""
         if self.grant == OPERATOR:
             return Provenance(command_answer.OPERATOR, "operator", Permission.ADMIN)
         agent, user = self.access.agent(self.grant)
-        actor = user or Actor(NO_USER, agent.bot or agent.name)
+        owner = user.login if user else agent.bot
+        name = f"agent {agent.name}" + (f" for {owner}" if owner else "")
         roles = await self.access.roles(self.grant, [repo])
-        return Provenance(actor.id, actor.login, roles.get(repo, Permission.NONE))
+        return Provenance(user.id if user else NO_USER, name, roles.get(repo, Permission.NONE))
 
 
 def claims_of(agent: str, state: State) -> dict[IssueId, Claim]:

@@ -32,7 +32,7 @@ from bot.state.keys import item_key
 from bot.state.model import Proof, State
 from bot.state.visibility import may_link
 from bot.text.mentions import Mention
-from bot.vocabulary import Instant, IssueId, Relation, RepoId, TextId
+from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoId, TextId
 
 
 @kind("link-called")
@@ -48,15 +48,17 @@ class LinkCalled(FeatureInbound):
 def called(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, LinkCalled):
         return NOTHING
-    answer = answer_to(inbound, situation.known, situation.now)
-    return Decision((*answer.facts, OperatorAnswered((answer.message,) if answer.message else ())))
+    if thread_for(inbound.link, {inbound.item.repo}, situation.known) is None:
+        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+    origin = Origin(inbound.item)  # without a thread, `closes` would count as the holder's `done`
+    declared = LinkDeclared(inbound.link, origin, inbound.provenance, situation.now)
+    return Decision((*_declare(declared, situation.known).facts, OperatorAnswered(())))
 
 
-def answer_to(call: LinkCalled, state: State, now: Instant) -> Answer:
-    """Without a thread, ``closes`` would count as the holder's ``done``."""
-    if thread_for(call.link, {call.item.repo}, state) is None:
-        return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
-    return _declare(LinkDeclared(call.link, Origin(call.item), call.provenance, now), state)
+def declared_today(by: Provenance, state: State, now: Instant) -> int:
+    """How many of the links that stand were declared under this name within a day."""
+    declarations = filter(None, (record.declaration for record in state.links.values()))
+    return sum(made.provenance.login == by.login and now - made.at < DAY for made in declarations)
 
 
 def thread_for(link: Link, repos: Container[RepoId], state: State) -> IssueId | None:

@@ -10,6 +10,8 @@ from bot.vocabulary import Relation
 if TYPE_CHECKING:
     from bot.api.caller import Caller
 
+BUDGET = 50
+
 
 class Link(Arguments, frozen=True):
     """Link two items: source depends-on target, and so on."""
@@ -21,7 +23,7 @@ class Link(Arguments, frozen=True):
 
 def _handler(parts: Parts) -> Handler[Link, Outcome]:
     from bot.api.calls import Calls
-    from bot.features.links.meanings import LinkCalled, answer_to, thread_for
+    from bot.features.links.meanings import LinkCalled, declared_today, thread_for
     from bot.record import link as record
 
     async def link(caller: "Caller", asked: Link) -> Outcome:
@@ -37,13 +39,17 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
         if (thread := thread_for(wanted, caller.works, caller.state)) is None:
             raise refusal
         call = LinkCalled(thread, wanted, await caller.provenance(thread.repo))
-        if not answer_to(call, caller.state, caller.ports.now()).facts:
-            message = f"Nothing to do: {words} already."
-        elif any(message.failed for message in (await parts[Calls].decide(call))[1]):
+        stated = caller.state.links.get(wanted)
+        if stated and stated.declaration and not stated.taken_back:
+            return success(f"Nothing to do: {words} already.", caller.status(source))
+        if caller.grant.agent:
+            if stated and (stated.taken_back or stated.declined):
+                raise UserMistake(f"a person removed the link {words}: ask them to link it again")
+            if declared_today(call.provenance, caller.state, caller.ports.now()) >= BUDGET:
+                raise UserMistake(f"an agent may make {BUDGET} links a day: ask a person, or wait")
+        if any(message.failed for message in (await parts[Calls].decide(call))[1]):
             raise refusal
-        else:
-            message = f"Linked: {words}."
-        return success(message, caller.status(source))
+        return success(f"Linked: {words}.", caller.status(source))
 
     return link
 

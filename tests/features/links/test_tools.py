@@ -4,11 +4,12 @@ import pytest
 
 from bot.api.arguments import Status
 from bot.errors import UserMistake
+from bot.features.links import operations
 from bot.features.links.operations import Link
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import link as record
 from bot.state.feature_tables.claims import is_promised
-from bot.vocabulary import Relation
+from bot.vocabulary import DAY, Relation
 from tests.features.claims.harness import AgentHarness
 
 PLAN, PULL, CHORE, OTHER = "WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20"
@@ -21,7 +22,10 @@ def harness() -> AgentHarness:
     return harness
 
 
-@pytest.mark.parametrize(("agent", "login"), [("ada", "ada"), ("toms", "tom"), ("reno", "renobot")])
+@pytest.mark.parametrize(
+    ("agent", "login"),
+    [("ada", "agent ada"), ("toms", "agent toms for tom"), ("reno", "agent reno for renobot")],
+)
 def test_an_agent_links_in_its_own_name(harness: AgentHarness, agent: str, login: str) -> None:
     linked = harness.call(agent, Link(CHORE, Relation.DEPENDS_ON, OTHER))
 
@@ -42,6 +46,39 @@ def test_a_repeated_link_adds_nothing_to_the_log(harness: AgentHarness) -> None:
 
     assert again["message"].startswith("Nothing to do")
     assert len(harness.payloads()) == entries
+
+
+def test_a_link_that_github_refused_is_not_tried_again(harness: AgentHarness) -> None:
+    harness.says("anna", PLAN, "/ecos adopt")
+    for source, target in ((CHORE, OTHER), (OTHER, CHORE)):
+        harness.call("ada", Link(source, Relation.PART_OF, target))
+        harness.settle()
+    assert any(link.native.unmirrored for link in harness.state.links.values())
+
+    again = harness.call("ada", Link(OTHER, Relation.PART_OF, CHORE))
+
+    assert again["message"].startswith("Nothing to do")
+
+
+def test_an_agent_does_not_restore_what_a_person_overruled(harness: AgentHarness) -> None:
+    harness.says("anna", CHORE, f"Depends on {OTHER}")
+    harness.says("anna", CHORE, f"/ecos unlink {OTHER}")
+
+    with pytest.raises(UserMistake, match="a person removed"):
+        harness.call("ada", Link(CHORE, Relation.DEPENDS_ON, OTHER))
+
+
+def test_each_agent_has_a_daily_budget(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(operations, "BUDGET", 1)
+    harness.call("ada", Link(CHORE, Relation.USES, OTHER))
+
+    with pytest.raises(UserMistake, match="1 links a day"):
+        harness.call("ada", Link(CHORE, Relation.IMPLEMENTS, OTHER))
+    assert harness.call("bob", Link(CHORE, Relation.IMPLEMENTS, OTHER))["ok"]
+    harness.wait(DAY)
+    assert harness.call("ada", Link(PLAN, Relation.USES, OTHER))["ok"]
 
 
 def test_closes_does_not_make_ecos_close_the_issue_as_done_does(harness: AgentHarness) -> None:
