@@ -4,7 +4,7 @@ import asyncio
 import os
 import signal
 from asyncio.subprocess import PIPE
-from collections.abc import Mapping, Sequence
+from collections.abc import Awaitable, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -48,11 +48,17 @@ class ChildProcess(asyncio.SubprocessProtocol):
         try:
             await asyncio.shield(starting)  # uvloop would not wait for the process
         except asyncio.CancelledError:
-            with suppress(OSError):
-                await starting
-                await self.stop()
+            undoing = asyncio.create_task(self._undo(starting))
+            while not undoing.done():
+                with suppress(asyncio.CancelledError):
+                    await asyncio.shield(undoing)
             raise
         return self
+
+    async def _undo(self, starting: Awaitable[object]) -> None:
+        with suppress(OSError):
+            await starting
+            await self.stop()
 
     def write(self, data: bytes) -> None:
         """To its standard input. Does nothing once that is closed."""

@@ -154,8 +154,9 @@ async def test_a_cancelled_stop_kills_and_stays_cancelled() -> None:
     await death_of(grandchild)
 
 
+@pytest.mark.parametrize("again", [False, True])
 @pytest.mark.parametrize("turns", range(1, 7))
-async def test_a_cancelled_start_leaves_no_process(turns: int) -> None:
+async def test_a_cancelled_start_leaves_no_process(turns: int, again: bool) -> None:
     process = ChildProcess(("sleep", FOREVER))
     starting = asyncio.create_task(process.start())
     for _ in range(turns):
@@ -163,6 +164,8 @@ async def test_a_cancelled_start_leaves_no_process(turns: int) -> None:
 
     if not starting.cancel():
         await process.stop()
+    while again and starting.cancel():  # noqa: ASYNC110 in each turn of the loop
+        await asyncio.sleep(0)
     await asyncio.wait([starting])
 
     assert state(process.pid) == ""
