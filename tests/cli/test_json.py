@@ -17,6 +17,7 @@ from bot.vocabulary import UserId
 from tests.cli.conftest import Ecos
 from tests.cli.test_reading import spoil
 
+UNKNOWN = {"item": "gerivdb/WAZAA#999", "title": None, "status": None}
 WITHOUT_JSON = {
     **dict.fromkeys(("serve", "executor", "worker", "sandbox"), "runs until it is stopped"),
     "orchestrate": "runs until it is stopped; `group status` has the result of --add and --remove",
@@ -58,7 +59,7 @@ def test_every_command_has_json_or_a_reason() -> None:
         ("backup copy", 0, {"file": "copy", "damage": None}),
         ("rebuild --check", 0, {"passed": True, "same_state": True}),
         ("graph WAZAA#29 --out picture", 0, {"item": "gerivdb/WAZAA#29", "file": "picture"}),
-        ("graph WAZAA#999", 0, {"links": []}),
+        ("graph WAZAA#999", 0, {"links": [], "items": [UNKNOWN]}),
         ("status WAZAA#999", 0, {"seen": None}),
         ("erase WAZAA#999", 0, {"texts": 0, "sessions": []}),
         ("group init a=127.0.0.1:7000 --folder g", 0, {"files": {"a": "g/a.yml"}}),

@@ -193,6 +193,10 @@ def _citing(environment: Mapping[str, str]) -> Iterator[str]:
 def _sync(environment: Mapping[str, str], words: list[str], issue: str) -> Reply:
     reply = send(environment, [*words, "--issue", issue])
     reply["item"] = issue
+    if reply["ok"] and "cause" not in reply:
+        raise Outage(
+            "the check has begun, but the running bot is older than this command: restart it"
+        )
     if (draft := _begun(environment, reply)) is None:
         show(unmarked(reply["message"]), err=True)
         return {**reply, "ok": False}

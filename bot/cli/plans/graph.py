@@ -58,7 +58,11 @@ def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
     items = (center, *mermaid.neighbourhood(center, audience))
     names = {item: ref_of(audience.state, item) for item in items}
     nodes = [
-        {"item": name, "title": audience.title_words(item), "status": audience.work.status(item)}
+        {
+            "item": name,
+            "title": audience.title_words(item),
+            "status": audience.work.status(item) if item in audience.state.items else None,
+        }
         for item, name in names.items()
     ]
     links = [
