@@ -89,7 +89,7 @@ BUGS = {
         "committed is kept", Lie.OMIT, views.announce, " or one.prepared", ""
     ),
     "a new view is not computed again": Bug(
-        "committed is kept", Lie.OMIT, views.hear_new_view, "said != due or ", ""
+        "committed is kept", Lie.OMIT, views.hear_new_view, "votes != due or ", ""
     ),
     "a checkpoint is not checked": Bug(
         "progress",
