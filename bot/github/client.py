@@ -13,7 +13,7 @@ from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Any, Self, TypeGuard
-from urllib.request import getproxies
+from urllib.request import getproxies, proxy_bypass
 
 import httpx
 from githubkit import GitHubCore
@@ -106,10 +106,9 @@ class GithubkitClient:
         verify = self._origin[0] != "http" or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         # A proxy from the environment is for the internet, not for a sandbox on this machine.
         remote = self._origin[1] not in ("localhost", "127.0.0.1", "::1")
-        transport = None
-        if not (remote and getproxies()):  # httpx uses those proxies only with its own transport
-            limits = httpx.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS)
-            transport = httpx.AsyncHTTPTransport(verify, trust_env=remote, limits=limits)
+        limits = httpx.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS)
+        proxy = _proxy_for(httpx.URL(self._base)) if remote else None
+        transport = httpx.AsyncHTTPTransport(verify, trust_env=remote, limits=limits, proxy=proxy)
         kit = GitHubCore(
             user_agent=self._user_agent,
             timeout=httpx.Timeout(self._timeout, connect=brief, pool=brief),
@@ -287,6 +286,15 @@ def _decoded(content: bytes | None) -> Any:
 
 def _refused(outcome: Outcome) -> TypeGuard[Answer]:
     return isinstance(outcome, Answer) and outcome.status == 401
+
+
+def _proxy_for(url: httpx.URL) -> str | None:
+    """From the environment. httpx reads it only for its own transport, which has other limits."""
+    proxies = getproxies()
+    proxy = proxies.get(url.scheme) or proxies.get("all")
+    if not proxy or proxy_bypass(url.netloc.decode()):
+        return None
+    return proxy if "://" in proxy else f"http://{proxy}"
 
 
 def _origin(url: httpx.URL) -> tuple[str, str, int | None]:

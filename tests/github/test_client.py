@@ -67,21 +67,21 @@ def test_a_refusal_is_an_answer_also_if_retry_after_is_a_date() -> None:
     assert (outcome.status, outcome.headers["retry-after"]) == (429, date)
 
 
+@pytest.mark.parametrize(("exempt", "proxied"), [("", 1), ("127.1", 0)])
 def test_a_proxy_of_the_environment_is_used_for_another_host(
-    monkeypatch: pytest.MonkeyPatch,
+    monkeypatch: pytest.MonkeyPatch, exempt: str, proxied: int
 ) -> None:
     async def scene() -> list[str]:
         async with TinyServer(answers(Say())) as proxy, TinyServer(answers(Say())) as server:
             monkeypatch.setenv("http_proxy", proxy.url.removesuffix("/api/v3"))
-            monkeypatch.setenv("no_proxy", "")
+            monkeypatch.setenv("no_proxy", exempt)
             for host in ("127.0.0.1", "127.1"):  # ecos takes only the first for this machine
                 async with client(server.url.replace("127.0.0.1", host)) as github:
                     await github.send(Call(None, "GET", "/app"))
             assert server.paths("GET") == ["/app"]
             return proxy.paths("GET")
 
-    (asked,) = asyncio.run(scene())
-    assert asked.startswith("http://127.1:")
+    assert [path[:13] for path in asyncio.run(scene())] == ["http://127.1:"] * proxied
 
 
 def test_query_and_quoted_path_arrive_as_written() -> None:
