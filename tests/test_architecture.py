@@ -51,7 +51,10 @@ BREACHES = {
         "bot/text/ring.py", "import bot.text.ring_too", "cycles", also="bot/text/ring_too.py"
     ),
     "one rule knows another": Breach(
-        "bot/orchestrator/rules/track.py", "import bot.orchestrator.rules.link", "rules"
+        "bot/orchestrator/rules/new.py", "import bot.orchestrator.rules.link", "rules"
+    ),
+    "a rule of sessions imports their documents": Breach(
+        "bot/features/sessions/acts.py", "import bot.features.sessions.yjs.service", "tools"
     ),
     "the core knows a feature by name": Breach(
         "bot/api/favourite.py", "import bot.features.mute.feature", "listed"
