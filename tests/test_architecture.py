@@ -54,7 +54,7 @@ BREACHES = {
         "bot/orchestrator/rules/new.py", "import bot.orchestrator.rules.link", "rules"
     ),
     "a rule of sessions imports their documents": Breach(
-        "bot/features/sessions/acts.py", "import bot.features.sessions.yjs.service", "tools"
+        "bot/features/sessions/rules.py", "import bot.features.sessions.yjs.service", "tools"
     ),
     "the core knows a feature by name": Breach(
         "bot/api/favourite.py", "import bot.features.mute.feature", "listed"

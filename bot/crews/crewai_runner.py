@@ -1,6 +1,6 @@
 """Runs a crew with CrewAI. Only this file imports CrewAI, and only the crews' processes import this file.
 
-Agents and tasks are defined in ``link_theory/``. Features of CrewAI that have caused problems elsewhere are off:
+Agents and tasks are defined in ``prompts/``. Features of CrewAI that have caused problems elsewhere are off:
 delegation, memory, cache, planning, interpolation of inputs, checkpoints, retries of agents. People's texts must never
 get into a role.
 """
@@ -26,7 +26,7 @@ from bot.crews.prompt_data import data_block
 from bot.crews.settings import EXTRACTIVE, Model
 from bot.crews.strict_json import MalformedJson
 
-_WORDS = Path(__file__).parent / "link_theory"
+_WORDS = Path(__file__).parent / "prompts"
 _AGENTS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "agents.yaml").read_text("utf-8"))
 _TASKS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "tasks.yaml").read_text("utf-8"))
 

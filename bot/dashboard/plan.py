@@ -11,7 +11,7 @@ from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.ranking import sentence, silenced_in, silencing
 from bot.features.awareness.signal import Signal
 from bot.features.checks.findings import findings
-from bot.features.checks.report import report
+from bot.features.checks.verdict import report
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
 from bot.features.rollup.data import picture

@@ -15,7 +15,7 @@ from bot.commands.command import Help
 from bot.commands.parser import parse, parse_line
 from bot.commands.row import CommandSpec
 from bot.features.drafts.commands import Docs
-from bot.features.drafts.meanings import KEEPING
+from bot.features.drafts.handlers import KEEPING
 from bot.text.relations import grammar
 from bot.vocabulary import Permission
 

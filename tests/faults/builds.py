@@ -10,7 +10,7 @@ from bot.cluster.group.member import Member
 from bot.cluster.group.reports import Report
 from bot.cluster.raft.engine import Raft
 from bot.feature_list import FEATURES, register_features
-from bot.features.claims import acts
+from bot.features.claims import rules
 from bot.features.sessions.yjs.editor import Editor
 from bot.frozen import dataclass
 from bot.github.writes import reply
@@ -80,7 +80,7 @@ PATCHES: dict[str, Callable[[], None]] = {
     "writes without confirm": lambda: around(Raft, "confirm", _skipped),
     "reads without a majority": lambda: around(Raft, "barrier", _own_index),
     "replies without a look": lambda: around(reply, "look", _finds_nothing),
-    "claims what is taken": lambda: around(acts, "taken", lambda *_: None),
+    "claims what is taken": lambda: around(rules, "taken", lambda *_: None),
     "asks no editor": lambda: around(Editor, "_ask", lambda *_: None),
     "compares all hashes": lambda: around(Report, "agrees", _any_fold),
     "acts at any version": lambda: setattr(Member, "able", property(lambda one: not one.starting)),

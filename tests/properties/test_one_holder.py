@@ -12,8 +12,7 @@ from typing import Any
 import pytest
 
 from bot.api.arguments import Arguments, JsonObject
-from bot.features.claims import activity
-from bot.features.claims import acts as rules
+from bot.features.claims import activity, rules
 from bot.features.claims.facts import ClaimRenewed
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts

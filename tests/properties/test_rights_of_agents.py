@@ -23,8 +23,8 @@ from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import backlog
 from bot.features.claims.tools import service as claim_service
-from bot.features.links import meanings
-from bot.features.links.meanings import LinkCalled
+from bot.features.links import handlers as meanings
+from bot.features.links.handlers import LinkCalled
 from bot.features.links.operations import LINK, Link
 from bot.features.sessions.tools import arguments as session_tools
 from bot.features.sessions.tools import service

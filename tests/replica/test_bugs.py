@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from bot.features.checks import again
+from bot.features.checks import follow_up
 from bot.features.config_files.watcher import FileWatcher
 from bot.features.drafts.writers import masters
 from bot.features.rollup import wanted
@@ -93,7 +93,7 @@ def test_a_master_issue_that_cannot_be_compared_is_parked(monkeypatch: pytest.Mo
 def test_a_bug_in_a_hook_of_a_feature_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness()
     harness.flow()
-    plant(monkeypatch, again, "_further", lambda *_: True)
+    plant(monkeypatch, follow_up, "_further", lambda *_: True)
     harness.say("tom", "WAZAA#31", "/ecos help")
     harness.flow()
 

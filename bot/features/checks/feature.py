@@ -1,13 +1,13 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.checks import gates
-from bot.features.checks.again import FurtherChecks, unlinked
-from bot.features.checks.asked import NEEDS, asked
+from bot.features.checks import link_guards
 from bot.features.checks.commands import MEANINGS, ROWS
 from bot.features.checks.events import EVENTS
 from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED
+from bot.features.checks.follow_up import FurtherChecks, unlinked
 from bot.features.checks.messages import SENTENCES, WORDINGS
 from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
+from bot.features.checks.reruns import NEEDS, asked
 from bot.features.checks.wanted import check, due, idle, outdated, preview, rested, shown, worded
 from bot.github.writes.check_run import settle_check_run
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
@@ -21,10 +21,10 @@ from bot.state.kept import Kept
 CHECKS = Feature(
     rows=(*ROWS, PLAN),
     meanings=(*MEANINGS, PLAN_MEANING),
-    link_guards=(LinkGuard(gates.guarded, gates.keys_for, gates.places_for),),
+    link_guards=(LinkGuard(link_guards.guarded, link_guards.keys_for, link_guards.places_for),),
     folds=FOLDS,
     tables=(WAIVED, QUEUED),
-    wordings=(*WORDINGS, PLAN_WORDING, gates.WORDING),
+    wordings=(*WORDINGS, PLAN_WORDING, link_guards.WORDING),
     sentences=SENTENCES,
     writes=tuple(
         WriteKind(

@@ -8,7 +8,7 @@ from bot.features.checks.facts import (
     ResultShown,
     WaiverWithdrawn,
 )
-from bot.features.checks.report import TEXTS
+from bot.features.checks.verdict import TEXTS
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, who

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.features.checks.asked import beside, closing, merging, on_commit
 from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, CycleShown, ResultShown
 from bot.features.checks.findings import findings
-from bot.features.checks.report import TEXTS, report
+from bot.features.checks.reruns import beside, closing, merging, on_commit
+from bot.features.checks.verdict import TEXTS, report
 from bot.github.listing import OpenPull
 from bot.github.objects import parse
 from bot.github.port import Call

@@ -8,10 +8,10 @@ from bot.commands.canonical import duration_words, labels
 from bot.commands.canonical import item as item_words
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
-from bot.features.claims.acts import LONGEST, act, forbidden, hindrances
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
+from bot.features.claims.rules import LONGEST, act, forbidden, hindrances
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     Answer,

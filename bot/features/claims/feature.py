@@ -1,6 +1,6 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.claims import activity, acts, expiry, filing, transfer, writes
+from bot.features.claims import activity, expiry, filing, rules, transfer, writes
 from bot.features.claims.commands import MEANINGS, ROWS
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, NOTES
@@ -29,7 +29,7 @@ CLAIMING = Feature(
     writes=(*writes.WRITES, filing.WRITE),
     kept=(writes.KEPT,),
     receipts=(filing.RECEIPT,),
-    rules=(acts.called, activity.noticed, expiry.checked, offers.changed, transfer.copied),
+    rules=(rules.called, activity.noticed, expiry.checked, offers.changed, transfer.copied),
     needs=(activity.NEEDS, transfer.NEEDS),
     works=(expiry.ClaimWatcher,),
     last_rules=(writes.due,),

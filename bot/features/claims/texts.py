@@ -3,7 +3,6 @@
 from functools import partial
 
 from bot.features.claims import facts
-from bot.features.claims.acts import MOST_NOTES, hindrances
 from bot.features.claims.filing import BUDGET
 from bot.features.claims.inbounds import AgentChanged, ClaimDue, ClaimRefused, WorkCalled
 from bot.features.claims.messages import (
@@ -15,6 +14,7 @@ from bot.features.claims.messages import (
     Reason,
     WorkRefused,
 )
+from bot.features.claims.rules import MOST_NOTES, hindrances
 from bot.features.claims.teams.offers import offered_to
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText

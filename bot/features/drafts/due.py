@@ -5,7 +5,7 @@ from operator import itemgetter
 
 from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, SectionEnd, SectionEnded
-from bot.features.drafts.meanings import is_stale
+from bot.features.drafts.handlers import is_stale
 from bot.features.drafts.table import OPEN, SECTIONS, seen_at
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation

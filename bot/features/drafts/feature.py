@@ -5,7 +5,7 @@ from bot.features.drafts.commands import ROWS
 from bot.features.drafts.due import due, withdrawn
 from bot.features.drafts.events import EVENTS
 from bot.features.drafts.folds import FOLDS, RECEIPTS
-from bot.features.drafts.meanings import MEANINGS, REVERSALS
+from bot.features.drafts.handlers import MEANINGS, REVERSALS
 from bot.features.drafts.needs import NEEDS
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.rule import draft

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.features.drafts import meanings
+from bot.features.drafts import handlers
 from bot.features.drafts.facts import (
     AutoUpdateStopped,
     Cited,
@@ -127,7 +127,7 @@ def _noted(seen: MastersSeen, situation: Situation) -> Decision:
     if not seen.news:
         return Decision((MastersNoted(item, seen.marks, seen.draft),))
     name, by = (
-        meanings.draft_id(situation.cause, item),
+        handlers.draft_id(situation.cause, item),
         Provenance(OPERATOR, "ecos", Permission.NONE),
     )
     asked = DraftAsked(name, item, Purpose.UPDATES, by, situation.now, unasked=True)
@@ -177,7 +177,7 @@ def _closed(item: IssueId, situation: Situation) -> Decision:
         return NOTHING
     closer = SESSIONS.of(situation.known)[waiting[0]].closer or Holder("ecos")
     by = Provenance(closer.user, closer.agent or closer.login, Permission.NONE)
-    name = meanings.draft_id(situation.cause, item)
+    name = handlers.draft_id(situation.cause, item)
     return Decision((DraftAsked(name, item, Purpose.FINDINGS, by, situation.now, unasked=True),))
 
 
@@ -212,13 +212,13 @@ def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decis
 def _judged(judged: DraftJudged, situation: Situation) -> Decision:
     """A 👍 or 👎 counts like a command."""
     right = situation.right(judged.by.id, judged.item.repo)
-    if judged.by.bot or not right.covers(meanings.JUDGING):
+    if judged.by.bot or not right.covers(handlers.JUDGING):
         return NOTHING
     by = Provenance(judged.by.id, judged.by.login, right)
     if not judged.approves:
         return Decision((DraftEnded(judged.draft, Ending.REJECTED, by),)) + _seen(judged, situation)
-    facts, ending = meanings.verdict(judged.draft, by, judged.at, situation)
-    unfit = meanings.unshown(judged.draft, judged.at, situation) if ending is None else None
+    facts, ending = handlers.verdict(judged.draft, by, judged.at, situation)
+    unfit = handlers.unshown(judged.draft, judged.at, situation) if ending is None else None
     if unfit is not None:
         return _replying(judged.item, unfit, situation)
     if ending is None:
@@ -239,7 +239,7 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     name = proposal_in(item, written.comment.id, situation.known)
     redraft = situation.observed.details.get(Redrafted)
     right = situation.right(by.id, item.repo)
-    if name is None or not right.covers(meanings.JUDGING):
+    if name is None or not right.covers(handlers.JUDGING):
         return NOTHING
     proposals = situation.observed.details.every(ProposalSeen)
     flaws = [one.flaw for one in proposals if one.draft == name and one.flaw]
@@ -271,7 +271,7 @@ def _due(item: IssueId, situation: Situation) -> Decision:
     by = _keeper(section.auto, item, situation)
     if by is None:
         return _kept_no_more(section.auto, item, situation)
-    name = meanings.draft_id(situation.cause, item)
+    name = handlers.draft_id(situation.cause, item)
     return Decision((DraftAsked(name, item, purpose, by, situation.now, anew=True),))
 
 
@@ -280,7 +280,7 @@ def _keeper(giver: Provenance, item: IssueId, situation: Situation) -> Provenanc
     if giver.by == OPERATOR:
         return giver
     right = situation.right(giver.by, item.repo)
-    return replace(giver, right=right) if right.covers(meanings.KEEPING) else None
+    return replace(giver, right=right) if right.covers(handlers.KEEPING) else None
 
 
 def _kept_no_more(giver: Provenance, item: IssueId, situation: Situation) -> Decision:

@@ -23,7 +23,7 @@ class Link(Arguments, frozen=True):
 
 def _handler(parts: Parts) -> Handler[Link, Outcome]:
     from bot.api.calls import Calls
-    from bot.features.links.meanings import LinkCalled, declared_today, thread_for
+    from bot.features.links.handlers import LinkCalled, declared_today, thread_for
     from bot.record import link as record
 
     async def link(caller: "Caller", asked: Link) -> Outcome:

@@ -3,7 +3,6 @@
 from hashlib import sha256
 
 from bot.commands.arguments import Slot
-from bot.features.sessions.acts import act
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.limits import ends_soon, nearly_full
 from bot.features.sessions.messages import (
@@ -14,6 +13,7 @@ from bot.features.sessions.messages import (
     SessionShown,
     SessionsListed,
 )
+from bot.features.sessions.rules import act
 from bot.features.sessions.syntax import ASKING, CREATE, NOTING, Session
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import (

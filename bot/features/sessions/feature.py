@@ -1,6 +1,6 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.sessions import acts, age
+from bot.features.sessions import age, rules
 from bot.features.sessions.commands import MEANING
 from bot.features.sessions.events import EVENTS
 from bot.features.sessions.facts import FOLDS
@@ -17,7 +17,7 @@ SHARING = Feature(
     tables=(SESSIONS,),
     wordings=WORDINGS,
     sentences=SENTENCES,
-    rules=(acts.called, age.aged),
+    rules=(rules.called, age.aged),
     works=(age.AgeWatcher,),
     events=EVENTS,
 )

@@ -4,10 +4,10 @@ from datetime import UTC, datetime
 from typing import Any
 
 from bot.errors import Outage
-from bot.features.sessions.acts import act
 from bot.features.sessions.inbounds import SessionCalled
 from bot.features.sessions.inbounds import SessionVerb as Verb
 from bot.features.sessions.messages import Reason, SessionRefused
+from bot.features.sessions.rules import act
 from bot.features.sessions.texts import refusal
 from bot.features.sessions.tools.arguments import SessionNote
 from bot.frozen import replace

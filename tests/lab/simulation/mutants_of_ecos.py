@@ -12,7 +12,7 @@ from bot.commands import catalogue
 from bot.commands.command import Command
 from bot.commands.row import CommandSpec
 from bot.crews.port import Finished
-from bot.features.drafts import meanings, section
+from bot.features.drafts import handlers, section
 from bot.features.drafts.commands import Approve
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.github.port import Call
@@ -130,7 +130,7 @@ def _(patch: Patch) -> None:
 
     before = catalogue.row_of
     patch.setattr(command, "row_of", row_of)
-    patch.setattr(meanings, "JUDGING", Permission.NONE)
+    patch.setattr(handlers, "JUDGING", Permission.NONE)
 
 
 @mutant("a draft is given to two crews", range(1, 4), "crews")

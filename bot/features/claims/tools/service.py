@@ -11,10 +11,10 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.config.values import quoted
 from bot.errors import UserMistake
-from bot.features.claims.acts import LONGEST, act, forbidden, hindrances
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.rules import LONGEST, act, forbidden, hindrances
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, offered, offers_to, ready, scope

@@ -9,9 +9,9 @@ from bot.api.calls import POLL, Calls
 from bot.api.fitting import fitted
 from bot.config.values import quoted
 from bot.errors import UserMistake
-from bot.features.sessions.acts import act
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.messages import SessionRefused
+from bot.features.sessions.rules import act
 from bot.features.sessions.texts import refusal
 from bot.features.sessions.tools import arguments as tools
 from bot.features.sessions.tools import view

@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
 from bot.features.drafts.facts import THEORY, CrewAnswered, DraftApproved, DraftAsked
+from bot.features.drafts.handlers import JUDGING, KEEPING
 from bot.features.drafts.inbounds import BRIEF
-from bot.features.drafts.meanings import JUDGING, KEEPING
 from bot.features.drafts.messages import DraftProposed
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.world import World

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from bot.features.checks.commands import RIGHT, reads, waived, withdrawn
 from bot.features.checks.facts import QUEUED, CheckWanted, QueueChanged
-from bot.features.checks.report import UNWAIVE, WAIVE
+from bot.features.checks.verdict import UNWAIVE, WAIVE
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.incoming_text import lane_of
 from bot.orchestrator.inputs.needs import Needs

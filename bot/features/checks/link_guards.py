@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from itertools import permutations
 from typing import ClassVar
 
-from bot.features.checks.report import TEXTS
+from bot.features.checks.verdict import TEXTS
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, Speaker, right_in
 from bot.orchestrator.inputs.situation import Situation
