@@ -78,7 +78,7 @@ def test_a_proxy_of_the_environment_is_used_for_another_host(
             for host in ("127.0.0.1", "127.1"):  # ecos takes only the first for this machine
                 async with client(server.url.replace("127.0.0.1", host)) as github:
                     await github.send(Call(None, "GET", "/app"))
-            assert server.paths("GET") == ["/app"]
+            assert server.paths("GET") == ["/app"] * (2 - proxied)
             return proxy.paths("GET")
 
     assert [path[:13] for path in asyncio.run(scene())] == ["http://127.1:"] * proxied
