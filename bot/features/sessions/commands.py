@@ -1,122 +1,138 @@
-"""What `/ecos session` does."""
+"""How `/ecos session` is written: one verb, and options in any order, with or without dashes."""
 
-from hashlib import sha256
+import re
+from typing import Any
 
-from bot.commands.arguments import Slot
-from bot.features.sessions.inbounds import SessionCalled, SessionVerb
-from bot.features.sessions.limits import ends_soon, nearly_full
-from bot.features.sessions.messages import (
-    News,
-    Reason,
-    SessionRefused,
-    SessionReply,
-    SessionShown,
-    SessionsListed,
-)
-from bot.features.sessions.rules import act
-from bot.features.sessions.syntax import ASKING, CREATE, NOTING, Session
-from bot.frozen import replace
-from bot.orchestrator.inputs.command_answer import (
-    Answer,
-    CommandHandler,
-    Speaker,
-    holder_of,
-    item_meant,
-    other_repository,
-    right_in,
-)
-from bot.orchestrator.inputs.situation import Situation
-from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.session import NoteKind, SessionId, Strategy
-from bot.record.text import Span
-from bot.state.feature_tables.claims import Holder
-from bot.state.feature_tables.sessions import (
-    MOST_REPLICAS,
-    SESSIONS,
-    instant_in,
-    last_opened,
-    sessions_at,
-)
-from bot.vocabulary import IssueId, Permission
+from bot.commands.arguments import Filling, Slot, likeness
+from bot.commands.canonical import Words, reference, remark
+from bot.commands.command import Command, Remark
+from bot.commands.row import CommandSpec, Group
+from bot.commands.words import Word
+from bot.frozen import dataclass
+from bot.record.message import MistakeKind
+from bot.record.session import NoteKind, SessionId
+from bot.text.mentions import Mention
+from bot.vocabulary import Permission
+
+CREATE, RESTORE = "create-distributed", "restore-from-events"
+NOTING = tuple(one.value for one in NoteKind)
+ASKING = ("show", "list", RESTORE)
+_VERBS = (CREATE, "join", "close", *NOTING, *ASKING)
+_SHORT = {"create": CREATE, "restore": RESTORE}
+_VALUES = {"replicas": "<n>", "sync-strategy": "<strategy>", "timestamp": "<time>"}
+_VERBS_OF = {
+    "replicas": {CREATE},
+    "sync_strategy": {CREATE},
+    "timestamp": {"show", RESTORE},
+    "id": {*_VERBS} - {CREATE, "list"},
+}
+_ID = re.compile(r"[0-9a-f]{8}")
+_QUOTED = re.compile(r"""["“”„«'‘’]\s*(.*?)\s*["“”»'’]""")
 
 
-def _answer(command: Session, speaker: Speaker, situation: Situation) -> Answer:
-    if speaker.origin is None:  # `ecos session` calls the tools
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="session"))
-    item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
-    if isinstance(item, MistakeNoted):
-        return Answer(item)
-    needed = Permission.READ if command.verb in ASKING else Permission.TRIAGE
-    if not right_in(item.repo, speaker, situation).covers(needed):
-        return Answer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", needed.name.lower())
-        )
-    if command.verb == "list":
-        return Answer(SessionsListed(item if command.issue else None))
-    if command.verb == CREATE:
-        return _create(command, item, holder_of(speaker, situation.known), situation)
-    known = (name for name, _ in sessions_at(item, situation.known) if command.id in (None, name))
-    if (name := next(known, None)) is None:
-        return Answer(SessionRefused(item, Reason.NO_SESSION))
-    if command.verb in ASKING:
-        return Answer(_shown(command, item, name, situation))
-    return _change(command, name, speaker, situation)
+@dataclass(frozen=True, slots=True)
+class Session(Command):
+    """The values of options are as they were typed."""
+
+    verb: str = "show"
+    issue: Mention | None = None
+    id: SessionId | None = None
+    replicas: str | None = None
+    sync_strategy: str | None = None
+    timestamp: str | None = None
+    text: Remark | None = None
 
 
-def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -> Answer:
-    strategy, replicas = (
-        (command.sync_strategy or Strategy.EVENTUAL).lower(),
-        command.replicas or "1",
-    )
-    if strategy not in {*Strategy}:
-        return Answer(SessionRefused(item, Reason.BAD_STRATEGY))
-    if not (replicas.isdecimal() and 1 <= int(replicas) <= MOST_REPLICAS):
-        return Answer(SessionRefused(item, Reason.BAD_REPLICAS))
-    known = sessions_at(item, situation.known)
-    seed = f"{situation.cause}/{item.repo}/{item.number}/{len(known)}"
-    name = SessionId(sha256(seed.encode()).hexdigest()[:8])
-    call = SessionCalled(item, SessionVerb.OPEN, name, by, Strategy(strategy), int(replicas))
-    if known and known[0][1].closed is None:
-        return _done(call, SessionReply(item, known[0][0], News.EXISTS), situation)
-    return _done(call, SessionReply(item, name, News.OPENED), situation)
+def _read(filling: Filling) -> Session:
+    values: dict[str, Any] = {}
+    written: dict[str, Word] = {}
+    while filling.at < len(filling.words):
+        word = filling.words[filling.at]
+        found = _take(filling, word)
+        if found.keys() & values.keys():
+            raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+        values |= found
+        written |= dict.fromkeys(found, word)
+    command = Session(issue=filling.filled.issue, **values)
+    for name, word in written.items():
+        if command.verb not in _VERBS_OF.get(name, _VERBS):
+            raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+    if command.verb == RESTORE and command.timestamp is None:
+        raise filling.refusal(MistakeKind.MISSING_ARGUMENT, written["verb"], "--timestamp <time>")
+    return command
 
 
-def _shown(command: Session, item: IssueId, name: SessionId, situation: Situation) -> Message:
-    """A time without a zone is UTC. Without an id, it means the newest session that existed then."""
-    if command.timestamp is None:
-        return SessionShown(item, name)
-    until = instant_in(command.timestamp)
-    meant = (one for one in sessions_at(item, situation.known) if command.id in (None, one[0]))
-    if until is not None and until <= situation.now and (then := last_opened(meant, until)):
-        return SessionShown(item, then[0], until)
-    return SessionRefused(item, Reason.BAD_TIME)
+def _take(filling: Filling, word: Word) -> dict[str, object]:
+    """The fields that ``word`` and its value give. An issue goes into its slot."""
+    name = word.text.lower().removesuffix(":")
+    name = _SHORT.get(name, name)
+    is_reference = "#" in name or "/" in name
+    if not is_reference:
+        filling.at += 1
+    if is_reference or name == "issue":
+        filling.take_named(Slot.ISSUE, word)
+        return {}
+    if name in _VERBS:
+        return {"verb": name, "text": _text(filling) if name in NOTING else None}
+    if _ID.fullmatch(name):
+        return {"id": name}
+    if name not in _VALUES:
+        near = likeness(name, (*_VERBS, *_SHORT, *_VALUES, "issue"))
+        raise filling.refusal(MistakeKind.UNKNOWN_OPTION, word, near)
+    if filling.at == len(filling.words):
+        raise filling.refusal(MistakeKind.MISSING_ARGUMENT, word, f"--{name} {_VALUES[name]}")
+    filling.at += 1
+    return {name.replace("-", "_"): filling.words[filling.at - 1].text}
 
 
-def _change(command: Session, name: SessionId, speaker: Speaker, situation: Situation) -> Answer:
-    session = SESSIONS.of(situation.known)[name]
-    item, verb = (
-        session.item,
-        SessionVerb.NOTE if command.verb in NOTING else SessionVerb(command.verb),
-    )
-    call = SessionCalled(item, verb, name, holder_of(speaker, situation.known))
-    if verb is SessionVerb.JOIN:
-        return _done(call, SessionShown(item, name), situation)
-    if verb is SessionVerb.CLOSE:
-        return _done(call, SessionReply(item, name, News.CLOSED), situation)
-    words = Span(speaker.text, command.text.start, command.text.end) if command.text else None
-    warns = nearly_full(session) or ends_soon(session, situation.now)
-    message = SessionReply(item, name, News.NOTED) if warns else None
-    return _done(replace(call, note_kind=NoteKind(command.verb), words=words), message, situation)
+def _text(filling: Filling) -> Remark | None:
+    """The rest of the line as it was typed, without ``--issue <item>`` at either end, and without quotes around it."""
+    words, line = filling.words[filling.at :], filling.line
+    if words and _is_issue(words[0]):
+        _take(filling, words[0])
+        words = filling.words[filling.at :]
+    if len(words) > 2 and _is_issue(words[-2]):
+        words = words[:-2]
+    if not words:
+        return None
+    filling.at += len(words)
+    start, end = words[0].start - line.start, words[-1].end - line.start
+    if len(words) == 1 and (quoted := _QUOTED.fullmatch(line.words, start, end)):
+        start, end = quoted.span(1)
+    elif line.words.startswith(words[-1].stop, end):
+        end += len(words[-1].stop)
+    return Remark(line.words[start:end], line.start + start, line.start + end)
 
 
-def _done(call: SessionCalled, message: Message | None, situation: Situation) -> Answer:
-    done = act(call, situation.known, situation.now)
-    return Answer(done) if isinstance(done, SessionRefused) else Answer(message, done)
+def _is_issue(word: Word) -> bool:
+    return word.option and word.text.lower() == "issue"
 
 
-MEANING = CommandHandler(
-    Session,
-    _answer,
-    elsewhere=lambda command, where, state: other_repository(command.issue, where, state),
-    in_order=True,
+def _words(command: Session) -> Words:
+    issue = reference(command.issue) if command.issue else None
+    values = zip(_VALUES, (command.replicas, command.sync_strategy, command.timestamp), strict=True)
+    options = (f'--{name} "{value}"' for name, value in values if value is not None)
+    return (issue, command.id, *options, f"--{command.verb}", *remark(command.text))
+
+
+ROW = CommandSpec(
+    value=Session,
+    group=Group.WORK,
+    permission=Permission.TRIAGE,
+    acting=True,
+    only_asks=lambda command: command.verb in ASKING,
+    has_more=True,
+    slots=(Slot.ISSUE,),
+    build=lambda _: Session(),
+    read=_read,
+    words=_words,
+    usage="/ecos session [--issue <item>] [<id>] [--create-distributed|--join|--note <text>|--show|--list|--close]",
+    examples=(
+        "/ecos session --create-distributed --replicas 3 --issue WAZAA#29",
+        "/ecos session --create-distributed --sync-strategy strong",
+        "/ecos session --finding The cache is never cleared.",
+        "/ecos session todo Clear the cache",
+        "/ecos session --show 1f0c7a2e",
+        "/ecos session --restore-from-events --timestamp 2025-11-05T20:00:00Z",
+    ),
 )

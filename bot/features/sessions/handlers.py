@@ -1,0 +1,122 @@
+"""What `/ecos session` does."""
+
+from hashlib import sha256
+
+from bot.commands.arguments import Slot
+from bot.features.sessions.commands import ASKING, CREATE, NOTING, Session
+from bot.features.sessions.inbounds import SessionCalled, SessionVerb
+from bot.features.sessions.limits import ends_soon, nearly_full
+from bot.features.sessions.messages import (
+    News,
+    Reason,
+    SessionRefused,
+    SessionReply,
+    SessionShown,
+    SessionsListed,
+)
+from bot.features.sessions.rules import act
+from bot.frozen import replace
+from bot.orchestrator.inputs.command_answer import (
+    Answer,
+    CommandHandler,
+    Speaker,
+    holder_of,
+    item_meant,
+    other_repository,
+    right_in,
+)
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.session import NoteKind, SessionId, Strategy
+from bot.record.text import Span
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.sessions import (
+    MOST_REPLICAS,
+    SESSIONS,
+    instant_in,
+    last_opened,
+    sessions_at,
+)
+from bot.vocabulary import IssueId, Permission
+
+
+def _answer(command: Session, speaker: Speaker, situation: Situation) -> Answer:
+    if speaker.origin is None:  # `ecos session` calls the tools
+        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="session"))
+    item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return Answer(item)
+    needed = Permission.READ if command.verb in ASKING else Permission.TRIAGE
+    if not right_in(item.repo, speaker, situation).covers(needed):
+        return Answer(
+            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", needed.name.lower())
+        )
+    if command.verb == "list":
+        return Answer(SessionsListed(item if command.issue else None))
+    if command.verb == CREATE:
+        return _create(command, item, holder_of(speaker, situation.known), situation)
+    known = (name for name, _ in sessions_at(item, situation.known) if command.id in (None, name))
+    if (name := next(known, None)) is None:
+        return Answer(SessionRefused(item, Reason.NO_SESSION))
+    if command.verb in ASKING:
+        return Answer(_shown(command, item, name, situation))
+    return _change(command, name, speaker, situation)
+
+
+def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -> Answer:
+    strategy, replicas = (
+        (command.sync_strategy or Strategy.EVENTUAL).lower(),
+        command.replicas or "1",
+    )
+    if strategy not in {*Strategy}:
+        return Answer(SessionRefused(item, Reason.BAD_STRATEGY))
+    if not (replicas.isdecimal() and 1 <= int(replicas) <= MOST_REPLICAS):
+        return Answer(SessionRefused(item, Reason.BAD_REPLICAS))
+    known = sessions_at(item, situation.known)
+    seed = f"{situation.cause}/{item.repo}/{item.number}/{len(known)}"
+    name = SessionId(sha256(seed.encode()).hexdigest()[:8])
+    call = SessionCalled(item, SessionVerb.OPEN, name, by, Strategy(strategy), int(replicas))
+    if known and known[0][1].closed is None:
+        return _done(call, SessionReply(item, known[0][0], News.EXISTS), situation)
+    return _done(call, SessionReply(item, name, News.OPENED), situation)
+
+
+def _shown(command: Session, item: IssueId, name: SessionId, situation: Situation) -> Message:
+    """A time without a zone is UTC. Without an id, it means the newest session that existed then."""
+    if command.timestamp is None:
+        return SessionShown(item, name)
+    until = instant_in(command.timestamp)
+    meant = (one for one in sessions_at(item, situation.known) if command.id in (None, one[0]))
+    if until is not None and until <= situation.now and (then := last_opened(meant, until)):
+        return SessionShown(item, then[0], until)
+    return SessionRefused(item, Reason.BAD_TIME)
+
+
+def _change(command: Session, name: SessionId, speaker: Speaker, situation: Situation) -> Answer:
+    session = SESSIONS.of(situation.known)[name]
+    item, verb = (
+        session.item,
+        SessionVerb.NOTE if command.verb in NOTING else SessionVerb(command.verb),
+    )
+    call = SessionCalled(item, verb, name, holder_of(speaker, situation.known))
+    if verb is SessionVerb.JOIN:
+        return _done(call, SessionShown(item, name), situation)
+    if verb is SessionVerb.CLOSE:
+        return _done(call, SessionReply(item, name, News.CLOSED), situation)
+    words = Span(speaker.text, command.text.start, command.text.end) if command.text else None
+    warns = nearly_full(session) or ends_soon(session, situation.now)
+    message = SessionReply(item, name, News.NOTED) if warns else None
+    return _done(replace(call, note_kind=NoteKind(command.verb), words=words), message, situation)
+
+
+def _done(call: SessionCalled, message: Message | None, situation: Situation) -> Answer:
+    done = act(call, situation.known, situation.now)
+    return Answer(done) if isinstance(done, SessionRefused) else Answer(message, done)
+
+
+MEANING = CommandHandler(
+    Session,
+    _answer,
+    elsewhere=lambda command, where, state: other_repository(command.issue, where, state),
+    in_order=True,
+)
