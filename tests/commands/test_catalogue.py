@@ -8,7 +8,6 @@ from typing import Any
 
 import pytest
 
-from bot.cli.plans.commands_page import catalogue_markdown
 from bot.commands.arguments import Arguments, Slot
 from bot.commands.catalogue import canonical, catalogue, names, row_named, row_of, spellings
 from bot.commands.command import Help
@@ -18,6 +17,7 @@ from bot.features.drafts.commands import Docs
 from bot.features.drafts.meanings import KEEPING
 from bot.text.relations import grammar
 from bot.vocabulary import Permission
+from tests.commands.commands_page import catalogue_markdown
 
 PAGE = Path(__file__).parents[2] / "docs/reference/commands.md"
 GRAMMAR = grammar(aliases=("FLUENCE", "WAZAA"))
@@ -83,8 +83,8 @@ def test_every_slot_can_be_filled() -> None:
 def test_the_page_about_commands_is_fresh(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.delitem(sys.modules, "bot.cli.plans.commands_page")
-    runpy.run_module("bot.cli.plans.commands_page", run_name="__main__")
+    monkeypatch.delitem(sys.modules, "tests.commands.commands_page")
+    runpy.run_module("tests.commands.commands_page", run_name="__main__")
     if os.environ.get("REWRITE"):
         PAGE.write_text(catalogue_markdown(), "utf-8")
 

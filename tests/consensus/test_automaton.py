@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from bot.consensus.raft.automaton import AUTOMATON, Role, Why, after
-from bot.consensus.raft.document import automaton_markdown
 from bot.errors import BrokenInvariant
+from tests.consensus.roles_diagram import automaton_markdown
 
 PAGE = Path(__file__).parents[2] / "docs/dev/consensus.md"
 BLOCK = re.compile(r"^<!-- Written by [^\n]*\n```mermaid\n.*?^```\n", re.MULTILINE | re.DOTALL)
@@ -18,8 +18,8 @@ BLOCK = re.compile(r"^<!-- Written by [^\n]*\n```mermaid\n.*?^```\n", re.MULTILI
 def test_the_picture_of_the_automaton_is_fresh(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.delitem(sys.modules, "bot.consensus.raft.document")
-    runpy.run_module("bot.consensus.raft.document", run_name="__main__")
+    monkeypatch.delitem(sys.modules, "tests.consensus.roles_diagram")
+    runpy.run_module("tests.consensus.roles_diagram", run_name="__main__")
 
     blocks = BLOCK.findall(PAGE.read_text("utf-8"))
 

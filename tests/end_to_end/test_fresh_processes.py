@@ -52,7 +52,7 @@ async def test_commands_and_the_server_read_a_ledger(tmp_path: Path) -> None:
 
 
 def test_the_page_of_commands_has_those_of_features() -> None:
-    page = python("-m", "bot.cli.plans.commands_page")
+    page = python("-m", "tests.commands.commands_page")
 
     assert page.stdout == (ROOT / "docs/reference/commands.md").read_text("utf-8"), page.stderr
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.admin.environment import END, START, environment_markdown, with_table
 from bot.config.variables import VARIABLES
+from tests.cli.admin.environment_page import END, START, environment_markdown, with_table
 
 PAGE = Path(__file__).parents[3] / "docs/reference/configuration.md"
 
@@ -26,11 +26,11 @@ def test_the_table_in_the_manual_is_fresh(tmp_path: Path, monkeypatch: pytest.Mo
     copy = tmp_path / PAGE.name
     copy.write_text(page, "utf-8")
     monkeypatch.setattr(sys, "argv", ["environment", str(copy)])
-    monkeypatch.delitem(sys.modules, "bot.cli.admin.environment")
-    runpy.run_module("bot.cli.admin.environment", run_name="__main__")
+    monkeypatch.delitem(sys.modules, "tests.cli.admin.environment_page")
+    runpy.run_module("tests.cli.admin.environment_page", run_name="__main__")
 
     assert copy.read_text("utf-8") == page, (
-        "python -m bot.cli.admin.environment docs/reference/configuration.md"
+        "python -m tests.cli.admin.environment_page docs/reference/configuration.md"
     )
 
 

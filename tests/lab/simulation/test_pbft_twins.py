@@ -8,8 +8,8 @@ import pytest
 from bot.consensus.pbft import committee
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.members import TWIN
-from bot.lab.simulation.pbft.twins import Round, TwinsRun, with_twins
 from bot.lab.simulation.verdict import RunResult
+from tests.lab.simulation.twins import Round, TwinsRun, with_twins
 
 TICKS = 30
 """Enough for a side with a quorum to change the view and go on."""

@@ -1,4 +1,7 @@
-"""Writes the table of settings into a page: ``python -m bot.cli.admin.environment docs/reference/configuration.md``."""
+"""Writes the table of settings into a page.
+
+``python -m tests.cli.admin.environment_page docs/reference/configuration.md``
+"""
 
 import sys
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The page of commands, from the catalogue: ``python -m bot.cli.plans.commands_page > docs/reference/commands.md``."""
+"""The page of commands, from the catalogue: ``python -m tests.commands.commands_page > docs/reference/commands.md``."""
 
 import sys
 from typing import Any
@@ -8,7 +8,7 @@ from bot.commands.row import CommandSpec, Place
 from bot.text.relations import TABLE, canonical_word
 
 _HEAD = """\
-<!-- Written by `python -m bot.cli.plans.commands_page`; a test fails when it is stale. -->
+<!-- Written by `python -m tests.commands.commands_page`; a test fails when it is stale. -->
 
 # Commands
 

@@ -1,11 +1,11 @@
-"""Prints the diagram of roles in ``docs/dev/consensus.md``: ``python -m bot.consensus.raft.document``."""
+"""Prints the diagram of roles in ``docs/dev/consensus.md``: ``python -m tests.consensus.roles_diagram``."""
 
 import sys
 
 from bot.consensus.raft.automaton import AUTOMATON, Role
 
 _HEAD = """\
-<!-- Written by `python -m bot.consensus.raft.document`; a test fails when it is stale. -->
+<!-- Written by `python -m tests.consensus.roles_diagram`; a test fails when it is stale. -->
 ```mermaid
 stateDiagram-v2
 """
