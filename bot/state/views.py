@@ -200,12 +200,6 @@ def ref_of(state: State, item: IssueId) -> IssueRef | None:
     return None if repository is None else IssueRef(repository.snapshot.name, item.number)
 
 
-def item_of(state: State, ref: IssueRef) -> IssueId | None:
-    """The item that a person means, if its repository is known."""
-    repository = state.meant(ref.repo)
-    return None if repository is None else IssueId(repository.snapshot.id, ref.number)
-
-
 def _link(state: State, link: Link, item: IssueId) -> LinkRow:
     outward = link.source == item
     other = link.target if outward else link.source

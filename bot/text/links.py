@@ -89,13 +89,6 @@ class Statements:
     unread: tuple[Unread, ...] = ()
 
 
-def find_links(
-    source: str | Document, grammar: Grammar, outline: Outline | None = None
-) -> tuple[LinkStatement, ...]:
-    """Only the statements of :func:`read_links`."""
-    return read_links(read(source) if isinstance(source, str) else source, grammar, outline).claims
-
-
 def read_links(
     document: Document,
     grammar: Grammar,

@@ -6,8 +6,8 @@ import pytest
 
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured
-from bot.text.links import find_links
 from bot.text.relations import grammar
+from tests.text.statements import find_links
 
 SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 ENDLESS = "9" * 5_000

@@ -9,11 +9,12 @@ import pytest
 
 from bot.config.document import Mistake, parse_document
 from bot.orchestrator.runtime.library import words
-from bot.text.links import find_links, read_links
+from bot.text.links import read_links
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
 from bot.text.relations import folded, grammar
 from bot.text.section import without_sections
+from tests.text.statements import find_links
 
 GRAMMAR = grammar(aliases=("wazaa",))
 

@@ -56,7 +56,7 @@ async def use_until_dark(disk: Disk, ledger: Ledger, history: Any, seed: int) ->
 
     async def client(number: int) -> None:
         dice = Random(seed * CLIENTS + number)
-        while not disk.dark:
+        while disk.survivors is None:
             proposal = Proposal(
                 "received", str(dice.random()), dice.randbytes(dice.randrange(3000))
             )

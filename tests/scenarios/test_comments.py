@@ -14,9 +14,9 @@ import pytest
 from bot.commands.command import Mistake
 from bot.commands.parser import parse
 from bot.text.address import is_hidden
-from bot.text.links import find_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
+from tests.text.statements import find_links
 
 FILES = sorted((Path(__file__).parent / "comments").glob("*.txt"))
 GRAMMAR = grammar(aliases=("WAZAA", "ECOYSTEM", "FLUENCE", "DevTools", "Extension"))

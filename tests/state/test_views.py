@@ -92,13 +92,15 @@ def test_what_nobody_knows_is_shown_as_unknown() -> None:
     assert (status.ref, status.seen, status.links, status.changed) == (None, None, (), 0)
 
 
-def test_a_reference_is_found_whatever_its_case() -> None:
-    assert views.item_of(state(), IssueRef(RepoName("GERIVDB", "wazaa"), 29)) == PLAN
-    assert views.item_of(state(), IssueRef(RepoName("gerivdb", "FLUX"), 29)) == FLUX
-    assert views.item_of(state(), IssueRef(RepoName("gerivdb", "FLUENCE"), 29)) == FLUX, (
-        "its old name"
-    )
-    assert views.item_of(state(), IssueRef(RepoName("gerivdb", "FLOW"), 29)) is None
+def test_a_repository_is_found_whatever_its_case() -> None:
+    def meant(owner: str, name: str) -> int | None:
+        repository = state().meant(RepoName(owner, name))
+        return None if repository is None else repository.snapshot.id
+
+    assert meant("GERIVDB", "wazaa") == PLAN.repo
+    assert meant("gerivdb", "FLUX") == FLUX.repo
+    assert meant("gerivdb", "FLUENCE") == FLUX.repo, "its old name"
+    assert meant("gerivdb", "FLOW") is None
 
 
 def test_a_suspended_installation_is_named_in_the_overview() -> None:

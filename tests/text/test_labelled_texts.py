@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.text.links import find_links
 from tests.conftest import CONFORMANCE, LONG
 from tests.text.judge import FOLDER, GRAMMAR, Labelled, labelled, score
+from tests.text.statements import find_links
 
 STORY = Path(os.environ.get(CONFORMANCE, "/nowhere"), "stories", "texts.yml")
 TEXTS = [one for path in sorted(FOLDER.glob("*.yaml")) for one in labelled(path)]

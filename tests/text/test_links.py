@@ -6,11 +6,12 @@ from pathlib import Path
 import pytest
 
 from bot.commands.parser import parse
-from bot.text.links import EVIDENCE_LIMIT, LinkStatement, find_links
+from bot.text.links import EVIDENCE_LIMIT, LinkStatement
 from bot.text.markdown.reader import read
 from bot.text.mentions import read_reference
 from bot.text.relations import grammar
 from bot.vocabulary import Relation
+from tests.text.statements import find_links
 
 GRAMMAR = grammar(aliases=("wazaa", "ecoystem", "fluence", "devtools", "extension"))
 

@@ -5,12 +5,12 @@ import unicodedata
 
 import pytest
 
-from bot.text.links import find_links
 from bot.text.markdown.document import SIGNS
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 from bot.text.sentences.tokens import ITEM, NEW_LINE, tokens
 from bot.vocabulary import Relation
+from tests.text.statements import find_links
 
 GRAMMAR = grammar(aliases=("wazaa",))
 

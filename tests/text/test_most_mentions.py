@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from bot.text.links import find_links
 from bot.text.mentions import most_mentions
 from bot.text.relations import grammar
+from tests.text.statements import find_links
 
 GRAMMAR = grammar(aliases=("wazaa",))
 PIECES = ("#", "1", "23", "GH-", "wazaa", " ", "*", "`", "\\", "/", "-", "&#49;", "&sol;", "<b>")

@@ -2,7 +2,6 @@
 
 import pytest
 
-from bot.text.links import find_links
 from bot.text.relations import (
     LONGEST_WORD,
     TABLE,
@@ -13,6 +12,7 @@ from bot.text.relations import (
     grammar,
 )
 from bot.vocabulary import Relation
+from tests.text.statements import find_links
 
 
 def test_every_relation_has_words_and_each_word_means_one_thing() -> None:

@@ -2,8 +2,9 @@
 
 import pytest
 
-from bot.text.links import find_links, in_pull_request
+from bot.text.links import in_pull_request
 from tests.text.spelt import GRAMMAR, said
+from tests.text.statements import find_links
 
 NEEDS, MAYBE = "depends-on #1", "depends-on? #1"
 STACK = "#3 depends-on, #2, depends-on #1"

@@ -53,10 +53,6 @@ class Disk:
             disk.files[name] = Content(bytearray(data), bytearray(data))
         return disk
 
-    @property
-    def dark(self) -> bool:
-        return self.survivors is not None
-
     def open(self, name: str) -> Content:
         with self._lock:
             self._alive()

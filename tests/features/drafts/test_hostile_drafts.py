@@ -8,7 +8,6 @@ from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import DraftApproved
 from bot.record.draft import Engine
 from bot.record.payload import Decided
-from bot.text.links import find_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
 from bot.text.section import section_in
@@ -16,6 +15,7 @@ from tests.crews.injections import ACTS, INJECTIONS
 from tests.features.drafts.test_drafts import DOCS, drafted, planned
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
+from tests.text.statements import find_links
 
 PARTS = 8
 """Injections are tried in so many plays."""

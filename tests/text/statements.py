@@ -1,0 +1,13 @@
+"""The statements of a text, for tests that need nothing else of it."""
+
+from bot.text.links import LinkStatement, read_links
+from bot.text.markdown.document import Document
+from bot.text.markdown.reader import read
+from bot.text.outline import Outline
+from bot.text.relations import Grammar
+
+
+def find_links(
+    source: str | Document, grammar: Grammar, outline: Outline | None = None
+) -> tuple[LinkStatement, ...]:
+    return read_links(read(source) if isinstance(source, str) else source, grammar, outline).claims
