@@ -8,7 +8,6 @@ from enum import StrEnum
 from hashlib import sha256
 from typing import TYPE_CHECKING, NewType
 
-from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.vocabulary import CommentId, Instant, IssueId, TextId
@@ -57,7 +56,6 @@ class Desired(Action):
 
 
 @kind("reply")
-@dataclass(frozen=True, slots=True)
 class Reply(Action):
     """One comment in the thread of ``item`` that answers all commands of one text.
 
@@ -72,7 +70,6 @@ class Reply(Action):
 
 
 @kind("react")
-@dataclass(frozen=True, slots=True)
 class React(Action):
     """A reaction to a comment, or to the item itself if there is none."""
 
@@ -82,7 +79,6 @@ class React(Action):
 
 
 @kind("unreact")
-@dataclass(frozen=True, slots=True)
 class Unreact(Action):
     """Take back a reaction by ecos, given as in :class:`React`."""
 
@@ -92,7 +88,6 @@ class Unreact(Action):
 
 
 @kind("refresh")
-@dataclass(frozen=True, slots=True)
 class Refresh(Desired):
     item: IssueId
     aspect: Aspect
@@ -103,7 +98,6 @@ class Refresh(Desired):
 
 
 @kind("withdraw")
-@dataclass(frozen=True, slots=True)
 class Withdraw(Action):
     """Delete ``comment``, written by ecos: it names something that may not be named there any more, or explains a
     mistake that was corrected.
@@ -114,7 +108,6 @@ class Withdraw(Action):
 
 
 @kind("clean-up")
-@dataclass(frozen=True, slots=True)
 class CleanUp(Action):
     """``item`` was transferred here: remove the old roll-up by ecos, and its section in the body.
 
@@ -128,7 +121,6 @@ class CleanUp(Action):
 
 
 @kind("restore")
-@dataclass(frozen=True, slots=True)
 class Restore(Action):
     """Restore an edit of a body that a write by ecos overwrote: ``text`` replaces ``over``.
 

@@ -23,7 +23,6 @@ class Grant:
 
 
 @kind("token-changed")
-@dataclass(frozen=True, slots=True)
 class TokenChanged:
     """The token with this SHA-256 is added, unless its name is taken. Without a ``grant`` it is revoked for good."""
 
@@ -32,7 +31,6 @@ class TokenChanged:
 
 
 @kind("inbox-read")
-@dataclass(frozen=True, slots=True)
 class InboxRead:
     """``holder`` has read its inbox up to the ``nth`` event of the entry at ``index``."""
 

@@ -19,7 +19,6 @@ class Ended(Detail):
 
 
 @kind("check-kept")
-@dataclass(frozen=True, slots=True)
 class CheckKept(Ended):
     """``run``: the id of a check run by ecos on ``commit``. ``notes``: a digest of its annotations, if it has any.
 

@@ -102,7 +102,6 @@ class SyncOutcome(StrEnum):
 
 
 @kind("papers-checked")
-@dataclass(frozen=True, slots=True)
 class PapersChecked(FeatureInbound):
     """``body``: the bibliography, proposed or not. ``stamp``: the issue's stamp when it was read."""
 

@@ -23,7 +23,6 @@ GONE = FOREVER
 
 
 @kind("installation-observed")
-@dataclass(frozen=True, slots=True)
 class InstallationObserved(Fact):
     """``suspended``: GitHub issues no token for it, as of ``at``."""
 
@@ -35,7 +34,6 @@ class InstallationObserved(Fact):
 
 
 @kind("installation-removed")
-@dataclass(frozen=True, slots=True)
 class InstallationRemoved(Fact):
     installation: InstallationId
 
@@ -48,7 +46,6 @@ class WritingAllowed(Fact):
 
 
 @kind("repository-observed")
-@dataclass(frozen=True, slots=True)
 class RepositoryObserved(Fact):
     """``installation`` is ``None`` for a public repository that ecos can read but is not installed on.
 
@@ -61,7 +58,6 @@ class RepositoryObserved(Fact):
 
 
 @kind("repository-removed")
-@dataclass(frozen=True, slots=True)
 class RepositoryRemoved(Fact):
     """``returns``: the repository is unreachable, not deleted, so data that cannot be read again is kept."""
 
@@ -70,7 +66,6 @@ class RepositoryRemoved(Fact):
 
 
 @kind("imported")
-@dataclass(frozen=True, slots=True)
 class Imported(Fact):
     """The import of ``repo`` that entry ``since`` began is complete."""
 
@@ -79,7 +74,6 @@ class Imported(Fact):
 
 
 @kind("item-observed")
-@dataclass(frozen=True, slots=True)
 class ItemObserved(Fact):
     """``since``: when the item got its state, if GitHub said so; the default is the time of its last update."""
 
@@ -88,7 +82,6 @@ class ItemObserved(Fact):
 
 
 @kind("idle-observed")
-@dataclass(frozen=True, slots=True)
 class IdleObserved(Fact):
     """After ``since`` and up to ``until``, only bots updated ``item``. Both are GitHub's times."""
 
@@ -98,7 +91,6 @@ class IdleObserved(Fact):
 
 
 @kind("head-observed")
-@dataclass(frozen=True, slots=True)
 class HeadObserved(Fact):
     """``commit`` was the head of the pull request ``item`` at the time ``at``."""
 
@@ -108,7 +100,6 @@ class HeadObserved(Fact):
 
 
 @kind("body-seen")
-@dataclass(frozen=True, slots=True)
 class BodySeen(Fact):
     """People's text in the body of ``item`` at GitHub's time ``at``. Only for bodies with a section by ecos.
 
@@ -123,7 +114,6 @@ class BodySeen(Fact):
 
 
 @kind("item-removed")
-@dataclass(frozen=True, slots=True)
 class ItemRemoved(Fact):
     """Deleted or transferred. ``followed``: ecos's texts about the item now count as naming the repository of
     ``moved_to``. ``linked``: its links move there, else they are removed. ``carried``: so do its claim and similar
@@ -138,7 +128,6 @@ class ItemRemoved(Fact):
 
 
 @kind("evidence-stated")
-@dataclass(frozen=True, slots=True)
 class EvidenceStated(Fact):
     """All links that the text at ``origin`` proves. They replace those that it proved before; ``()`` for none.
 
@@ -174,7 +163,6 @@ class PlanEntry:
 
 
 @kind("entries-read")
-@dataclass(frozen=True, slots=True)
 class EntriesRead(Fact):
     """The ``entries`` of ``text``, the description of ``item``. They replace those that it had."""
 
@@ -184,7 +172,6 @@ class EntriesRead(Fact):
 
 
 @kind("commands-handled")
-@dataclass(frozen=True, slots=True)
 class CommandsHandled(Fact):
     """Digests of the commands at ``origin`` that one delivery contained and that were answered.
 
@@ -197,7 +184,6 @@ class CommandsHandled(Fact):
 
 
 @kind("operator-answered")
-@dataclass(frozen=True, slots=True)
 class OperatorAnswered(Fact):
     """The answer to a command on the terminal, which waits for it."""
 
@@ -205,7 +191,6 @@ class OperatorAnswered(Fact):
 
 
 @kind("reply-withheld")
-@dataclass(frozen=True, slots=True)
 class ReplyWithheld(Fact):
     """Commands were carried out or refused without a reply: the thread is muted, or reached its hourly limit."""
 

@@ -36,7 +36,6 @@ class Version:
 
 
 @kind("group-changed")
-@dataclass(frozen=True, slots=True)
 class GroupChanged:
     """``joined``: certificate serials, each with the replica that now holds it. ``removed``: serials. ``agreed``: the
     version that members may write from here on.

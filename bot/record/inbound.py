@@ -7,7 +7,6 @@ newer than the state.
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.listed import PageListed
@@ -31,7 +30,6 @@ from bot.vocabulary import (
 
 
 @kind("work-failed")
-@dataclass(frozen=True, slots=True)
 class WorkFailed:
     """A bug in background work, such as rendering a comment. It is parked at once, so that a person sees it.
 
@@ -65,7 +63,6 @@ class InstallationChange(StrEnum):
 
 
 @kind("comment-written")
-@dataclass(frozen=True, slots=True)
 class CommentWritten:
     """A comment was created or edited. The sender wrote its current text.
 
@@ -84,7 +81,6 @@ class CommentWritten:
 
 
 @kind("comment-deleted")
-@dataclass(frozen=True, slots=True)
 class CommentDeleted:
     source: Source
     item: ItemSnapshot
@@ -92,7 +88,6 @@ class CommentDeleted:
 
 
 @kind("item-written")
-@dataclass(frozen=True, slots=True)
 class ItemWritten:
     """``rewritten``: the sender changed the body too, not only the title; only meaningful for an edit.
 
@@ -121,14 +116,12 @@ class ItemWritten:
 
 
 @kind("item-deleted")
-@dataclass(frozen=True, slots=True)
 class ItemDeleted:
     source: Source
     item: IssueId
 
 
 @kind("item-transferred")
-@dataclass(frozen=True, slots=True)
 class ItemTransferred:
     """``item`` is gone; it continues as ``to`` in ``repository``, if GitHub said where."""
 
@@ -139,7 +132,6 @@ class ItemTransferred:
 
 
 @kind("relation-changed")
-@dataclass(frozen=True, slots=True)
 class RelationChanged:
     """GitHub's own relation between two issues, as a link, was added (``present``) or removed. Both repositories send
     this event.
@@ -156,7 +148,6 @@ class RelationChanged:
 
 
 @kind("repository-changed")
-@dataclass(frozen=True, slots=True)
 class RepositoryChanged:
     """Created, renamed, moved, made private or public, archived, deleted: ``source`` contains the current state.
 
@@ -169,7 +160,6 @@ class RepositoryChanged:
 
 
 @kind("installation-changed")
-@dataclass(frozen=True, slots=True)
 class InstallationChanged:
     """``suspended`` as of ``at``, GitHub's time of the installation's last change; 0 if GitHub did not send it."""
 
@@ -184,7 +174,6 @@ class InstallationChanged:
 
 
 @kind("check-asked")
-@dataclass(frozen=True, slots=True)
 class CheckAsked:
     """Somebody wants the checks by ecos on ``commit`` again, or pressed a ``button`` of one.
 
@@ -198,7 +187,6 @@ class CheckAsked:
 
 
 @kind("merge-group-changed")
-@dataclass(frozen=True, slots=True)
 class MergeGroupChanged:
     """The merge queue tries out ``pull`` as ``commit``, on top of ``base``; or does not any more (not ``present``)."""
 
@@ -210,7 +198,6 @@ class MergeGroupChanged:
 
 
 @kind("pushed")
-@dataclass(frozen=True, slots=True)
 class Pushed:
     """``files``: changed files on the default branch that ecos reads. ``numbers``: those in another branch's name."""
 
@@ -220,7 +207,6 @@ class Pushed:
 
 
 @kind("workflow-ran")
-@dataclass(frozen=True, slots=True)
 class WorkflowRan:
     """A run of a GitHub Actions workflow ended. ``pulls`` as in ``CheckAsked``."""
 
@@ -230,7 +216,6 @@ class WorkflowRan:
 
 
 @kind("operator-spoke")
-@dataclass(frozen=True, slots=True)
 class OperatorSpoke:
     """A command typed on the terminal of ecos's machine. Whoever has access to it has all rights."""
 
@@ -239,7 +224,6 @@ class OperatorSpoke:
 
 
 @kind("sweep-due")
-@dataclass(frozen=True, slots=True)
 class SweepDue:
     """What ecos keeps up to date at ``items`` must be checked again, for example because the policy changed."""
 
@@ -247,7 +231,6 @@ class SweepDue:
 
 
 @kind("import-ended")
-@dataclass(frozen=True, slots=True)
 class ImportEnded:
     """All pages of the import of ``repo`` that entry ``since`` began were received."""
 
@@ -256,7 +239,6 @@ class ImportEnded:
 
 
 @kind("text-due")
-@dataclass(frozen=True, slots=True)
 class TextDue:
     """``text`` may name an item that was unknown when it was read, so it is read again, without a reply.
 
@@ -301,7 +283,6 @@ class FeatureInbound:
 
 
 @kind("look-due")
-@dataclass(frozen=True, slots=True)
 class LookDue(FeatureInbound):
     """Poll GitHub for what no webhook reports: the state of an upstream ``item``, or a pull request's branches."""
 

@@ -1,9 +1,9 @@
 """The names of types in the log. A class may be renamed or moved; its name here never changes."""
 
 from collections.abc import Callable, Mapping
-from typing import TypeVar
+from typing import TypeVar, dataclass_transform
 
-from bot.frozen import dataclass
+from bot.frozen import dataclass, field
 from bot.registry import Registry
 
 Noun = TypeVar("Noun")
@@ -19,14 +19,16 @@ ALL_KINDS = Registry[str]()
 """All names. ``NOUNS`` has only those of the modules that are imported so far."""
 
 
+@dataclass_transform(frozen_default=True, field_specifiers=(field,))
 def kind(name: str) -> Callable[[type[Noun]], type[Noun]]:
-    """Register the decorated class as ``name`` in the log. Raises ValueError if one of the two is taken."""
+    """Make the class a frozen dataclass, called ``name`` in the log. Raises ValueError if one of the two is taken."""
 
     def register(noun: type[Noun]) -> type[Noun]:
         if name in _nouns:
             raise ValueError(f"{name!r} is the kind of {_nouns[name].__name__} already")
         if noun in _kinds:
             raise ValueError(f"{noun.__name__} is of the kind {_kinds[noun]!r} already")
+        noun = dataclass(frozen=True, slots=True)(noun)
         _nouns[name], _kinds[noun] = noun, name
         return noun
 

@@ -1,6 +1,5 @@
 """What `ecos leave` writes to the log. Each feature ends what it has in the thread when it sees ``ThreadLeft``."""
 
-from bot.frozen import dataclass
 from bot.record.action import Action, ActionId, Reaction
 from bot.record.detail import Ended
 from bot.record.inbound import FeatureInbound
@@ -12,7 +11,6 @@ Replies = tuple[tuple[ActionId, str], ...]
 
 
 @kind("thread-left")
-@dataclass(frozen=True, slots=True)
 class ThreadLeft(FeatureInbound):
     """The operator makes ecos leave ``item``. ``replies`` and ``reactions`` are from the log; the state lacks them."""
 
@@ -22,7 +20,6 @@ class ThreadLeft(FeatureInbound):
 
 
 @kind("delete-replies")
-@dataclass(frozen=True, slots=True)
 class DeleteReplies(Action):
     """Delete ``replies``, except those that a person has edited."""
 
@@ -31,7 +28,6 @@ class DeleteReplies(Action):
 
 
 @kind("replies-kept")
-@dataclass(frozen=True, slots=True)
 class RepliesKept(Ended):
     """A person has edited ``replies``."""
 

@@ -66,7 +66,6 @@ class Provenance:
 
 
 @kind("link-declared")
-@dataclass(frozen=True, slots=True)
 class LinkDeclared(Fact):
     """A person linked two items by command; this lasts until somebody unlinks them."""
 
@@ -77,7 +76,6 @@ class LinkDeclared(Fact):
 
 
 @kind("link-declined")
-@dataclass(frozen=True, slots=True)
 class LinkDeclined(Fact):
     """A person unlinked two items: the texts that state the link do not count until they change.
 
@@ -90,7 +88,6 @@ class LinkDeclined(Fact):
 
 
 @kind("link-vouched")
-@dataclass(frozen=True, slots=True)
 class LinkVouched(Fact):
     """Somebody with triage rights confirms a mention in ``texts``. An edit of these needs a new confirmation."""
 
@@ -100,7 +97,6 @@ class LinkVouched(Fact):
 
 
 @kind("link-restored")
-@dataclass(frozen=True, slots=True)
 class LinkRestored(Fact):
     """Both ends of ``link`` are known again, so the texts that had been overruled are overruled again."""
 

@@ -67,7 +67,6 @@ class ImportStep:
 
 
 @kind("page-listed")
-@dataclass(frozen=True, slots=True)
 class PageListed:
     """Each part is decided like an inbound of its own, and nobody is answered.
 
@@ -84,7 +83,6 @@ class PageListed:
 
 
 @kind("import-advanced")
-@dataclass(frozen=True, slots=True)
 class ImportAdvanced(Fact):
     repo: RepoId
     since: Index
@@ -92,7 +90,6 @@ class ImportAdvanced(Fact):
 
 
 @kind("import-begun")
-@dataclass(frozen=True, slots=True)
 class ImportBegun(Fact):
     """Begins a new import of ``repo``, of all changes since the time ``changed``."""
 

@@ -64,7 +64,6 @@ class Message:
 
 
 @kind("help-shown")
-@dataclass(frozen=True, slots=True)
 class HelpShown(Message):
     """The command list, or one command's help."""
 
@@ -72,7 +71,6 @@ class HelpShown(Message):
 
 
 @kind("status-shown")
-@dataclass(frozen=True, slots=True)
 class StatusShown(Message):
     item: IssueId
 
@@ -82,13 +80,11 @@ class StatusShown(Message):
 
 
 @kind("graph-shown")
-@dataclass(frozen=True, slots=True)
 class GraphShown(Message):
     item: IssueId
 
 
 @kind("why-shown")
-@dataclass(frozen=True, slots=True)
 class WhyShown(Message):
     """Where each link of ``item`` comes from."""
 
@@ -100,7 +96,6 @@ class WhyShown(Message):
 
 
 @kind("doctor-shown")
-@dataclass(frozen=True, slots=True)
 class DoctorShown(Message):
     """How ecos is set up in the repository of ``item``, and in its thread. ``lacks`` is ``None`` if unknown."""
 
@@ -109,13 +104,11 @@ class DoctorShown(Message):
 
 
 @kind("limit-reached")
-@dataclass(frozen=True, slots=True)
 class LimitReached(Message):
     """The thread reached its hourly limit of replies. This notice is posted once an hour."""
 
 
 @kind("mistake-noted")
-@dataclass(frozen=True, slots=True)
 class MistakeNoted(Message):
     """``words`` is the person's own text, by reference; ``suggestion`` is by ecos, and may be a permission."""
 

@@ -52,7 +52,6 @@ class AppSeen:
 
 
 @kind("relation-seen")
-@dataclass(frozen=True, slots=True)
 class RelationSeen(Detail):
     """Whether GitHub shows a relation. Asked after contradictory webhooks about it within one second."""
 
@@ -60,7 +59,6 @@ class RelationSeen(Detail):
 
 
 @kind("visibility-seen")
-@dataclass(frozen=True, slots=True)
 class VisibilitySeen(Detail):
     """Who may see the repository of a webhook now. Asked if the webhook and the state disagree."""
 
@@ -68,7 +66,6 @@ class VisibilitySeen(Detail):
 
 
 @kind("lacks")
-@dataclass(frozen=True, slots=True)
 class Lacks(Detail):
     """What the App needs and an installation does not grant: permissions, as in ``issues: write``, and events. Read
     when somebody asks how ecos is set up.

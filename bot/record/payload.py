@@ -31,7 +31,6 @@ from bot.vocabulary import (
 
 
 @kind("term-started")
-@dataclass(frozen=True, slots=True)
 class TermStarted:
     """A replica became leader; what it writes from here on has this term."""
 
@@ -40,7 +39,6 @@ class TermStarted:
 
 
 @kind("membership-changed")
-@dataclass(frozen=True, slots=True)
 class MembershipChanged:
     """The members of the group change here. ``change`` describes how, in the consensus engine's terms."""
 
@@ -48,14 +46,12 @@ class MembershipChanged:
 
 
 @kind("policy-adopted")
-@dataclass(frozen=True, slots=True)
 class PolicyAdopted:
     hash: str
     policy: Policy
 
 
 @kind("files-read")
-@dataclass(frozen=True, slots=True)
 class FilesRead:
     """The configuration files of repositories that were new or changed; ``None``: the file is gone."""
 
@@ -63,7 +59,6 @@ class FilesRead:
 
 
 @kind("received")
-@dataclass(frozen=True, slots=True)
 class Received:
     """The entry's key is the cause: app id and delivery GUID, or an id made by ecos if it is not a webhook."""
 
@@ -76,7 +71,6 @@ def cause_of(app: int, delivery: DeliveryId) -> str:
 
 
 @kind("delivery-missed")
-@dataclass(frozen=True, slots=True)
 class DeliveryMissed:
     """GitHub sent a webhook that is not in the log. The entry's key is its cause, so that what arrives later follows
     it.
@@ -92,7 +86,6 @@ class DeliveryMissed:
 
 
 @kind("reconciled")
-@dataclass(frozen=True, slots=True)
 class Reconciled:
     """All that GitHub sent before ``upto`` was received, or is noted as missed.
 
@@ -114,7 +107,6 @@ class Read:
 
 
 @kind("decided")
-@dataclass(frozen=True, slots=True)
 class Decided:
     """Takes effect only if every key of ``based_on`` still has its version; else it changes nothing."""
 
@@ -128,7 +120,6 @@ class Decided:
 
 
 @kind("attempting")
-@dataclass(frozen=True, slots=True)
 class Attempting:
     """From here on the action may be on GitHub, whatever happens to the replica.
 
@@ -158,7 +149,6 @@ class Refused:
 
 
 @kind("done")
-@dataclass(frozen=True, slots=True)
 class Done:
     """The receipt of an action. ``text`` is the hash of what was written, ``as_of`` the index it was made from.
 
@@ -184,7 +174,6 @@ class Done:
 
 
 @kind("settled")
-@dataclass(frozen=True, slots=True)
 class Settled:
     """A repeated write was checked again: ``twins_removed`` late duplicates by ecos were deleted.
 
@@ -201,7 +190,6 @@ class Settled:
 
 
 @kind("failed")
-@dataclass(frozen=True, slots=True)
 class Failed:
     """``retry_at`` is ``None`` if it was given up. ``uncertain``: it may be on GitHub all the same, so look before
     repeating.
@@ -219,7 +207,6 @@ class Failed:
 
 
 @kind("parked")
-@dataclass(frozen=True, slots=True)
 class Parked:
     """No decision was possible. Later causes proceed, and a person retries or drops this one."""
 
@@ -233,7 +220,6 @@ class ParkedChoice(StrEnum):
 
 
 @kind("unparked")
-@dataclass(frozen=True, slots=True)
 class Unparked:
     cause: str
     verdict: ParkedChoice
@@ -241,7 +227,6 @@ class Unparked:
 
 
 @kind("erased")
-@dataclass(frozen=True, slots=True)
 class Erased:
     """The texts and their salts are erased on every replica. The hash chain stays valid, since it never covered them.
 

@@ -36,14 +36,12 @@ class Wave(Command):
 
 
 @kind("waved")
-@dataclass(frozen=True, slots=True)
 class Waved(Fact):
     item: IssueId
     provenance: Provenance
 
 
 @kind("wave-called")
-@dataclass(frozen=True, slots=True)
 class WaveCalled(FeatureInbound):
     """What the tool puts into the log."""
 
@@ -52,7 +50,6 @@ class WaveCalled(FeatureInbound):
 
 
 @kind("waves-shown")
-@dataclass(frozen=True, slots=True)
 class WavesShown(Message):
     item: IssueId
 

@@ -12,7 +12,6 @@ from bot.cluster.raft.engine import Raft
 from bot.feature_list import FEATURES, register_features
 from bot.features.claims import acts
 from bot.features.sessions.yjs.editor import Editor
-from bot.frozen import dataclass
 from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
 from bot.orchestrator.feature import Feature, register
@@ -41,7 +40,6 @@ def _raise_versions() -> None:
 
 def _add_kind() -> None:
     @kind(NEW_KIND)
-    @dataclass(frozen=True, slots=True)
     class Counted(Fact):
         comments: int
 

@@ -1,6 +1,5 @@
 """The facts that an adoption began or ended, and their tables in the state."""
 
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.fact import WritingAllowed
 from bot.record.kind import kind
@@ -18,7 +17,6 @@ ADOPTED_IN = FeatureTable("adopted-in", InstallationId, tuple[IssueId, Instant],
 
 
 @kind("adopted")
-@dataclass(frozen=True, slots=True)
 class Adopted(WritingAllowed):
     """Somebody allowed ecos to write on its own initiative in an installation, where it only observed before.
 
@@ -31,7 +29,6 @@ class Adopted(WritingAllowed):
 
 
 @kind("adoption-stopped")
-@dataclass(frozen=True, slots=True)
 class AdoptionStopped(WritingAllowed):
     """Somebody ended the adoption in an installation."""
 

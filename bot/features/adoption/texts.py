@@ -3,7 +3,6 @@
 from typing import ClassVar
 
 from bot.features.adoption.facts import Adopted, AdoptionStopped
-from bot.frozen import dataclass
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import kind
@@ -13,7 +12,6 @@ from bot.text.templates import Texts
 
 
 @kind("adoption-confirmed")
-@dataclass(frozen=True, slots=True)
 class AdoptionConfirmed(Message):
     """``news`` is false if ecos was adopted there already."""
 
@@ -21,7 +19,6 @@ class AdoptionConfirmed(Message):
 
 
 @kind("adoption-ended")
-@dataclass(frozen=True, slots=True)
 class AdoptionEnded(Message):
     """``news`` is false if ecos was not adopted there."""
 
@@ -30,7 +27,6 @@ class AdoptionEnded(Message):
 
 
 @kind("stop-refused")
-@dataclass(frozen=True, slots=True)
 class StopRefused(Message):
     """The policy lists the owner as adopted."""
 

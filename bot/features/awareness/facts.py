@@ -1,7 +1,6 @@
 """What the log says about silenced rules and digests."""
 
 from bot.features.awareness.signal import QUIET, Concern, Line, Quiet
-from bot.frozen import dataclass
 from bot.record.fact import IdleObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
@@ -14,7 +13,6 @@ from bot.vocabulary import Index, Instant, IssueId
 
 
 @kind("rule-silenced")
-@dataclass(frozen=True, slots=True)
 class RuleSilenced(Fact):
     """``until`` None: the silence is ended."""
 
@@ -25,7 +23,6 @@ class RuleSilenced(Fact):
 
 
 @kind("digest-planned")
-@dataclass(frozen=True, slots=True)
 class DigestPlanned(Fact):
     """``due`` None: there are no more digests in the thread of ``item``."""
 
@@ -34,7 +31,6 @@ class DigestPlanned(Fact):
 
 
 @kind("digest-due")
-@dataclass(frozen=True, slots=True)
 class DigestDue(FeatureInbound):
     """``lines``: what the leader found for the readers of ``item``."""
 

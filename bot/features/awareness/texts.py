@@ -3,7 +3,6 @@
 from bot.features.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
 from bot.features.awareness.ranking import sentence, silenced, silencing
 from bot.features.awareness.signal import Concern, Line
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.adoption import adopted
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
@@ -19,7 +18,6 @@ TEXTS = Texts(__file__)
 
 
 @kind("silence-confirmed")
-@dataclass(frozen=True, slots=True)
 class SilenceConfirmed(Message):
     """``until`` None: the silence is ended; ``news`` is false if there was none."""
 
@@ -30,20 +28,17 @@ class SilenceConfirmed(Message):
 
 
 @kind("silences-shown")
-@dataclass(frozen=True, slots=True)
 class SilencesShown(Message):
     """The list is read when the reply is written."""
 
 
 @kind("digest-confirmed")
-@dataclass(frozen=True, slots=True)
 class DigestConfirmed(Message):
     item: IssueId
     due: Instant | None
 
 
 @kind("digest-shown")
-@dataclass(frozen=True, slots=True)
 class DigestShown(Message):
     lines: tuple[Line, ...]
 

@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.features.branches.tracking import carried_by
-from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.writes.task import Task
@@ -46,7 +45,6 @@ MOST = 50
 
 
 @kind("closable-seen")
-@dataclass(frozen=True, slots=True)
 class ClosableSeen(Detail):
     """The issues that the description closed at the merge, in repositories where the merger has triage rights."""
 
@@ -54,7 +52,6 @@ class ClosableSeen(Detail):
 
 
 @kind("close-merged")
-@dataclass(frozen=True, slots=True)
 class CloseMerged(Action):
     """Close ``item`` for a merge ``at`` this time."""
 
@@ -63,7 +60,6 @@ class CloseMerged(Action):
 
 
 @kind("closed-by-merge")
-@dataclass(frozen=True, slots=True)
 class ClosedByMerge(Message):
     """``pull`` is ``None`` if the readers may not know of it."""
 

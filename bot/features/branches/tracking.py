@@ -5,7 +5,7 @@ No commits are compared, so a squash counts as any other merge does.
 
 from collections.abc import Iterator
 
-from bot.frozen import dataclass, replace
+from bot.frozen import replace
 from bot.github.port import Call, Outcome
 from bot.github.pulls import branches_of
 from bot.orchestrator.inputs.decision import NOTHING, Decision
@@ -30,7 +30,6 @@ MOST_ASKED = 50
 
 
 @kind("branches-seen")
-@dataclass(frozen=True, slots=True)
 class BranchesSeen(Detail):
     item: IssueId
     branches: Branches

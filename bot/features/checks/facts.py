@@ -32,7 +32,6 @@ class Group:
 
 
 @kind("circle-shown")
-@dataclass(frozen=True, slots=True)
 class CycleShown(Ended):
     """The cycle that a check shows: its path, or nothing."""
 
@@ -40,7 +39,6 @@ class CycleShown(Ended):
 
 
 @kind("result-shown")
-@dataclass(frozen=True, slots=True)
 class ResultShown(Ended):
     """The result that a check shows. ``waits``: a dependency is open, even if the level lets the check pass."""
 
@@ -52,7 +50,6 @@ QUEUED = FeatureTable("queued", IssueId, Group)
 
 
 @kind("dependencies-waived")
-@dataclass(frozen=True, slots=True)
 class DependenciesWaived(Fact):
     """``item`` may merge before ``targets``, the dependencies that its check shows now. Later ones are not waived.
     ``body``: its description.
@@ -67,14 +64,12 @@ class DependenciesWaived(Fact):
 
 
 @kind("waiver-withdrawn")
-@dataclass(frozen=True, slots=True)
 class WaiverWithdrawn(Fact):
     item: IssueId
     provenance: Provenance
 
 
 @kind("check-wanted")
-@dataclass(frozen=True, slots=True)
 class CheckWanted(Fact):
     """Somebody asked for the checks of ``item`` again, so they are written even if they say the same."""
 
@@ -82,7 +77,6 @@ class CheckWanted(Fact):
 
 
 @kind("queue-changed")
-@dataclass(frozen=True, slots=True)
 class QueueChanged(Fact):
     """A merge queue tests ``item`` as ``commit``, on top of ``base``; or stopped doing so (not ``present``)."""
 

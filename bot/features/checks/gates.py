@@ -8,7 +8,6 @@ from itertools import permutations
 from typing import ClassVar
 
 from bot.features.checks.report import TEXTS
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, Speaker, right_in
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -29,7 +28,6 @@ WAIVING = Permission.WRITE
 
 
 @kind("dependency-kept")
-@dataclass(frozen=True, slots=True)
 class DependencyKept(Message):
     """``link`` was not removed: ``pull`` waits because of it, and the commenter may not waive that."""
 

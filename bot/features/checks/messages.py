@@ -9,7 +9,6 @@ from bot.features.checks.facts import (
     WaiverWithdrawn,
 )
 from bot.features.checks.report import TEXTS
-from bot.frozen import dataclass
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import kind
@@ -17,7 +16,6 @@ from bot.record.message import Message
 
 
 @kind("waive-confirmed")
-@dataclass(frozen=True, slots=True)
 class WaiveConfirmed(Message):
     """``count``: how many dependencies are waived."""
 
@@ -25,7 +23,6 @@ class WaiveConfirmed(Message):
 
 
 @kind("unwaive-confirmed")
-@dataclass(frozen=True, slots=True)
 class UnwaiveConfirmed(Message):
     """``news`` is false if nothing was waived."""
 
@@ -33,7 +30,6 @@ class UnwaiveConfirmed(Message):
 
 
 @kind("not-a-pull")
-@dataclass(frozen=True, slots=True)
 class NotAPull(Message):
     """The command is for pull requests, and was written on an issue."""
 

@@ -32,7 +32,6 @@ class Plan(Command):
 
 
 @kind("plan-shown")
-@dataclass(frozen=True, slots=True)
 class PlanShown(Message):
     item: IssueId
 

@@ -12,7 +12,7 @@ from bot.features.claims.facts import (
 )
 from bot.features.claims.inbounds import ClaimDue, WorkCalled
 from bot.features.claims.teams.offers import StaffingChanged
-from bot.frozen import dataclass, replace
+from bot.frozen import replace
 from bot.github import reader
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Asked, Asking, Needs, ask
@@ -42,7 +42,6 @@ LINKED = 50
 
 
 @kind("marks-seen")
-@dataclass(frozen=True, slots=True)
 class MarksSeen(Detail):
     """What GitHub shows, after two webhooks of the same second that differ."""
 

@@ -47,7 +47,6 @@ class End(StrEnum):
 
 
 @kind("item-claimed")
-@dataclass(frozen=True, slots=True)
 class ItemClaimed(Fact):
     item: IssueId
     holder: Holder
@@ -55,14 +54,12 @@ class ItemClaimed(Fact):
 
 
 @kind("claim-renewed")
-@dataclass(frozen=True, slots=True)
 class ClaimRenewed(Fact):
     item: IssueId
     lasting: Duration | None = None
 
 
 @kind("claim-staged")
-@dataclass(frozen=True, slots=True)
 class ClaimStaged(Fact):
     item: IssueId
     stage: Stage
@@ -70,14 +67,12 @@ class ClaimStaged(Fact):
 
 
 @kind("claim-ended")
-@dataclass(frozen=True, slots=True)
 class ClaimEnded(Fact):
     item: IssueId
     end: End
 
 
 @kind("lapses-cleared")
-@dataclass(frozen=True, slots=True)
 class LapsesCleared(Fact):
     """A person has looked at ``item``, so its count of expired claims is reset."""
 
@@ -85,7 +80,6 @@ class LapsesCleared(Fact):
 
 
 @kind("note-added")
-@dataclass(frozen=True, slots=True)
 class NoteAdded(Fact):
     item: IssueId
     by: Holder
@@ -93,7 +87,6 @@ class NoteAdded(Fact):
 
 
 @kind("notes-copied")
-@dataclass(frozen=True, slots=True)
 class NotesCopied(Fact):
     """``item`` was transferred, which erases the texts at its old place. ``texts``: each note's text and its copy."""
 
@@ -102,7 +95,6 @@ class NotesCopied(Fact):
 
 
 @kind("holder-addressed")
-@dataclass(frozen=True, slots=True)
 class HolderAddressed(Fact):
     """``login`` commented on the claimed ``item``, or on its pull request. It is in the log for the inbox alone."""
 
@@ -112,21 +104,18 @@ class HolderAddressed(Fact):
 
 
 @kind("marks-observed")
-@dataclass(frozen=True, slots=True)
 class MarksObserved(Fact):
     item: IssueId
     marked: Marked
 
 
 @kind("agent-registered")
-@dataclass(frozen=True, slots=True)
 class AgentRegistered(Fact):
     name: str
     agent: Agent | None
 
 
 @kind("consent-changed")
-@dataclass(frozen=True, slots=True)
 class ConsentChanged(Fact):
     name: str
     consent: Consent | None

@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import Any
 
 from bot.features.claims.inbounds import WorkCalled
-from bot.frozen import dataclass
 from bot.github import listing
 from bot.github.objects import Item, actor, parse
 from bot.github.port import Call
@@ -43,13 +42,11 @@ FILED = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
 
 
 @kind("issue-discovered")
-@dataclass(frozen=True, slots=True)
 class IssueDiscovered(Fact):
     by: Holder
 
 
 @kind("file-issue")
-@dataclass(frozen=True, slots=True)
 class FileIssue(Action):
     """``item``: the issue during whose work it was discovered."""
 
@@ -60,7 +57,6 @@ class FileIssue(Action):
 
 
 @kind("issue-filed")
-@dataclass(frozen=True, slots=True)
 class IssueFiled(Ended):
     number: int
 

@@ -2,7 +2,6 @@
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.policy import Agent
@@ -20,7 +19,6 @@ class Verb(StrEnum):
 
 
 @kind("work-called")
-@dataclass(frozen=True, slots=True)
 class WorkCalled(FeatureInbound):
     """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``.
 
@@ -38,7 +36,6 @@ class WorkCalled(FeatureInbound):
 
 
 @kind("claim-refused")
-@dataclass(frozen=True, slots=True)
 class ClaimRefused(FeatureInbound):
     """``by`` asked for ``item`` while somebody else had it. It is logged only for statistics."""
 
@@ -47,7 +44,6 @@ class ClaimRefused(FeatureInbound):
 
 
 @kind("agent-changed")
-@dataclass(frozen=True, slots=True)
 class AgentChanged(FeatureInbound):
     """The operator added an agent, or removed it (``None``). All have the same ``item``, which keeps them in order."""
 
@@ -57,7 +53,6 @@ class AgentChanged(FeatureInbound):
 
 
 @kind("claim-due")
-@dataclass(frozen=True, slots=True)
 class ClaimDue(FeatureInbound):
     """``may_expire``: ecos has run for long enough to have heard from the holder."""
 

@@ -3,7 +3,6 @@
 from enum import StrEnum
 from typing import ClassVar
 
-from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.claims import Taken
@@ -25,7 +24,6 @@ class Reason(StrEnum):
 
 
 @kind("work-refused")
-@dataclass(frozen=True, slots=True)
 class WorkRefused(Message):
     """``taken``: who had ``item`` at that moment."""
 
@@ -42,7 +40,6 @@ class WorkRefused(Message):
 
 
 @kind("ready-shown")
-@dataclass(frozen=True, slots=True)
 class ReadyShown(Message):
     """``worker``: who asked; the offers to them come first. ``labels``, ``without``: as in ``Selection``."""
 
@@ -59,7 +56,6 @@ class ReadyShown(Message):
 
 
 @kind("claimed-early")
-@dataclass(frozen=True, slots=True)
 class ClaimedEarly(Message):
     """A person claimed ``item``, which was not ready."""
 
@@ -67,7 +63,6 @@ class ClaimedEarly(Message):
 
 
 @kind("claim-ending")
-@dataclass(frozen=True, slots=True)
 class ClaimEnding(Message):
     """The claim of ``login`` on the thread's issue expires at ``until``."""
 
@@ -76,7 +71,6 @@ class ClaimEnding(Message):
 
 
 @kind("claim-lost")
-@dataclass(frozen=True, slots=True)
 class ClaimLost(Message):
     """The claim of ``login`` on the thread's issue expired, or else its pull request was closed unmerged."""
 
@@ -85,7 +79,6 @@ class ClaimLost(Message):
 
 
 @kind("consent-noted")
-@dataclass(frozen=True, slots=True)
 class ConsentNoted(Message):
     """``name`` is empty if no agent of that name asks for the speaker's rights."""
 

@@ -1,7 +1,6 @@
 """Keeps the notes of a transferred issue. The fold moves its rows, but the texts at its old place are erased."""
 
 from bot.features.claims.facts import NOTES, NotesCopied
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.situation import Situation, TextRequest
@@ -14,7 +13,6 @@ from bot.vocabulary import TextId
 
 
 @kind("note-copies")
-@dataclass(frozen=True, slots=True)
 class NoteCopies(Detail):
     texts: tuple[tuple[TextId, TextId], ...]
 

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from bot.frozen import dataclass
 from bot.github.port import Call
 from bot.github.writes.label import Label, settle_label, stands, write_label
 from bot.github.writes.own_comments import thread_path
@@ -35,7 +34,6 @@ CLAIM_LABEL = Aspect("claim-label")
 
 
 @kind("assign")
-@dataclass(frozen=True, slots=True)
 class Assign(Desired):
     """Assign ``login`` while they hold the claim, and take that back when it has ended."""
 
@@ -48,7 +46,6 @@ class Assign(Desired):
 
 
 @kind("close")
-@dataclass(frozen=True, slots=True)
 class Close(Action):
     """Close ``item``, whose holder said ``at`` this time that it is done."""
 

@@ -7,7 +7,6 @@ import re
 from dataclasses import replace
 
 from bot.features.drafts.texts import TEXTS
-from bot.frozen import dataclass
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.marker import digest, marks_roll_up, text_of
@@ -23,7 +22,6 @@ from bot.vocabulary import CommentId, DraftId, Instant, IssueId
 
 
 @kind("close-proposal")
-@dataclass(frozen=True, slots=True)
 class CloseProposal(Action):
     item: IssueId
     draft: DraftId
@@ -32,7 +30,6 @@ class CloseProposal(Action):
 
 
 @kind("proposal-closed")
-@dataclass(frozen=True, slots=True)
 class ProposalClosed(Ended):
     """``was``: the digest of the comment's text before, which shows whether a person had edited it."""
 

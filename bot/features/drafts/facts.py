@@ -56,7 +56,6 @@ class Mark:
 
 
 @kind("masters-noted")
-@dataclass(frozen=True, slots=True)
 class MastersNoted(Fact):
     """``marks`` count as seen by ``item``: from now on, or once ``draft`` is settled."""
 
@@ -77,7 +76,6 @@ class Ending(StrEnum):
 
 
 @kind("draft-asked")
-@dataclass(frozen=True, slots=True)
 class DraftAsked(Fact):
     """``auto``: once approved, the text is kept up to date. ``anew``: this is such an update, for ``provenance``.
 
@@ -98,7 +96,6 @@ class DraftAsked(Fact):
 
 
 @kind("crew-answered")
-@dataclass(frozen=True, slots=True)
 class CrewAnswered(Fact):
     """A step is done and is not repeated. ``spent`` replaces what was ``booked`` for its calls."""
 
@@ -111,7 +108,6 @@ class CrewAnswered(Fact):
 
 
 @kind("drafted")
-@dataclass(frozen=True, slots=True)
 class Drafted(Fact):
     """A draft to be approved; fields as in ``CrewReported``. If ``by`` edited it, only reactions after ``at`` count."""
 
@@ -127,7 +123,6 @@ class Drafted(Fact):
 
 
 @kind("notes-quoted")
-@dataclass(frozen=True, slots=True)
 class NotesQuoted(Fact):
     """Fields as in ``NotesRead``."""
 
@@ -137,7 +132,6 @@ class NotesQuoted(Fact):
 
 
 @kind("draft-approved")
-@dataclass(frozen=True, slots=True)
 class DraftApproved(Fact):
     """``body`` is the text that was approved, and no other."""
 
@@ -148,7 +142,6 @@ class DraftApproved(Fact):
 
 
 @kind("draft-ended")
-@dataclass(frozen=True, slots=True)
 class DraftEnded(Fact):
     """The draft ended without approval. ``provenance`` absent: not by a person."""
 
@@ -158,7 +151,6 @@ class DraftEnded(Fact):
 
 
 @kind("auto-update-stopped")
-@dataclass(frozen=True, slots=True)
 class AutoUpdateStopped(Fact):
     """The section of ``item`` is not updated any more."""
 
@@ -168,7 +160,6 @@ class AutoUpdateStopped(Fact):
 
 
 @kind("section-declined")
-@dataclass(frozen=True, slots=True)
 class SectionDeclined(Fact):
     """A person undid the section of ``item``: it is removed, and not updated any more."""
 
@@ -185,7 +176,6 @@ DraftFact = (
 
 
 @kind("redrafted")
-@dataclass(frozen=True, slots=True)
 class Redrafted(Detail):
     """A person's version of a draft, made by editing the comment that proposes it."""
 
@@ -193,7 +183,6 @@ class Redrafted(Detail):
 
 
 @kind("quotation-erased")
-@dataclass(frozen=True, slots=True)
 class QuotationErased(Detail):
     """A note that ``draft`` shows is erased, or a statement that it quotes is not in the issue any more."""
 
@@ -201,7 +190,6 @@ class QuotationErased(Detail):
 
 
 @kind("proposal-seen")
-@dataclass(frozen=True, slots=True)
 class ProposalSeen(Detail):
     """What the comment that proposes ``draft`` shows when somebody approves the draft.
 
@@ -229,6 +217,5 @@ class SectionEnd(StrEnum):
 
 
 @kind("section-ended")
-@dataclass(frozen=True, slots=True)
 class SectionEnded(Ended):
     end: SectionEnd

@@ -1,7 +1,6 @@
 """The feature's own inbounds: a crew's steps and its report, reactions, and timers."""
 
 from bot.features.drafts.facts import Cited, Mark, Quoted
-from bot.frozen import dataclass
 from bot.record.draft import CrewFault, Engine, PapersChecked, Spent
 from bot.record.inbound import Actor, CrewInbound, FeatureInbound
 from bot.record.kind import kind
@@ -12,7 +11,6 @@ BRIEF = "brief"
 
 
 @kind("crew-stepped")
-@dataclass(frozen=True, slots=True)
 class CrewStepped(CrewInbound):
     """An agent answered: ``step`` is its name, ``answer`` its words. The first step is the brief itself; ``stands`` has
     the items in it, with their stamps. ``spent`` replaces what was ``booked`` for the step.
@@ -32,7 +30,6 @@ class CrewStepped(CrewInbound):
 
 
 @kind("crew-reported")
-@dataclass(frozen=True, slots=True)
 class CrewReported(CrewInbound):
     """A crew is done. ``body`` is the section as it will be shown; absent: there is no draft.
 
@@ -53,7 +50,6 @@ class CrewReported(CrewInbound):
 
 
 @kind("draft-lapsed")
-@dataclass(frozen=True, slots=True)
 class DraftLapsed(FeatureInbound):
     """A draft was neither approved nor rejected in time."""
 
@@ -62,7 +58,6 @@ class DraftLapsed(FeatureInbound):
 
 
 @kind("section-due")
-@dataclass(frozen=True, slots=True)
 class SectionDue(FeatureInbound):
     """Something that the section of ``item`` depends on has changed."""
 
@@ -70,7 +65,6 @@ class SectionDue(FeatureInbound):
 
 
 @kind("draft-judged")
-@dataclass(frozen=True, slots=True)
 class DraftJudged(FeatureInbound):
     """Somebody gave the proposal 👍 or 👎, ``at`` GitHub's time. Found by polling: reactions send no webhook."""
 
@@ -82,7 +76,6 @@ class DraftJudged(FeatureInbound):
 
 
 @kind("findings-due")
-@dataclass(frozen=True, slots=True)
 class FindingsDue(FeatureInbound):
     """A session of ``item`` is closed, and its findings can be proposed."""
 
@@ -90,7 +83,6 @@ class FindingsDue(FeatureInbound):
 
 
 @kind("notes-read")
-@dataclass(frozen=True, slots=True)
 class NotesRead(FeatureInbound):
     """``body`` is the section of findings as it will be shown; absent: there is nothing new.
 
@@ -106,7 +98,6 @@ class NotesRead(FeatureInbound):
 
 
 @kind("draft-outdated")
-@dataclass(frozen=True, slots=True)
 class DraftOutdated(FeatureInbound):
     """Something that a draft quotes is gone, or has changed."""
 
@@ -115,7 +106,6 @@ class DraftOutdated(FeatureInbound):
 
 
 @kind("masters-seen")
-@dataclass(frozen=True, slots=True)
 class MastersSeen(FeatureInbound):
     """Changes at the master issues linked to ``item``. ``news``: they need a draft; ``draft``: their draft."""
 

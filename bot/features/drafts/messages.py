@@ -3,7 +3,6 @@
 from typing import ClassVar
 
 from bot.features.drafts.facts import Ending
-from bot.frozen import dataclass
 from bot.record.draft import CrewFault, Purpose, SyncOutcome
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -11,7 +10,6 @@ from bot.vocabulary import DraftId, IssueId
 
 
 @kind("drafting-confirmed")
-@dataclass(frozen=True, slots=True)
 class DraftingConfirmed(Message):
     """A draft was asked for; it will be proposed in the thread of ``item``."""
 
@@ -21,7 +19,6 @@ class DraftingConfirmed(Message):
 
 
 @kind("draft-proposed")
-@dataclass(frozen=True, slots=True)
 class DraftProposed(Message):
     """A draft to be approved."""
 
@@ -31,7 +28,6 @@ class DraftProposed(Message):
 
 
 @kind("draft-failed")
-@dataclass(frozen=True, slots=True)
 class DraftFailed(Message):
     """``fault``: why there is no draft. ``trouble``: the same in words, in logs of earlier versions."""
 
@@ -44,7 +40,6 @@ class DraftFailed(Message):
 
 
 @kind("draft-settled")
-@dataclass(frozen=True, slots=True)
 class DraftSettled(Message):
     """``ending`` absent: approved, and its text goes into the body of ``item``."""
 
@@ -60,7 +55,6 @@ class DraftSettled(Message):
 
 
 @kind("drafts-shown")
-@dataclass(frozen=True, slots=True)
 class DraftsShown(Message):
     """The open drafts of ``item``, or of all items on the terminal, and the sections that are kept up to date."""
 
@@ -68,7 +62,6 @@ class DraftsShown(Message):
 
 
 @kind("section-removed")
-@dataclass(frozen=True, slots=True)
 class SectionRemoved(Message):
     """ecos removes its section of ``item``, unless somebody edited it."""
 
@@ -77,7 +70,6 @@ class SectionRemoved(Message):
 
 
 @kind("auto-update-ended")
-@dataclass(frozen=True, slots=True)
 class AutoUpdateEnded(Message):
     """``lost``: the login that asked for the updates and lost the right to. ``edited``: a person edited the section.
     ``news`` is false if there were no updates.
@@ -90,7 +82,6 @@ class AutoUpdateEnded(Message):
 
 
 @kind("auto-update-refused")
-@dataclass(frozen=True, slots=True)
 class AutoUpdateRefused(Message):
     """Each change of this section needs approval."""
 
@@ -100,13 +91,11 @@ class AutoUpdateRefused(Message):
 
 
 @kind("no-bibliography")
-@dataclass(frozen=True, slots=True)
 class NoBibliography(Message):
     outcome: SyncOutcome
 
 
 @kind("no-findings")
-@dataclass(frozen=True, slots=True)
 class NoFindings(Message):
     """There is nothing new to propose. ``unheard``: how many replicas may have more notes."""
 

@@ -37,14 +37,12 @@ OUTDATED = FeatureTable("outdated-replies", CommentId, IssueId, item=lambda _, i
 
 
 @kind("reply-outdated")
-@dataclass(frozen=True, slots=True)
 class ReplyOutdated(FeatureInbound):
     item: IssueId
     comment: CommentId
 
 
 @kind("reply-retired")
-@dataclass(frozen=True, slots=True)
 class ReplyRetired(Fact):
     item: IssueId
     comment: CommentId

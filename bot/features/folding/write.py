@@ -6,7 +6,6 @@ https://docs.github.com/graphql/reference/mutations#minimizecomment
 from functools import partial
 from typing import Any
 
-from bot.frozen import dataclass
 from bot.github.objects import actor, parse, unexpected
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Success, ask, failure
@@ -25,7 +24,6 @@ MUTATION = (
 
 
 @kind("minimize")
-@dataclass(frozen=True, slots=True)
 class Minimize(Action):
     item: IssueId
     comment: CommentId

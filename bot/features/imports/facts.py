@@ -5,7 +5,6 @@ The ``item`` of a scan's inbounds has the number 0: it stands for the repository
 
 from typing import Any
 
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogText, when
@@ -21,21 +20,18 @@ from bot.vocabulary import Index, Instant, IssueId, RepoId
 
 
 @kind("rescan-asked")
-@dataclass(frozen=True, slots=True)
 class RescanAsked(FeatureInbound):
     item: IssueId
     changed: Instant
 
 
 @kind("scan-ended")
-@dataclass(frozen=True, slots=True)
 class ScanEnded(FeatureInbound):
     item: IssueId
     scan: Scan
 
 
 @kind("repository-named")
-@dataclass(frozen=True, slots=True)
 class RepositoryNamed(FeatureInbound):
     """A scanned text may name ``repository``, which is not scanned."""
 
@@ -44,7 +40,6 @@ class RepositoryNamed(FeatureInbound):
 
 
 @kind("scanned")
-@dataclass(frozen=True, slots=True)
 class Scanned(Fact):
     repo: RepoId
     scan: Scan

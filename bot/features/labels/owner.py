@@ -1,6 +1,5 @@
 """The label belongs to whoever added it last: ecos does not remove one that somebody else added again."""
 
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
@@ -19,7 +18,6 @@ RESOLUTION = Duration(1_000)
 
 
 @kind("label-taken-over")
-@dataclass(frozen=True, slots=True)
 class LabelTakenOver(Fact):
     """Somebody else added the label that ecos had added to ``item``, after it was removed."""
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -24,7 +23,6 @@ TEXTS = Texts(__file__)
 
 
 @kind("label-declined")
-@dataclass(frozen=True, slots=True)
 class LabelDeclined(Fact):
     """A person undid the label of ``item``: its current dependencies no longer lead to a label."""
 
@@ -33,7 +31,6 @@ class LabelDeclined(Fact):
 
 
 @kind("label-removed")
-@dataclass(frozen=True, slots=True)
 class LabelRemoved(Message):
     """ecos removes ``label`` from ``item``."""
 

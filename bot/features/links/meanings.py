@@ -7,7 +7,6 @@ from bot.commands.catalogue import row_of
 from bot.features.links import commands as syntax
 from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, UnlinkConfirmed
 from bot.features.links.undo import LinksRemoved, declined
-from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     Answer,
@@ -36,7 +35,6 @@ from bot.vocabulary import Instant, IssueId, Relation, RepoId, TextId
 
 
 @kind("link-called")
-@dataclass(frozen=True, slots=True)
 class LinkCalled(FeatureInbound):
     """A call by somebody who may work on ``item``, an end of ``link``. It counts as a command in that thread."""
 

@@ -2,7 +2,6 @@
 
 from typing import ClassVar
 
-from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import linking, native_name, sentence, unlinking
 from bot.record.kind import kind
@@ -18,7 +17,6 @@ CIRCLE = 12
 
 
 @kind("link-confirmed")
-@dataclass(frozen=True, slots=True)
 class LinkConfirmed(Message):
     """``news`` is false if the two were linked already."""
 
@@ -27,7 +25,6 @@ class LinkConfirmed(Message):
 
 
 @kind("unlink-confirmed")
-@dataclass(frozen=True, slots=True)
 class UnlinkConfirmed(Message):
     """``links`` were removed. ``stays``: links that were meant, but that somebody else made on GitHub itself.
 
@@ -40,7 +37,6 @@ class UnlinkConfirmed(Message):
 
 
 @kind("link-stated-elsewhere")
-@dataclass(frozen=True, slots=True)
 class LinkStatedElsewhere(Message):
     """``/ecos undo`` leaves ``link``, since another thread states it too."""
 
@@ -50,7 +46,6 @@ class LinkStatedElsewhere(Message):
 
 
 @kind("link-again")
-@dataclass(frozen=True, slots=True)
 class LinkAgain(Message):
     """``/ecos undo`` after ``/ecos unlink``: how to state ``links`` again."""
 
@@ -60,7 +55,6 @@ class LinkAgain(Message):
 
 
 @kind("mentions-confirmed")
-@dataclass(frozen=True, slots=True)
 class MentionsConfirmed(Message):
     links: tuple[Link, ...]
 

@@ -30,7 +30,6 @@ UNLINKED = FeatureTable("unlinked", IssueId, Unlinking)
 
 
 @kind("links-removed")
-@dataclass(frozen=True, slots=True)
 class LinksRemoved(Fact):
     """Somebody wrote ``/ecos unlink`` in the thread of ``item``, or about it on the terminal."""
 

@@ -1,6 +1,5 @@
 """The facts about muted threads, and their table in the state."""
 
-from bot.frozen import dataclass
 from bot.record.fact import SilenceChanged
 from bot.record.kind import kind
 from bot.record.link import Provenance
@@ -14,7 +13,6 @@ MUTED = FeatureTable("muted", IssueId, Instant)
 
 
 @kind("thread-muted")
-@dataclass(frozen=True, slots=True)
 class ThreadMuted(SilenceChanged):
     """ecos writes nothing in the thread of ``item`` before ``until``."""
 
@@ -23,7 +21,6 @@ class ThreadMuted(SilenceChanged):
 
 
 @kind("thread-unmuted")
-@dataclass(frozen=True, slots=True)
 class ThreadUnmuted(SilenceChanged):
     provenance: Provenance
 

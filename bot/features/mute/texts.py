@@ -1,7 +1,6 @@
 """The replies in the thread, and the sentences of `ecos why`."""
 
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
-from bot.frozen import dataclass
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
 from bot.orchestrator.say.wording import end_of
@@ -12,13 +11,11 @@ from bot.vocabulary import FOREVER, Instant
 
 
 @kind("mute-confirmed")
-@dataclass(frozen=True, slots=True)
 class MuteConfirmed(Message):
     until: Instant = FOREVER
 
 
 @kind("unmute-confirmed")
-@dataclass(frozen=True, slots=True)
 class UnmuteConfirmed(Message):
     """``news`` is false if the thread was not muted."""
 

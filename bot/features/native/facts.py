@@ -1,6 +1,5 @@
 """The facts about GitHub's own relations, and the action that makes or removes one."""
 
-from bot.frozen import dataclass
 from bot.record.action import Desired
 from bot.record.detail import Ended
 from bot.record.kind import Fact, kind
@@ -16,7 +15,6 @@ from bot.vocabulary import Index, Instant, IssueId
 
 
 @kind("native-observed")
-@dataclass(frozen=True, slots=True)
 class NativeObserved(Fact):
     """Somebody made the relation on GitHub that corresponds to ``link``. ``at``: GitHub's time."""
 
@@ -26,7 +24,6 @@ class NativeObserved(Fact):
 
 
 @kind("native-removed")
-@dataclass(frozen=True, slots=True)
 class NativeRemoved(Fact):
     """Somebody removed the relation on GitHub, even if another person had made it."""
 
@@ -36,7 +33,6 @@ class NativeRemoved(Fact):
 
 
 @kind("mirror-declined")
-@dataclass(frozen=True, slots=True)
 class MirrorDeclined(Fact):
     """A person undid the relation that ecos made on GitHub for ``link``. The link stays."""
 
@@ -45,7 +41,6 @@ class MirrorDeclined(Fact):
 
 
 @kind("mirror")
-@dataclass(frozen=True, slots=True)
 class Mirror(Desired):
     """Make GitHub's own relation for ``link``, or remove it, as the state requires when this runs."""
 
@@ -66,7 +61,6 @@ class Mirror(Desired):
 
 
 @kind("mirror-ended")
-@dataclass(frozen=True, slots=True)
 class MirrorEnded(Ended):
     """``refusal``: GitHub's status and message, if it refused."""
 

@@ -2,7 +2,6 @@
 
 from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserved, NativeRemoved
 from bot.features.native.wanted import would
-from bot.frozen import dataclass
 from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
@@ -19,7 +18,6 @@ TEXTS = Texts(__file__)
 
 
 @kind("mirror-removed")
-@dataclass(frozen=True, slots=True)
 class MirrorRemoved(Message):
     """ecos removes the relation that it made on GitHub for ``link``."""
 

@@ -3,7 +3,6 @@
 The log records which items wait. So, whichever replica leads, only items that waited while it was on get a comment.
 """
 
-from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption, reply_limit
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -29,7 +28,6 @@ WAITING = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=un
 
 
 @kind("wait-seen")
-@dataclass(frozen=True, slots=True)
 class WaitSeen(FeatureInbound):
     """The blockers of ``item`` changed to ``waits``. ``free``: it is open and unblocked, so people are notified."""
 
@@ -39,14 +37,12 @@ class WaitSeen(FeatureInbound):
 
 
 @kind("wait-noted")
-@dataclass(frozen=True, slots=True)
 class WaitNoted(Fact):
     item: IssueId
     waits: tuple[IssueId, ...]
 
 
 @kind("freed-told")
-@dataclass(frozen=True, slots=True)
 class FreedNotice(Message):
     item: IssueId
 

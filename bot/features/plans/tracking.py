@@ -48,7 +48,6 @@ class Untrack(Command):
 
 
 @kind("tracking-changed")
-@dataclass(frozen=True, slots=True)
 class TrackingChanged(Fact):
     item: IssueId
     tracked: bool
@@ -65,7 +64,6 @@ class Outcome(StrEnum):
 
 
 @kind("tracking-told")
-@dataclass(frozen=True, slots=True)
 class TrackingReply(Message):
     item: IssueId
     outcome: Outcome

@@ -31,7 +31,6 @@ class PinEnd(StrEnum):
 
 
 @kind("pin-ended")
-@dataclass(frozen=True, slots=True)
 class PinEnded(Ended):
     """Absent from a receipt: the pin is as before."""
 

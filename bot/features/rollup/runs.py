@@ -5,7 +5,6 @@ Runs may arrive in any order, so passed runs are kept too: they override an olde
 
 from collections.abc import Iterator
 
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.incoming_text import lane_of
 from bot.orchestrator.inputs.needs import Needs
@@ -38,7 +37,6 @@ def home(repo: RepoId) -> IssueId:
 
 
 @kind("run-observed")
-@dataclass(frozen=True, slots=True)
 class RunObserved(Fact):
     """``run`` is the newest of its workflow at ``item``: a pull request or, with the number 0, a repository."""
 
@@ -47,7 +45,6 @@ class RunObserved(Fact):
 
 
 @kind("runs-outdated")
-@dataclass(frozen=True, slots=True)
 class RunsOutdated(Fact):
     """The pull request ``item`` has a newer commit, or is closed."""
 

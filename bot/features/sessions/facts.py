@@ -4,7 +4,7 @@ from collections.abc import Callable
 from itertools import takewhile
 from typing import TypeVar
 
-from bot.frozen import dataclass, replace
+from bot.frozen import replace
 from bot.record.kind import Fact, kind
 from bot.record.session import Erasure, NoteKind, SessionId, Strategy
 from bot.record.text import Span
@@ -16,7 +16,6 @@ from bot.vocabulary import Index, Instant, IssueId
 
 
 @kind("session-opened")
-@dataclass(frozen=True, slots=True)
 class SessionOpened(Fact):
     item: IssueId
     session: SessionId
@@ -27,7 +26,6 @@ class SessionOpened(Fact):
 
 
 @kind("session-joined")
-@dataclass(frozen=True, slots=True)
 class SessionJoined(Fact):
     """``by`` joins the session. ``editors`` are added to its Yjs client ids."""
 
@@ -38,7 +36,6 @@ class SessionJoined(Fact):
 
 
 @kind("session-noted")
-@dataclass(frozen=True, slots=True)
 class SessionNoted(Fact):
     item: IssueId
     session: SessionId
@@ -48,7 +45,6 @@ class SessionNoted(Fact):
 
 
 @kind("session-erased")
-@dataclass(frozen=True, slots=True)
 class SessionErased(Fact):
     item: IssueId
     session: SessionId
@@ -56,14 +52,12 @@ class SessionErased(Fact):
 
 
 @kind("session-warned")
-@dataclass(frozen=True, slots=True)
 class SessionWarned(Fact):
     item: IssueId
     session: SessionId
 
 
 @kind("session-closed")
-@dataclass(frozen=True, slots=True)
 class SessionClosed(Fact):
     """``by`` is ``None`` if the session expired."""
 
@@ -73,7 +67,6 @@ class SessionClosed(Fact):
 
 
 @kind("session-deleted")
-@dataclass(frozen=True, slots=True)
 class SessionDeleted(Fact):
     item: IssueId
     session: SessionId

@@ -2,7 +2,6 @@
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.session import Erasure, NoteKind, SessionId, Strategy
@@ -21,7 +20,6 @@ class SessionVerb(StrEnum):
 
 
 @kind("session-called")
-@dataclass(frozen=True, slots=True)
 class SessionCalled(FeatureInbound):
     """A call by somebody who may work on ``item``. The fields after ``by`` belong to the verbs, in their order.
 
@@ -43,7 +41,6 @@ class SessionCalled(FeatureInbound):
 
 
 @kind("session-due")
-@dataclass(frozen=True, slots=True)
 class SessionDue(FeatureInbound):
     """It is time to announce the session's end, to close it, or to delete it."""
 

@@ -3,7 +3,6 @@
 from enum import StrEnum
 from typing import ClassVar
 
-from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.session import SessionId
@@ -28,7 +27,6 @@ class Reason(StrEnum):
 
 
 @kind("session-refused")
-@dataclass(frozen=True, slots=True)
 class SessionRefused(Message):
     failed: ClassVar[bool] = True
 
@@ -44,7 +42,6 @@ class News(StrEnum):
 
 
 @kind("session-told")
-@dataclass(frozen=True, slots=True)
 class SessionReply(Message):
     item: IssueId
     session: SessionId
@@ -52,7 +49,6 @@ class SessionReply(Message):
 
 
 @kind("session-ending")
-@dataclass(frozen=True, slots=True)
 class SessionEnding(Message):
     waits: ClassVar[bool] = True
 
@@ -62,7 +58,6 @@ class SessionEnding(Message):
 
 
 @kind("session-shown")
-@dataclass(frozen=True, slots=True)
 class SessionShown(Message):
     """``until``: show the session as it was at that time."""
 
@@ -72,7 +67,6 @@ class SessionShown(Message):
 
 
 @kind("sessions-listed")
-@dataclass(frozen=True, slots=True)
 class SessionsListed(Message):
     """Without ``item``: all that the readers may see."""
 

@@ -1,7 +1,7 @@
 """A person's answer to a suggestion, from the form to the state."""
 
 from bot.features.suggestions.ranking import Verdict
-from bot.frozen import dataclass, replace
+from bot.frozen import replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
@@ -21,7 +21,6 @@ from bot.vocabulary import Index, Instant, IssueId, Permission
 
 
 @kind("suggestion-answered")
-@dataclass(frozen=True, slots=True)
 class SuggestionAnswered(FeatureInbound):
     """``item``: the end of ``link`` in whose repository the person's right counts."""
 
@@ -32,7 +31,6 @@ class SuggestionAnswered(FeatureInbound):
 
 
 @kind("suggestion-judged")
-@dataclass(frozen=True, slots=True)
 class SuggestionJudged(Fact):
     link: Link
     accepted: bool

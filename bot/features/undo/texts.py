@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import ClassVar
 
-from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
 from bot.orchestrator.say.reversal import Act
 from bot.orchestrator.say.wording import listed, sentence, unlinking
@@ -15,7 +14,6 @@ from bot.vocabulary import IssueId
 
 
 @kind("nothing-undone")
-@dataclass(frozen=True, slots=True)
 class NothingUndone(Message):
     """``late``: what was meant, if it is too old. ``others``: what can be taken back at ``item`` instead."""
 

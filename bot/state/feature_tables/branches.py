@@ -1,6 +1,5 @@
 """The branches of pull requests. ``features/branches`` writes the table."""
 
-from bot.frozen import dataclass
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Branches
 from bot.state.model import State
@@ -12,7 +11,6 @@ BRANCHES = FeatureTable("branches", IssueId, Branches)
 
 
 @kind("branches-observed")
-@dataclass(frozen=True, slots=True)
 class BranchesObserved(Fact):
     """``branches`` is ``None`` once the change of ``item`` is on the default branch, or it was closed unmerged."""
 

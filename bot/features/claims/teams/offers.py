@@ -58,7 +58,6 @@ class OfferEnd(StrEnum):
 
 
 @kind("offer-set")
-@dataclass(frozen=True, slots=True)
 class OfferSet(Fact):
     """``end``: what becomes of the offer that ``item`` had."""
 
@@ -68,21 +67,18 @@ class OfferSet(Fact):
 
 
 @kind("offer-round-set")
-@dataclass(frozen=True, slots=True)
 class RoundSet(Fact):
     plan: IssueId
     round: Round | None
 
 
 @kind("profile-set")
-@dataclass(frozen=True, slots=True)
 class ProfileSet(Fact):
     name: str
     profile: Profile | None
 
 
 @kind("staffing-changed")
-@dataclass(frozen=True, slots=True)
 class StaffingChanged(FeatureInbound):
     """All of these inbounds have the same ``item``, which keeps them in order."""
 

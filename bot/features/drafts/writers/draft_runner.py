@@ -19,7 +19,7 @@ from bot.features.drafts.writers import masters, theory
 from bot.features.drafts.writers.briefing import brief
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.features.drafts.writers.reports import REPORTS
-from bot.frozen import dataclass, replace
+from bot.frozen import replace
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -38,7 +38,6 @@ from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
 
 
 @kind("crew-booked")
-@dataclass(frozen=True, slots=True)
 class CrewBooked(FeatureInbound):
     """The calls of a crew since its last step cost at most ``spent``. That replaces what was ``booked`` for them."""
 
@@ -49,7 +48,6 @@ class CrewBooked(FeatureInbound):
 
 
 @kind("cost-booked")
-@dataclass(frozen=True, slots=True)
 class CostBooked(Fact):
     """As in ``CrewBooked``."""
 
