@@ -28,14 +28,13 @@ class Solo:
         self._writer: Writer | None = None
         self._fence: Fence | None = None
         self._waiting = 0
-        self._closing = False
 
     @property
     def guarantees(self) -> Guarantees:
         return Guarantees(self._history.durable, replicas=1, tolerated_crashes=0, byzantine=False)
 
     async def claim(self) -> Fence:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         if self._writer is None:
             listener = Listener(self._answered, self._when_ended)
             self._writer = Writer(self._history, self._replica, self._now, listener)
@@ -68,7 +67,7 @@ class Solo:
 
     def status(self) -> Status:
         fault = self._tail.fault
-        stopped = self._closing or fault is not None
+        stopped = self._tail.closing or fault is not None
         leads = self._fence is not None and not stopped
         return Status(
             replica=self._replica,
@@ -82,7 +81,7 @@ class Solo:
         )
 
     async def close(self) -> None:
-        first, self._closing = not self._closing, True
+        first, self._tail.closing = not self._tail.closing, True
         if self._writer is None:
             self._tail.end(None)
             return
@@ -125,12 +124,7 @@ class Solo:
             asked.answer.set_exception(error)
 
     def _leading(self) -> Writer:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         if self._writer is None or self._fence is None:
             raise NotCommitted("this replica has not claimed the lead")
         return self._writer
-
-    def _refuse_when_stopped(self) -> None:
-        self._tail.refuse_when_stopped()
-        if self._closing:
-            raise Stopped("the log is closed")

@@ -49,7 +49,7 @@ class Recent:
 
 
 class Tail:
-    """The end of one committed log. ``fault``: the error that stopped it."""
+    """The end of one committed log. ``fault``: the error that stopped it. ``closing``: it takes no more calls."""
 
     def __init__(self, history: Reading) -> None:
         head = history.head()
@@ -59,6 +59,7 @@ class Tail:
         self._grown = asyncio.Event()
         self.last_recorded_at: Instant | None = head.recorded_at
         self.fault: Exception | None = None
+        self.closing = False
         self.ended = asyncio.Event()
 
     @property
@@ -101,6 +102,8 @@ class Tail:
     def refuse_when_stopped(self) -> None:
         if self.fault is not None:
             raise Stopped(f"the log stopped: {self.fault}") from self.fault
+        if self.closing:
+            raise Stopped("the log is closed")
 
     def _wake(self) -> None:
         self._grown.set()

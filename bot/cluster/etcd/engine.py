@@ -39,7 +39,6 @@ class Etcd:
         self._now = now
         self._pace = pace
         self._nodes = 1
-        self._closing = False
         self._gateway = Gateway(address)
         self._mirror = Mirror(history, self._gateway)
         self._tail = self._mirror.tail
@@ -72,11 +71,11 @@ class Etcd:
         """The replicas do not vote."""
 
     async def claim(self) -> Fence:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         return await self._while_running(self._election.claim(), None)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         admit(batch)
         if not batch:
             return ()
@@ -86,12 +85,12 @@ class Etcd:
         return self._tail.follow(after)
 
     async def barrier(self) -> Index:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         await self._while_running(self._mirror.catch_up(), self._pace.timeout)
         return self._tail.head
 
     async def confirm(self, fence: Fence) -> None:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         await self._election.confirm(fence)
 
     def status(self) -> Status:
@@ -99,9 +98,9 @@ class Etcd:
         role = Role.FOLLOWER if self.fence is None else Role.LEADER
         return Status(
             replica=self._replica,
-            role=Role.STOPPED if self._closing else role,
+            role=Role.STOPPED if self._tail.closing else role,
             term=self._mirror.term,
-            leader=None if self._closing else self._election.leader,
+            leader=None if self._tail.closing else self._election.leader,
             committed=self._tail.head,
             last_recorded_at=self._tail.last_recorded_at,
             waiting=self._sender.waiting,
@@ -109,7 +108,7 @@ class Etcd:
         )
 
     async def close(self) -> None:
-        self._closing = True
+        self._tail.closing = True
         try:
             await self._sender.drain()
         finally:
@@ -134,7 +133,7 @@ class Etcd:
         except Exception as error:  # noqa: BLE001 - the log ends here; its tail reports the error
             self._tail.fault = fault = error
         finally:
-            self._closing = True
+            self._tail.closing = True
             self._sender.stop(Stopped(f"the log stopped: {fault or 'closed'}"))
             await cancel(*tasks)
             await self._election.resign()
@@ -158,10 +157,5 @@ class Etcd:
                 return task.result()
         finally:
             task.cancel()
-        self._refuse_when_stopped()
-        raise NoLeader(self._gateway.trouble)
-
-    def _refuse_when_stopped(self) -> None:
         self._tail.refuse_when_stopped()
-        if self._closing:
-            raise Stopped("the log is closed")
+        raise NoLeader(self._gateway.trouble)

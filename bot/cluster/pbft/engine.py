@@ -7,7 +7,7 @@ from bot.cluster.pbft.runner import Check, Pace, Runner
 from bot.consensus.pbft.committee import Committee
 from bot.log.admission import admit, term_of
 from bot.log.history import History
-from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
+from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.log.port import Fence, Guarantees, Receipt, Role, Status
 from bot.messaging.peers import Peers
 from bot.record.entry import Committed, Proposal
@@ -36,7 +36,6 @@ class Pbft:
         self._history = history
         self._runner = Runner(history, committee, peers, now, pace)
         self._tail = self._runner.tail
-        self._closing = False
         self.member = self._runner.member
 
     @property
@@ -62,7 +61,7 @@ class Pbft:
 
     async def claim(self) -> Fence:
         """Waits until a quorum answers."""
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         if self.member.votes:
             raise NotCommitted("only the executor acts")
         (receipt,) = await self._runner.claim()
@@ -70,7 +69,7 @@ class Pbft:
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         """Proposals that are bound to a term wait without limit: whoever made them is cancelled when it ends."""
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         admit(batch)
         if not batch:
             return ()
@@ -81,7 +80,7 @@ class Pbft:
 
     async def barrier(self) -> Index:
         """An empty request is ordered after all that were answered before."""
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         try:
             await self._runner.ask((), no_deadline=False)
         except OutcomeUnknown as error:
@@ -90,13 +89,13 @@ class Pbft:
 
     async def confirm(self, fence: Fence) -> None:
         """It asks nobody: an action begins with an entry that is bound to its term."""
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         if self.member.votes or fence.term != self._history.tip().term:
             raise NotCommitted("only the newest executor acts")
 
     def status(self) -> Status:
         member, fault = self.member, self._tail.fault
-        stopped = self._closing or fault is not None
+        stopped = self._tail.closing or fault is not None
         return Status(
             replica=replica_of(member.me),
             role=Role.STOPPED if stopped else Role.LEADER if member.leads else Role.FOLLOWER,
@@ -109,15 +108,10 @@ class Pbft:
         )
 
     async def close(self) -> None:
-        self._closing, asked = True, self._runner.asked
+        self._tail.closing, asked = True, self._runner.asked
         try:
             await self._runner.until(
                 lambda: all(one.answer.done() for one in asked.values()), CLOSING
             )
         finally:
             await self._runner.stop()
-
-    def _refuse_when_stopped(self) -> None:
-        self._tail.refuse_when_stopped()
-        if self._closing:
-            raise Stopped("the log is closed")

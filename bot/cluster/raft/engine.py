@@ -44,7 +44,6 @@ class Raft:
         self._driver = self._runner.driver
         self._member = self._driver.node.member
         self._tail = self._runner.tail
-        self._closing = False
 
     @property
     def guarantees(self) -> Guarantees:
@@ -71,7 +70,7 @@ class Raft:
             self._runner.step(self._driver.node.transfer, node_of(to))
 
     def steer(self, wanted: frozenset[ReplicaId]) -> None:
-        if self.fence is None or self._closing:
+        if self.fence is None or self._tail.closing:
             return
         nodes = frozenset(map(node_of, wanted)) - {NOBODY}
         step = steering.next_step(self._member, nodes, wire.connected(self._peers))
@@ -83,13 +82,13 @@ class Raft:
     async def claim(self) -> Fence:
         """Become the leader: by an election, or by asking the leader to hand over. Repeated until it succeeds."""
         while (fence := self.fence) is None:
-            self._refuse_when_stopped()
+            self._tail.refuse_when_stopped()
             self._runner.step(self._driver.seek_lead, self._now())
             await self._runner.until(lambda: self.fence, self._pace.timeout)
         return fence
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         admit(batch)
         if not batch:
             return ()
@@ -102,7 +101,7 @@ class Raft:
         return self._tail.follow(after)
 
     async def barrier(self) -> Index:
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         try:
             answer = await self._runner.answer(self._driver.barrier(self._now()))
         except OutcomeUnknown as error:
@@ -113,7 +112,7 @@ class Raft:
     async def confirm(self, fence: Fence) -> None:
         """A slow round is repeated: this process may have been frozen, and another elected, since the answers left."""
         loop = asyncio.get_running_loop()
-        self._refuse_when_stopped()
+        self._tail.refuse_when_stopped()
         for _ in range(CONFIRMATIONS):
             began = loop.time()
             if fence == self.fence:
@@ -126,7 +125,7 @@ class Raft:
 
     def status(self) -> Status:
         member, fault = self._member, self._tail.fault
-        stopped = self._closing or fault is not None
+        stopped = self._tail.closing or fault is not None
         return Status(
             replica=replica_of(member.me),
             role=Role.STOPPED if stopped else Role.LEADER if self._driver.leads else Role.FOLLOWER,
@@ -140,7 +139,7 @@ class Raft:
 
     async def close(self) -> None:
         """A leader hands over first, so that the others need not notice that it is gone."""
-        self._closing = True
+        self._tail.closing = True
         runner, pace = self._runner, self._pace
 
         def answered() -> bool:
@@ -164,8 +163,3 @@ class Raft:
 
         self.hand_over(replica_of(to))
         await self._runner.until(over, self._pace.timeout)
-
-    def _refuse_when_stopped(self) -> None:
-        self._tail.refuse_when_stopped()
-        if self._closing:
-            raise Stopped("the log is closed")

@@ -9,7 +9,7 @@ from bot.features.native.facts import MirrorEnded
 from bot.features.native.relation import Seen, link_of
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
 from bot.github.writes.repetition import slow_retry, too_soon
-from bot.github.writes.task import Performed, Postponed, Result, Settled, Settlement, Task
+from bot.github.writes.task import Performed, Postponed, Result, Task
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
 from bot.vocabulary import Instant, Relation
@@ -45,11 +45,6 @@ async def mirror(task: Task) -> Result:
         request_id=meaning.request_id,
         details=Details(MirrorEnded(end)),
     )
-
-
-async def settle_mirror(task: Task) -> Settlement:
-    """Nothing to do: a late repetition changes nothing."""
-    return Settled()
 
 
 async def _look(task: Task) -> Seen | Denied | Later:

@@ -2,7 +2,7 @@
 
 from bot.features.native import wanted
 from bot.features.native.facts import Mirror
-from bot.features.native.mirror import mirror, settle_mirror
+from bot.features.native.mirror import mirror
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 
 
@@ -21,7 +21,6 @@ WRITES = (
         lookup="the issue's parent, or what it is blocked by",
         already="the relation is there, or 404 on its removal",
         perform=mirror,
-        settle=settle_mirror,
         describe=lambda action, log: f"mirror on GitHub, or remove there: {log.link(action.link)}",
         worded=wanted.worded,
         shown=lambda action, audience: (

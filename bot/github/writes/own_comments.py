@@ -5,11 +5,12 @@ https://docs.github.com/rest/issues/comments
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import Any
 from urllib.parse import quote
 
 from bot.github.comment import comment_path as path_of
+from bot.github.listing import changed_since
 from bot.github.objects import Comment, instant, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, ask_all
@@ -68,10 +69,9 @@ async def find(
     task: Task, wanted: Callable[[str | None], bool], since: Instant | None
 ) -> Found | Denied | Later:
     """The App's comments in the thread that changed at ``since`` or later; ``wanted`` checks the marker."""
-    query: tuple[tuple[str, str], ...] = (("per_page", "100"),)
+    call = Call(task.installation, "GET", f"{thread_path(task)}/comments", (("per_page", "100"),))
     if since is not None:
-        query = (*query, ("since", _iso(Instant(since - CLOCKS_DIFFER))))
-    call = Call(task.installation, "GET", f"{thread_path(task)}/comments", query)
+        call = changed_since(call, Instant(since - CLOCKS_DIFFER))
 
     def read(body: Any) -> list[SeenComment]:
         listed = map(_seen, parse(body, list[ThreadComment], "comments"))
@@ -115,7 +115,3 @@ def _seen(comment: ThreadComment) -> SeenComment:
     at, pinned = instant(comment.created_at), comment.pin is not None
     edited = comment.updated_at not in (None, comment.created_at)
     return SeenComment(CommentId(comment.id), at, author, comment.body or "", pinned, edited)
-
-
-def _iso(at: Instant) -> str:
-    return datetime.fromtimestamp(at // 1000, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

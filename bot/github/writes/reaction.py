@@ -13,7 +13,7 @@ from bot.github.port import Call
 from bot.github.thumbs import Reaction
 from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.own_comments import comment_path, thread_path
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.task import Performed, Result, Task
 from bot.record.action import React, Unreact
 from bot.vocabulary import CommentId
 
@@ -60,8 +60,3 @@ async def unreaction(task: Task) -> Result:
 def _path(task: Task, comment: CommentId | None) -> str:
     place = thread_path(task) if comment is None else comment_path(task, comment)
     return f"{place}/reactions"
-
-
-async def settle_reaction(task: Task) -> Settlement:
-    """Do nothing: a late reaction does no harm."""
-    return Settled()

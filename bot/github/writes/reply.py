@@ -92,8 +92,3 @@ async def withdrawal(task: Task) -> Result:
             return Performed(meaning.status, already=True)
         case _:
             return failure(task, meaning)
-
-
-async def settle_withdrawal(task: Task) -> Settlement:
-    """Do nothing: a late deletion does no harm."""
-    return Settled()

@@ -5,7 +5,7 @@ from enum import IntEnum, StrEnum
 from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass
-from bot.github.writes.task import Performed, Result, Settlement, Task
+from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogText
@@ -51,6 +51,11 @@ def _as_it_is(task: Task, action: Action, audience: Audience) -> Task:
     return task
 
 
+async def _harmless(task: Task) -> Settlement:
+    """For a write that does no harm if it takes effect late."""
+    return Settled()
+
+
 def _at_once(action: Action, context: Context) -> Instant:
     return Instant(0)
 
@@ -80,10 +85,10 @@ class WriteKind(Generic[Wanted]):
     """For operators: how an earlier attempt is recognized."""
     perform: Callable[[Task], Awaitable[Result]]
     """Performs the action idempotently, whatever earlier attempts left."""
-    settle: Callable[[Task], Awaitable[Settlement]]
-    """Checks once more, and repairs the effects of earlier writes that arrived late."""
     describe: Callable[[Wanted, LogText], str]
     """How `ecos why` describes it."""
+    settle: Callable[[Task], Awaitable[Settlement]] = _harmless
+    """Checks once more, and repairs the effects of earlier writes that arrived late."""
     aspect: Aspect | None = None
     worded: Callable[[Task, Wanted, Audience], Task] = _as_it_is
     """The task with the text to write now. Rendered right before the write, since what may be shown can change."""

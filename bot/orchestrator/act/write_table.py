@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any
 
 from bot.github.writes.clean_up import clean_up, settle_clean_up
-from bot.github.writes.reaction import reaction, settle_reaction, unreaction
-from bot.github.writes.reply import reply, settle_reply, settle_withdrawal, withdrawal
+from bot.github.writes.reaction import reaction, unreaction
+from bot.github.writes.reply import reply, settle_reply, withdrawal
 from bot.github.writes.restoration import restoration, settle_restoration
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
@@ -88,7 +88,6 @@ WRITES = Registry[WriteKind[Any]](
         lookup="none: GitHub keeps one of a kind for each user",
         already="200 instead of 201",
         perform=reaction,
-        settle=settle_reaction,
         describe=_reacted,
     ),
     WriteKind(
@@ -99,7 +98,6 @@ WRITES = Registry[WriteKind[Any]](
         lookup="the reactions of this kind, by own user id",
         already="none is ours",
         perform=unreaction,
-        settle=settle_reaction,
         describe=_reacted,
     ),
     WriteKind(
@@ -110,7 +108,6 @@ WRITES = Registry[WriteKind[Any]](
         lookup="none: a comment goes once",
         already="404",
         perform=withdrawal,
-        settle=settle_withdrawal,
         describe=_withdrawn,
     ),
     WriteKind(
