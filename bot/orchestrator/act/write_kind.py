@@ -79,10 +79,6 @@ class WriteKind(Generic[Wanted]):
     """Names what is written: actions with the same target are done one at a time, in the order of the log."""
     urgency: Urgency
     late_duplicate: Harm
-    lookup: str
-    """For operators: how an earlier attempt is looked up."""
-    already: str
-    """For operators: how an earlier attempt is recognized."""
     perform: Callable[[Task], Awaitable[Result]]
     """Performs the action idempotently, whatever earlier attempts left."""
     describe: Callable[[Wanted, LogText], str]
