@@ -3,8 +3,8 @@
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
-TOOL, COMMENT = "agents.work", "plans.comment_commands"
-"""The modules of the tools of agents, and of what is also a command in comments."""
+TOOL, COMMENT, ABOUT = "agents.work", "plans.comment_commands", "about"
+"""The modules of the tools of agents, of what is also a command in comments, and of help."""
 COMPLETING = "_ECOS_COMPLETE"
 """The variable with which a shell asks for completions."""
 FIRST_STEPS = "`ecos scan OWNER` reads your repositories, and `ecos demo` lets you try ecos"
@@ -29,36 +29,33 @@ class Entry(NamedTuple):
 
     @property
     def path(self) -> str:
-        return f"bot.cli.{self.module}"
+        """A ``module`` that is a folder stands for its file with the command's name."""
+        is_file = "." in self.module or self.module == ABOUT
+        return f"bot.cli.{self.module}" if is_file else f"bot.cli.{self.module}.{self.name}"
 
 
 EVERYDAY = "Everyday commands"
 GROUPS: dict[str, tuple[Entry, ...]] = {
     EVERYDAY: (
         Entry("scan", "Find plans in repositories", "acme", "scan.command"),
-        Entry("status", "Show all plans, or one", "api#12", "plans.status"),
-        Entry("brief", "Say what needs a person", "--since 7d", "plans.brief"),
+        Entry("status", "Show all plans, or one", "api#12", "plans"),
+        Entry("brief", "Say what needs a person", "--since 7d", "plans"),
         Entry("ready", "List what can start", "api#12", TOOL),
         Entry("next", "Claim the best ready issue", "--repository web", TOOL),
         Entry("link", "Link two items", "web#7 depends-on api#12", COMMENT),
-        Entry("why", "Explain an item's links", "web#7", "plans.why"),
-        Entry("demo", "Try ecos, without GitHub", "", "lab.demo"),
-        Entry("serve", "Run the bot", "", "admin.serve"),
-        Entry("doctor", "Check the set-up", "", "checkup.doctor"),
+        Entry("why", "Explain an item's links", "web#7", "plans"),
+        Entry("demo", "Try ecos, without GitHub", "", "lab"),
+        Entry("serve", "Run the bot", "", "admin"),
+        Entry("doctor", "Check the set-up", "", "checkup"),
     ),
     "Plans and links": (
         Entry("track", "Make an issue a master issue", "api#12", COMMENT),
         Entry("untrack", "Take that back, and delete the roll-up", "api#12", COMMENT),
         Entry("unlink", "Remove the links between two items", "api#12 from web#7", COMMENT),
         Entry("confirm", "Count a mention as a link", "api#12 from web#7", COMMENT),
-        Entry("graph", "Draw an item with its links", "api#12 --out plan.svg", "plans.graph"),
+        Entry("graph", "Draw an item with its links", "api#12 --out plan.svg", "plans"),
         Entry("plan", "List pull requests in merge order", "api#12", COMMENT),
-        Entry(
-            "check",
-            "Say what a pull request waits for, without the App",
-            "acme/web#8",
-            "plans.check",
-        ),
+        Entry("check", "Say what a pull request waits for, without the App", "acme/web#8", "plans"),
         Entry("undo", "Take back what ecos did last at an item", "web#7", COMMENT),
         Entry("silence", "Hide a signal of the brief", "unowned web#7 for 14d", COMMENT),
         Entry("unsilence", "Show it again", "unowned web#7", COMMENT),
@@ -73,25 +70,18 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("release", "Give up your claim", "web#7", TOOL),
         Entry("done", "Finish the issue that you hold", "web#7 --pull-request web#8", TOOL),
         Entry("inbox", "List your claims and offers", "--follow", TOOL),
-        Entry(
-            "session",
-            "Share notes and tasks with all who work on one goal",
-            "list",
-            "agents.session",
-        ),
+        Entry("session", "Share notes and tasks with all who work on one goal", "list", "agents"),
     ),
     "Agents and teams": (
         Entry(
             "agent",
             "Register coding agents, and set up their clients",
             "add ada --as octocat",
-            "agents.agent",
+            "agents",
         ),
-        Entry("mcp", "Offer the tools of agents over MCP", "", "agents.mcp"),
-        Entry("team", "Set skills and capacity", "list", "agents.team"),
-        Entry(
-            "crewai", "Form a team, assign work, or measure it", "--assign-tasks", "agents.crewai"
-        ),
+        Entry("mcp", "Offer the tools of agents over MCP", "", "agents"),
+        Entry("team", "Set skills and capacity", "list", "agents"),
+        Entry("crewai", "Form a team, assign work, or measure it", "--assign-tasks", "agents"),
     ),
     "Drafts": (
         Entry("docs", "Propose a section for an issue", "--link-theory --issue api#12", COMMENT),
@@ -106,52 +96,47 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("reject", "Discard a draft", "1f0c7a2e", COMMENT),
     ),
     "Running the bot": (
-        Entry("setup", "Make the GitHub App", "--url https://ecos.example.org", "new_app.setup"),
+        Entry("setup", "Make the GitHub App", "--url https://ecos.example.org", "new_app"),
         Entry("adopt", "Let ecos write roll-ups, labels and checks", "", COMMENT),
-        Entry("leave", "Remove what ecos put on GitHub", "", "admin.leave"),
-        Entry("config", "Check a configuration file", "check ecosystem.yml", "admin.config"),
+        Entry("leave", "Remove what ecos put on GitHub", "", "admin"),
+        Entry("config", "Check a configuration file", "check ecosystem.yml", "admin"),
         Entry("backup", "Copy the ledger", "backup.sqlite", "admin.log"),
-        Entry("erase", "Erase the texts of an item or a person", "web#7", "admin.erase"),
-        Entry("parked", "Retry or drop webhooks that could not be handled", "list", "admin.parked"),
-        Entry("log", "Check or export the log", "verify", "admin.log"),
+        Entry("erase", "Erase the texts of an item or a person", "web#7", "admin"),
+        Entry("parked", "Retry or drop webhooks that could not be handled", "list", "admin"),
+        Entry("log", "Check or export the log", "verify", "admin"),
         Entry("rebuild", "Rebuild the state from the log, and compare", "--check", "admin.log"),
-        Entry("events", "Print what changed", "--follow", "admin.events"),
+        Entry("events", "Print what changed", "--follow", "admin"),
         Entry(
-            "token",
-            "Let other programs read events or take jobs",
-            "add ci --everything",
-            "admin.token",
+            "token", "Let other programs read events or take jobs", "add ci --everything", "admin"
         ),
     ),
     "Several processes or machines": (
         Entry("orchestrate", "Run a group of replicas on this machine", "", "orchestrate.command"),
-        Entry("group", "Set up a group on several machines", "status", "admin.group"),
-        Entry(
-            "executor", "Run the executor of a PBFT group", "--group executor.yml", "admin.executor"
-        ),
-        Entry("worker", "Run crews and imports for a bot", "", "admin.worker"),
-        Entry("jobs", "List, retry or drop the jobs of workers", "list", "admin.jobs"),
+        Entry("group", "Set up a group on several machines", "status", "admin"),
+        Entry("executor", "Run the executor of a PBFT group", "--group executor.yml", "admin"),
+        Entry("worker", "Run crews and imports for a bot", "", "admin"),
+        Entry("jobs", "List, retry or drop the jobs of workers", "list", "admin"),
         Entry(
             "wazaa",
             "Check the design of a set-up",
             "--theory-mode --validate-architecture",
-            "checkup.wazaa",
+            "checkup",
         ),
     ),
     "Developing ecos": (
-        Entry("sandbox", "Run a simulated GitHub", "", "lab.sandbox"),
-        Entry("simulate", "Simulate a group of replicas under faults", "", "lab.simulate"),
+        Entry("sandbox", "Run a simulated GitHub", "", "lab"),
+        Entry("simulate", "Simulate a group of replicas under faults", "", "lab"),
         Entry(
             "receive",
             "Send a webhook's payload to the bot",
             "--event issues --payload opened.json",
-            "admin.receive",
+            "admin",
         ),
     ),
     "Help": (
-        Entry("help", "Explain a command", "serve", "about"),
-        Entry("completion", "Print the completion script for a shell", "bash", "about"),
-        Entry("version", "Print the versions of ecos and its formats", "", "about"),
+        Entry("help", "Explain a command", "serve", ABOUT),
+        Entry("completion", "Print the completion script for a shell", "bash", ABOUT),
+        Entry("version", "Print the versions of ecos and its formats", "", ABOUT),
     ),
 }
 ENTRIES = {one.name: one for group in GROUPS.values() for one in group}

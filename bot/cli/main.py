@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 import click
 
 from bot import __version__
-from bot.cli.index import COMMENT, COMPLETING, ENTRIES, EVERYDAY, GROUPS, LOST_ITEM, TOOL
+from bot.cli.index import ABOUT, COMMENT, COMPLETING, ENTRIES, EVERYDAY, GROUPS, LOST_ITEM, TOOL
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 FINE, FAILED, MISUSED, BROKEN, INTERRUPTED = 0, 1, 2, 70, 130
 WIDTH = 100
-_WITHOUT_LOGS = (TOOL, "about")
+_WITHOUT_LOGS = (TOOL, ABOUT)
 """These modules log nothing, and the logging library takes longer to import than they run."""
 
 
