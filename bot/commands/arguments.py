@@ -76,8 +76,6 @@ _TRACE = re.compile(r"[\w.:-]{1,100}", re.ASCII)
 
 @dataclass(slots=True)
 class Arguments:
-    """The parsed arguments of one command."""
-
     target: Mention | None = None
     relation: RelationWord | None = None
     source: Mention | None = None

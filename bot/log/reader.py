@@ -182,7 +182,6 @@ class LedgerReader:
         return row[0] or 0 if row else 0
 
     def newest(self, kind: str) -> Committed | None:
-        """The newest entry of ``kind``."""
         row = self._one(_NEWEST, (kind,))
         return _committed(row) if row else None
 

@@ -184,7 +184,6 @@ def _read(kind: str, data: bytes | msgspec.Raw, version: int) -> Any:
 
 @derived
 def _reader(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
-    """The decoder for ``kind``."""
     if kind not in NOUNS and kind not in ALL_KINDS.rows:
         raise NewerLedger(f"the log holds a {kind!r},")
     match kind:

@@ -21,7 +21,6 @@ def quoted(words: str, limit: int = QUOTE_LIMIT) -> str:
 
 
 def code(line: str) -> str:
-    """``line`` as inline code."""
     fence = "`" * (max((len(run) for run in _RUNS.findall(line)), default=0) + 1)
     pad = " " if line.startswith("`") or line.endswith("`") else ""
     return f"{fence}{pad}{line}{pad}{fence}"

@@ -124,7 +124,6 @@ def without_sections(body: str | None) -> str:
 
 
 def names_in(body: str) -> tuple[str, ...]:
-    """The names of its sections."""
     return tuple(dict.fromkeys(one.name for one in _sections(body)))
 
 

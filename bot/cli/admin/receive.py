@@ -43,8 +43,6 @@ Environment = Mapping[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """The options as given."""
-
     event: str
     payload: str
     delivery: str | None

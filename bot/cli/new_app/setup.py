@@ -45,8 +45,6 @@ _CODE = re.compile(r"[\w-]{8,100}")
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """The options of the command."""
-
     url: str | None
     org: str
     name: str

@@ -78,7 +78,6 @@ def _ranked(found: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
 
 
 def silenced(audience: Audience) -> list[tuple[IssueId, Quiet]]:
-    """What is silenced now."""
     table, now = QUIET.of(audience.state), audience.now or audience.state.recorded_at
     items = sorted(filter(audience.readable, table))
     return [(item, one) for item in items for one in table[item] if one.until > now]

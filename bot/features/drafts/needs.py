@@ -96,7 +96,6 @@ def judging(command: Approve | Reject, here: IssueId | None, state: State) -> It
 
 
 def listing(command: Drafts, here: IssueId | None, state: State) -> Iterator[str]:
-    """The keys for listing drafts."""
     if here is None:
         yield from (keys.item_key(draft.item) for draft in OPEN.of(state).values())
         yield from (keys.item_key(item) for item, _ in _sections(state))

@@ -61,7 +61,6 @@ def target_path(task: Task) -> str:
 
 
 async def issue_at(task: Task, path: str) -> Success | Denied | Later:
-    """The :class:`Issue` at ``path``."""
     return await ask(task, Call(task.installation, "GET", path), read_issue)
 
 

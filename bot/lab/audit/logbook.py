@@ -55,7 +55,6 @@ class Logbook:
     twins_healed: int = 0
 
     def note(self, entry: Entry) -> None:
-        """Record one entry."""
         payload = entry.payload
         match entry.kind:
             case "received" if entry.first:

@@ -109,7 +109,6 @@ def spoken_in(inbound: Inbound) -> RepositorySnapshot | None:
 
 
 def item_of(inbound: Inbound) -> ItemSnapshot | None:
-    """The item as the inbound shows it."""
     match inbound:
         case CommentWritten() | CommentDeleted() | ItemWritten():
             return inbound.item

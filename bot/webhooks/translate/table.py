@@ -192,7 +192,6 @@ EVENTS: frozenset[str] = frozenset(event for event, _ in _TABLE)
 
 
 def handles(event: str, action: str | None) -> bool:
-    """Whether ecos handles this event with this action."""
     return row(event, action) is not None
 
 

@@ -90,7 +90,6 @@ class Relations:
         )
 
     def without(self, gone: IssueId) -> "Relations":
-        """Without all relations of ``gone``."""
         left = self.without_parent(gone)
         for child in left.sub_issues(gone):
             left = left.without_parent(child)
