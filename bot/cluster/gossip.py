@@ -11,8 +11,8 @@ import structlog
 
 from bot.consensus.gossip.messages import Message, Stream
 from bot.consensus.gossip.node import Node
-from bot.consensus.gossip.pieces import Pieces
 from bot.consensus.gossip.port import ITEM_LIMIT, Standing, Streams
+from bot.consensus.gossip.repair import Pieces
 from bot.errors import Outage
 from bot.messaging.peers import Identity, Peers
 

@@ -11,14 +11,12 @@ import click
 from bot.cli.checkup import deliveries, machine, registration
 from bot.cli.checkup.crews import crews
 from bot.cli.checkup.dashboard import dashboard
-from bot.cli.checkup.files import files
 from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
 from bot.cli.checkup.gates import gates
 from bot.cli.checkup.group import first_start, group
-from bot.cli.checkup.messaging import before_start, messaging
 from bot.cli.checkup.policy import policy
 from bot.cli.checkup.registration import Ask, Registered, registered
-from bot.cli.checkup.runtime import runtime
+from bot.cli.checkup.runtime import before_start, messaging, runtime
 from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
 from bot.cli.client.loopback import speak
 from bot.cli.client.service import bot_report, served, unserved
@@ -117,7 +115,7 @@ def _findings(
             yield from _report(state, history, report, running=running)
     except (Misconfigured, Outage) as error:
         yield wrong("ledger", str(error))
-    yield from files(environment)
+    yield from machine.files(environment)
     yield from replica
     yield from runtime(environment)
     yield from _github(environment, ask, state, keyless) if running else before_start(environment)
@@ -169,7 +167,7 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
             yield from machine.ledger(history, state)
     except (Misconfigured, Outage) as error:
         yield wrong("log", str(error))
-    yield from files(environment)
+    yield from machine.files(environment)
 
 
 def _service(state: State, report: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:

@@ -1,18 +1,22 @@
-"""What ``ecos doctor`` says about the bot's background tasks, its time, and a ledger that was lost under it."""
+"""What ``ecos doctor`` says about the bot's background tasks, events, queues, time, and a ledger that was lost."""
 
+import asyncio
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, warn, wrong
+from bot.cli.checkup.finding import Finding, ok, warn, wrong
 from bot.cli.client.ledger import opened_ledger
 from bot.cli.client.service import bot_report
 from bot.config.folder import ledger_to_read
+from bot.config.messaging import redis_url
 from bot.config.programs import refuse_tracked
-from bot.config.variables import data_dir
+from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured, Outage
 from bot.log.file_guard import LedgerLost, refuse_lost
 from bot.log.history import Reading
+from bot.messaging.bus.choice import open_bus
+from bot.messaging.tokens import tokens_of_file
 from bot.orchestrator.say.log_text import when
 from bot.state.pending import CLOCKS_DIFFER, is_ahead
 from bot.system.clock import wall_clock
@@ -66,3 +70,38 @@ def future(history: Reading, now: Instant) -> Iterator[Finding]:
         "this machine's clock. Else a clock was ahead, and may have closed or deleted sessions: restore a backup "
         "from before that entry, or go on, and new entries get that date until it has come",
     )
+
+
+def messaging(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
+    """``bot_state``: the report of the running bot."""
+    report = bot_state.get("messaging")
+    if report is None:
+        return
+    faults = report["faults"]
+    for fault in dict.fromkeys(faults.values()):
+        yield wrong(", ".join(name for name in faults if faults[name] == fault), fault)
+    if not faults:
+        yield ok("events", f"published in {report['bus']}")
+    for name, jobs in report["jobs"].items():
+        if jobs["dead"]:
+            yield warn(f"queue {name}", f"{jobs['dead']} dead: `ecos jobs` says why")
+        if jobs["waiting"] and not jobs["running"]:
+            advice = "start `ecos worker`, or see ECOS_LOCAL_QUEUES"
+            yield warn(f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}")
+
+
+def before_start(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """What would keep the bot from starting. A Redis address that is none has a line of its own."""
+
+    async def connect(url: str | None) -> None:
+        await (await open_bus(url, folder)).close()
+
+    folder, url = data_dir(environment), None
+    with suppress(Misconfigured):
+        url = redis_url(texts_of(environment)["ECOS_REDIS_URL"])
+    try:
+        tokens_of_file(folder)
+        if url is not None:
+            asyncio.run(connect(url))
+    except Misconfigured as error:
+        yield wrong("start", str(error))

@@ -19,7 +19,7 @@ from bot.cli.admin.group_init import (
     etcd_options,
     tolerance,
 )
-from bot.cli.checkup.messaging import before_start
+from bot.cli.checkup.runtime import before_start
 from bot.cli.client.running_demo import Demo, demo_beside
 from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.child import logs_in

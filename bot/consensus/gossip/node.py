@@ -6,9 +6,8 @@ from typing import assert_never
 from bot.consensus.gossip import messages as m
 from bot.consensus.gossip.lengths import Changes, lacking
 from bot.consensus.gossip.other import ROUND, Other
-from bot.consensus.gossip.pieces import Pieces
 from bot.consensus.gossip.port import Health, Standing
-from bot.consensus.gossip.repair import Dice, Repair
+from bot.consensus.gossip.repair import Dice, Pieces, Repair
 from bot.vocabulary import Duration
 
 

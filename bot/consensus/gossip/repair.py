@@ -1,11 +1,68 @@
-"""Chooses what to pull from whom: one pull at a time from each member, and each stream from only one."""
+"""Pulls what is missing, in pieces that fit into a message.
 
-from collections.abc import Callable, Collection, Iterator
+One pull at a time from each member, and each stream from only one.
+"""
+
+from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import NamedTuple
 
-from bot.consensus.gossip.messages import ROOM, Pull, Row, Stream, Version, weight
+from bot.consensus.gossip.messages import ROOM, Piece, Pull, Row, Stream, Version, weight
 from bot.consensus.gossip.other import ROUND, Other
-from bot.consensus.gossip.pieces import Pieces
+from bot.consensus.gossip.port import Streams
+from bot.errors import Outage
+
+_HEADER = 5
+"""Bytes that the encoding adds to an update, at most."""
+
+
+class Pieces:
+    """``failed`` is told of each outage, with what was tried."""
+
+    def __init__(self, streams: Streams, failed: Callable[[str, Outage], None]) -> None:
+        self.lengths = streams.lengths
+        self._streams = streams
+        self._failed = failed
+
+    def length(self, stream: Stream) -> int:
+        return self.lengths().get(stream[0], {}).get(stream[1], 0)
+
+    def lacks(self, stream: Stream, length: int) -> bool:
+        return stream[0] in self.lengths() and self.length(stream) < length
+
+    def read(self, rows: Iterable[Row]) -> list[Piece]:
+        """What follows after ``rows``, as far as it fits."""
+        pieces: list[Piece] = []
+        room = ROOM
+        for stream, start in rows:
+            room -= weight(stream)
+            if room <= 0 or start >= self.length(stream):
+                continue
+            try:
+                found = self._streams.read(*stream, start, room)
+            except Outage as error:
+                self._failed("read", error)
+                continue
+            updates = []
+            for update in found:
+                room -= len(update) + _HEADER
+                if room < 0:
+                    break
+                updates.append(update)
+            pieces.append(Piece(stream, start, updates, self.length(stream)))
+        return pieces
+
+    def add(self, piece: Piece) -> bool:
+        """Returns whether the stream grew."""
+        known = self.length(piece.stream) - piece.start
+        if known < 0 or not self.lacks(piece.stream, piece.start + len(piece.updates)):
+            return False
+        try:
+            self._streams.extend(*piece.stream, piece.updates[known:])
+        except Outage as error:
+            self._failed("store", error)
+            return False
+        return True
+
 
 Dice = Callable[[], int]
 """Returns 60 random bits."""

@@ -1,17 +1,61 @@
-"""The commands ``/ecos mute`` and ``/ecos unmute``."""
+"""The commands ``/ecos mute`` and ``/ecos unmute``, their replies, and the sentences of `ecos why`."""
 
 from bot.commands.arguments import Slot
 from bot.commands.canonical import duration_words
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
-from bot.features.mute.texts import MuteConfirmed, UnmuteConfirmed
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.message import MistakeKind, MistakeNoted
+from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
+from bot.orchestrator.say.wording import end_of
+from bot.record.kind import kind
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import silent_until
+from bot.text.templates import Texts
 from bot.vocabulary import FOREVER, Duration, Instant, Permission
+
+
+@kind("mute-confirmed")
+class MuteConfirmed(Message):
+    until: Instant = FOREVER
+
+
+@kind("unmute-confirmed")
+class UnmuteConfirmed(Message):
+    """``news`` is false if the thread was not muted."""
+
+    news: bool = True
+
+
+TEXTS = Texts(__file__)
+
+WORDINGS = (
+    MessageRenderer(
+        MuteConfirmed,
+        lambda message, audience: TEXTS[audience.language].mute_confirmed(
+            until=end_of(message.until)
+        ),
+    ),
+    MessageRenderer(
+        UnmuteConfirmed,
+        lambda message, audience: TEXTS[audience.language].unmute_confirmed(news=message.news),
+    ),
+)
+
+
+def _muted(fact: ThreadMuted, log: LogText) -> str:
+    end = "" if fact.until == FOREVER else f" until {when(fact.until)}"
+    return f"{who(fact.provenance)} muted {log.item(fact.item)}{end}"
+
+
+def _unmuted(fact: ThreadUnmuted, log: LogText) -> str:
+    return f"{who(fact.provenance)} unmuted {log.item(fact.item)}"
+
+
+SENTENCES = (LogDescription(ThreadMuted, _muted), LogDescription(ThreadUnmuted, _unmuted))
 
 
 @dataclass(frozen=True, slots=True)

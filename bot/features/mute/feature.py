@@ -1,8 +1,7 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.mute.commands import MEANINGS, ROWS
+from bot.features.mute.commands import MEANINGS, ROWS, SENTENCES, WORDINGS
 from bot.features.mute.facts import FOLDS, MUTED
-from bot.features.mute.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
 
 MUTE = Feature(

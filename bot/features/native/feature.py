@@ -2,10 +2,10 @@
 
 from bot.features.native.due import due
 from bot.features.native.facts import FOLDS, RECEIPTS
+from bot.features.native.mirror import WRITES
 from bot.features.native.observed import heard
 from bot.features.native.texts import SENTENCES, WORDINGS, preview
 from bot.features.native.undo import REVERSAL
-from bot.features.native.write import WRITES
 from bot.orchestrator.feature import Feature
 
 NATIVE = Feature(

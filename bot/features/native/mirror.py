@@ -4,12 +4,13 @@ GitHub keeps a set, so writes are idempotent. After a write of unknown outcome, 
 would be visible. An older GitHub Enterprise Server answers 404: then only the mirror is given up.
 """
 
-from bot.features.native import dependency, sub_issue
-from bot.features.native.facts import MirrorEnded
+from bot.features.native import dependency, sub_issue, wanted
+from bot.features.native.facts import Mirror, MirrorEnded
 from bot.features.native.relation import Seen, link_of
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
 from bot.github.writes.repetition import slow_retry, too_soon
 from bot.github.writes.task import Performed, Postponed, Result, Task
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
 from bot.vocabulary import Instant, Relation
@@ -88,3 +89,28 @@ async def _refused(task: Task, denied: Denied) -> Result:
         refused=refusal is not None,
         details=Details(MirrorEnded(end, refusal or "")),
     )
+
+
+def _target(action: Mirror) -> str:
+    """Each link has its own target. If one relation prevents another, its removal leads to a new try of the other."""
+    relation, end = action.link.relation.value, action.link.target
+    return place(f"{relation}/{end.repo}/{end.number}")(action)
+
+
+WRITES = (
+    WriteKind(
+        action=Mirror,
+        target=_target,
+        urgency=Urgency.KEPT,
+        late_duplicate=Harm.NONE,
+        perform=mirror,
+        describe=lambda action, log: f"mirror on GitHub, or remove there: {log.link(action.link)}",
+        worded=wanted.worded,
+        shown=lambda action, audience: (
+            f"(GitHub's own {'there' if wanted.wanted(action.link, audience.state) else 'not there'})"
+        ),
+        idle=wanted.nothing_to_do,
+        grounds=wanted.grounds,
+        serial=True,  # GitHub refuses additions to one parent that overlap
+    ),
+)

@@ -14,9 +14,7 @@ from bot.lab.sandbox.endpoints import (
     deliveries,
     graphql,
     issues,
-    manifests,
     marks,
-    mentions,
     pulls,
     relations,
     repositories,
@@ -84,7 +82,7 @@ def _reactions(on: str, read: Need, write: Need) -> tuple[Route, ...]:
 
 
 ROUTES = (
-    Route("POST", "/app-manifests/{code}/conversions", manifests.convert, caller="nobody"),
+    Route("POST", "/app-manifests/{code}/conversions", apps.convert, caller="nobody"),
     Route("GET", "/app", apps.show_app, caller="app"),
     Route("GET", "/app/hook/config", apps.show_hook, caller="app"),
     Route("GET", "/app/installations", apps.list_installations, caller="app"),
@@ -141,7 +139,7 @@ ROUTES = (
         "POST", _I + "/comments", comments.create, _WRITE, creates=True, act=acts.Comment,
         takes="body",
     ),
-    Route("GET", _I + "/timeline", mentions.list_timeline, _READ),
+    Route("GET", _I + "/timeline", issues.list_timeline, _READ),
     Route("GET", _I + "/sub_issues", relations.list_sub_issues, _ISSUES),
     Route(
         "POST", _I + "/sub_issues", relations.add_sub_issue, _ISSUES_WRITE, creates=True,

@@ -15,8 +15,7 @@ from bot.consensus.raft.membership import (
 )
 from bot.errors import UserMistake
 from bot.lab.simulation.dice import Dice
-from bot.lab.simulation.group import Group
-from bot.lab.simulation.member import Replica
+from bot.lab.simulation.group import Group, Replica
 from bot.lab.simulation.process import Process
 from bot.lab.simulation.roster import Roster, majority
 from bot.lab.simulation.timeline import SECOND

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from bot.cluster.raft.journal import entry_of, from_words
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
-from bot.lab.simulation.member import Replica
+from bot.lab.simulation.group import Replica
 from bot.lab.simulation.world import World
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec

@@ -11,6 +11,7 @@ from bot.webhooks.translate.code_events import (
     CheckSuiteEvent,
     MergeGroupEvent,
     PushEvent,
+    WorkflowRunEvent,
 )
 from bot.webhooks.translate.shapes import (
     CommentEvent,
@@ -25,7 +26,6 @@ from bot.webhooks.translate.shapes import (
     SubIssueEvent,
     TargetEvent,
 )
-from bot.webhooks.translate.workflow_run import WorkflowRunEvent
 
 
 class Head(Shape):

@@ -10,8 +10,7 @@ from bot.cli.main import main
 from bot.consensus.gossip.lengths import Copy
 from bot.consensus.gossip.node import Node
 from bot.consensus.gossip.other import Other
-from bot.consensus.gossip.pieces import Pieces
-from bot.consensus.gossip.repair import Repair
+from bot.consensus.gossip.repair import Pieces, Repair
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult

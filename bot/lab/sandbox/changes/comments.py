@@ -14,9 +14,8 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import comment as comment_shape
 from bot.lab.sandbox.shapes.issue import issue as issue_shape
 from bot.lab.sandbox.shapes.json import Json
-from bot.lab.sandbox.shapes.pull import pull_request
-from bot.lab.sandbox.shapes.review import review as review_shape
-from bot.lab.sandbox.shapes.review import review_comment
+from bot.lab.sandbox.shapes.pull import pull_request, review_comment
+from bot.lab.sandbox.shapes.pull import review as review_shape
 from bot.record.comment import CommentKind, comment_id, comment_of
 from bot.vocabulary import CommentId, Instant, ItemKind
 

@@ -1,20 +1,23 @@
-"""The App itself: its installations, its tokens, and the repositories that an installation covers."""
+"""The App itself: its registration, installations and tokens, and the repositories that an installation covers."""
 
 import base64
 import hashlib
 from dataclasses import replace
 from typing import Any, cast
 
+from immutables import Map
+
 from bot.lab.sandbox.call import Call, Outcome, check_running
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.model.records import Access, Installation, Permissions, Token
+from bot.lab.sandbox.model.records import Access, App, Installation, Permissions, Token, User
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes import app as shapes
 from bot.lab.sandbox.shapes.repository import repository
-from bot.vocabulary import InstallationId, Instant, RepoId
+from bot.lab.sandbox.stories.seed import new_key, public_half
+from bot.vocabulary import InstallationId, Instant, RepoId, UserId
 
 TOKEN_LIFE_MS = 3_600_000
 _STRENGTH = {"read": 1, "write": 2, "admin": 3}
@@ -117,3 +120,46 @@ def list_reached(call: Call) -> Outcome:
         "repositories": page.body,
     }
     return replace(page, body=body)
+
+
+# Registers an App from a manifest: the pages make it and hand out a code, which the App's owner exchanges for its key.
+#
+# https://docs.github.com/apps/sharing-github-apps/registering-a-github-app-from-a-manifest
+
+CODE_LIFE_MS = 3_600_000
+
+
+def convert(call: Call) -> Outcome:
+    """The new App with its key and secrets, once. It takes the place of the one App that this GitHub has.
+
+    Like any new App it is installed nowhere. Its key is new each time, so no seed determines this answer.
+    """
+    made = call.store.registered.get(call.args["code"])
+    if made is None or call.now >= made.created_at + CODE_LIFE_MS:
+        raise not_found()
+    store, number = call.store.fresh()
+    store, user = _bot_account(store, made)
+    pem = new_key()
+    app = replace(
+        made, id=number, user=user, public_key=public_half(pem), webhook_secret=_secret(pem, "hook")
+    )
+    store = replace(store, app=app, registered=Map(), installations=Map(), tokens=Map())
+    shown = shapes.integration(store) | {
+        "client_secret": app.client_secret,
+        "webhook_secret": app.webhook_secret,
+        "pem": pem,
+    }
+    return Outcome(201, shown, store)
+
+
+def _bot_account(store: Store, made: App) -> tuple[Store, UserId]:
+    login = f"{made.slug}[bot]"
+    known = store.user_named(login)
+    if known is not None:
+        return store, known.id
+    store, fresh = store.fresh()
+    return store.with_user(User(UserId(fresh), login, "Bot")), UserId(fresh)
+
+
+def _secret(pem: str, what: str) -> str:
+    return hashlib.sha256(f"{what}/{pem}".encode()).hexdigest()[:40]

@@ -13,7 +13,7 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.issue import comment as shape
 from bot.lab.sandbox.shapes.json import Json
-from bot.lab.sandbox.shapes.review import review, review_comment
+from bot.lab.sandbox.shapes.pull import review, review_comment
 from bot.record.comment import CommentKind, comment_id, comment_of
 from bot.vocabulary import CommentId
 

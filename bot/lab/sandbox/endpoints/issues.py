@@ -1,24 +1,29 @@
-"""Issues and pull requests. Pull requests are shown as issues too."""
+"""Issues and pull requests, and their timelines. Pull requests are shown as issues too."""
 
-from collections.abc import Callable
+import re
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from bot.lab.sandbox.call import Call, Outcome, changed
+from bot.lab.sandbox.call import Call, Outcome, can_see, changed
 from bot.lab.sandbox.changes.assignees import assignable, set_assignees
 from bot.lab.sandbox.changes.change import Change
 from bot.lab.sandbox.changes.issues import NewItem, close_item, edit_item, open_item, reopen_item
 from bot.lab.sandbox.changes.marks import set_labels
-from bot.lab.sandbox.endpoints.issue_filter import between, selects
-from bot.lab.sandbox.endpoints.listing import Keys, ordered
+from bot.lab.sandbox.endpoints.listing import Keys, between, ordered, selects
+from bot.lab.sandbox.markup import addresses
 from bot.lab.sandbox.model.branches import NewBranch
-from bot.lab.sandbox.model.records import CLOSED_AS, Issue, StateReason
+from bot.lab.sandbox.model.records import CLOSED_AS, Comment, Issue, StateReason
 from bot.lab.sandbox.model.refusal import invalid, not_found, unfit
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.shapes.issue import closer
+from bot.lab.sandbox.shapes.issue import closer, issue
 from bot.lab.sandbox.shapes.issue import issue as shape
+from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import listed_pull, pull_request
-from bot.vocabulary import ItemKind, Permission, UserId
+from bot.lab.sandbox.shapes.repository import repository
+from bot.lab.sandbox.shapes.timestamps import iso
+from bot.lab.sandbox.shapes.user import simple_user
+from bot.vocabulary import IssueId, ItemKind, Permission, RepoName, UserId
 
 Step = Callable[[Store, Issue], Change]
 FIELDS = "assignee assignees body labels milestone title"
@@ -188,3 +193,50 @@ def _state(call: Call) -> list[Step]:
             return [lambda store, item: close_item(store, call.by, item, call.now, reason)]
         case other:
             raise invalid("Issue", "state" if other != "closed" else "state_reason")
+
+
+# An item's timeline. It has only `cross-referenced` events, which are computed from the current texts.
+
+
+def list_timeline(call: Call) -> Outcome:
+    """One event for each other item that mentions this one and that the caller can see, the oldest first."""
+    store, target = call.listed, call.issue().at
+    found: list[tuple[Issue, Issue | Comment]] = []
+    for source in store.issues.values():
+        if source.at != target and can_see(store, call.caller, store.repositories[source.at.repo]):
+            texts: list[Issue | Comment] = [source, *store.comments_on(source.at)]
+            mentions = [one for one in texts if _mentions(store, source, one.body or "", target)]
+            found += [(source, first) for first in mentions[:1]]
+    found.sort(key=lambda pair: (pair[1].created_at, pair[0].id))
+    return paged(call, found, lambda pair: _event(store, *pair))
+
+
+def _mentions(store: Store, source: Issue, text: str, target: IssueId) -> bool:
+    return str(target.number) in text and target in _named(store, source, text)
+
+
+def _named(store: Store, source: Issue, text: str) -> Iterator[IssueId]:
+    """GitHub links ``#1``, ``owner/name#1`` and addresses, but not ``name#1``."""
+    web, here = store.links.web, store.full_name(store.repositories[source.at.repo])
+
+    def page(owner: str | None, name: str | None, number: int) -> str | None:
+        if name and not owner:
+            return None
+        return f"{web}/{owner or here.owner}/{name or here.name}/issues/{number}"
+
+    item = re.compile(re.escape(web) + r"/([^/]+)/([^/]+)/(?:issues|pull)/([0-9]{1,18})\b")
+    for address in addresses(text, page):
+        found = item.match(address)
+        if found and (repo := store.repository_named(RepoName(found[1], found[2]))):
+            yield IssueId(repo.id, int(found[3]))
+
+
+def _event(store: Store, source: Issue, text: Issue | Comment) -> Json:
+    home = repository(store, store.repositories[source.at.repo])
+    return {
+        "event": "cross-referenced",
+        "actor": simple_user(store, store.users[text.author]),
+        "created_at": iso(text.created_at),
+        "updated_at": iso(text.created_at),
+        "source": {"type": "issue", "issue": issue(store, source) | {"repository": home}},
+    }

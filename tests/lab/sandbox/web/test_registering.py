@@ -6,7 +6,7 @@ from html import unescape
 from typing import Any
 from urllib.parse import parse_qs, urlencode, urlsplit
 
-from bot.lab.sandbox.endpoints.manifests import CODE_LIFE_MS
+from bot.lab.sandbox.endpoints.apps import CODE_LIFE_MS
 from bot.lab.sandbox.web import registering
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
