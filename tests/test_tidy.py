@@ -65,6 +65,7 @@ LIMITS_IN_SECONDS = {
     "tests/cluster/test_etcd_setups.py": "etcd is cut off, so the limit always ends the call",
     "tests/cluster/test_pbft.py": "no quorum answers, so the limit always ends the call",
     "tests/github/test_client.py": "a time-out of the client, against servers that never answer",
+    "tests/lab/simulation/twins.py": "ticks of virtual time",
 }
 GENERATED_OR_FOREIGN = {
     ".git",  # a folder; a file in a further work tree
