@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import Any
 
 from bot.features.claims.inbounds import WorkCalled
-from bot.frozen import dataclass
 from bot.github import listing
 from bot.github.objects import Item, actor, parse
 from bot.github.port import Call
@@ -43,13 +42,11 @@ FILED = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
 
 
 @kind("issue-discovered")
-@dataclass(frozen=True, slots=True)
 class IssueDiscovered(Fact):
     by: Holder
 
 
 @kind("file-issue")
-@dataclass(frozen=True, slots=True)
 class FileIssue(Action):
     """``item``: the issue during whose work it was discovered."""
 
@@ -60,7 +57,6 @@ class FileIssue(Action):
 
 
 @kind("issue-filed")
-@dataclass(frozen=True, slots=True)
 class IssueFiled(Ended):
     number: int
 
@@ -155,8 +151,6 @@ WRITE = WriteKind(
     target=place("discovered"),
     urgency=Urgency.ONCE,
     late_duplicate=Harm.TWIN,
-    lookup="the repository's issues since the first attempt",
-    already="one by ecos has the action's marker",
     perform=_file,
     settle=_close_twins,
     describe=lambda action, log: f"file {log.text(action.title)}, found at {log.item(action.item)}",

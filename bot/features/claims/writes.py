@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from bot.frozen import dataclass
 from bot.github.port import Call
 from bot.github.writes.label import Label, settle_label, stands, write_label
 from bot.github.writes.own_comments import thread_path
@@ -35,7 +34,6 @@ CLAIM_LABEL = Aspect("claim-label")
 
 
 @kind("assign")
-@dataclass(frozen=True, slots=True)
 class Assign(Desired):
     """Assign ``login`` while they hold the claim, and take that back when it has ended."""
 
@@ -48,7 +46,6 @@ class Assign(Desired):
 
 
 @kind("close")
-@dataclass(frozen=True, slots=True)
 class Close(Action):
     """Close ``item``, whose holder said ``at`` this time that it is done."""
 
@@ -119,8 +116,6 @@ WRITES = (
         target=place(CLAIM_LABEL),
         urgency=Urgency.KEPT,
         late_duplicate=Harm.STALE,
-        lookup="the item's labels",
-        already="the item carries the label, or 404 on its removal",
         perform=write_label,
         settle=settle_label,
         describe=lambda action, log: f"update the label {LABEL} of {log.item(action.item)}",
@@ -131,8 +126,6 @@ WRITES = (
         target=place("assignees"),
         urgency=Urgency.KEPT,
         late_duplicate=Harm.STALE,
-        lookup="none",
-        already="GitHub ignores a repetition",
         perform=partial(send_planned, settles=True),
         settle=send_again,
         describe=lambda action, log: f"update whether {action.login} has {log.item(action.item)}",
@@ -144,8 +137,6 @@ WRITES = (
         target=place("state"),
         urgency=Urgency.GATE,
         late_duplicate=Harm.NONE,
-        lookup="none",
-        already="GitHub ignores a repetition",
         perform=send_planned,
         settle=send_again,
         describe=lambda action, log: f"close {log.item(action.item)}",

@@ -7,7 +7,6 @@ import re
 from dataclasses import replace
 
 from bot.features.drafts.texts import TEXTS
-from bot.frozen import dataclass
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.marker import digest, marks_roll_up, text_of
@@ -23,7 +22,6 @@ from bot.vocabulary import CommentId, DraftId, Instant, IssueId
 
 
 @kind("close-proposal")
-@dataclass(frozen=True, slots=True)
 class CloseProposal(Action):
     item: IssueId
     draft: DraftId
@@ -32,7 +30,6 @@ class CloseProposal(Action):
 
 
 @kind("proposal-closed")
-@dataclass(frozen=True, slots=True)
 class ProposalClosed(Ended):
     """``was``: the digest of the comment's text before, which shows whether a person had edited it."""
 
@@ -93,8 +90,6 @@ CLOSING = WriteKind(
     target=place("replies"),  # after the proposal itself
     urgency=Urgency.ANSWER,
     late_duplicate=Harm.NONE,
-    lookup="the thread's comments, by own user id and the draft's name",
-    already="no comment of ours asks to approve the draft",
     perform=close_proposal,
     settle=settle_proposal,
     describe=lambda action, log: (

@@ -6,7 +6,6 @@ https://docs.github.com/graphql/reference/mutations#minimizecomment
 from functools import partial
 from typing import Any
 
-from bot.frozen import dataclass
 from bot.github.objects import actor, parse, unexpected
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Success, ask, failure
@@ -25,7 +24,6 @@ MUTATION = (
 
 
 @kind("minimize")
-@dataclass(frozen=True, slots=True)
 class Minimize(Action):
     item: IssueId
     comment: CommentId
@@ -63,8 +61,6 @@ WRITE = WriteKind(
     target=place("outdated"),
     urgency=Urgency.KEPT,
     late_duplicate=Harm.NONE,
-    lookup="the comment, by its id",
-    already="it is hidden, pinned or gone",
     perform=minimize,
     settle=send_again,
     describe=lambda action, log: f"fold our comment {action.comment} of {log.item(action.item)}",

@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any
 
 from bot.github.writes.clean_up import clean_up, settle_clean_up
-from bot.github.writes.reaction import reaction, settle_reaction, unreaction
-from bot.github.writes.reply import reply, settle_reply, settle_withdrawal, withdrawal
+from bot.github.writes.reaction import reaction, unreaction
+from bot.github.writes.reply import reply, settle_reply, withdrawal
 from bot.github.writes.restoration import restoration, settle_restoration
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
@@ -68,8 +68,6 @@ WRITES = Registry[WriteKind[Any]](
         target=place("replies"),
         urgency=Urgency.ANSWER,
         late_duplicate=Harm.TWIN,
-        lookup="the thread's comments since the first attempt, by marker and own user id",
-        already="a comment of ours ends with the marker of this action",
         perform=reply,
         settle=settle_reply,
         describe=lambda action, log: f"reply in {log.item(action.item)}",
@@ -85,10 +83,7 @@ WRITES = Registry[WriteKind[Any]](
         target=place("reactions"),
         urgency=Urgency.MARK,
         late_duplicate=Harm.NONE,
-        lookup="none: GitHub keeps one of a kind for each user",
-        already="200 instead of 201",
         perform=reaction,
-        settle=settle_reaction,
         describe=_reacted,
     ),
     WriteKind(
@@ -96,10 +91,7 @@ WRITES = Registry[WriteKind[Any]](
         target=place("reactions"),
         urgency=Urgency.MARK,
         late_duplicate=Harm.NONE,
-        lookup="the reactions of this kind, by own user id",
-        already="none is ours",
         perform=unreaction,
-        settle=settle_reaction,
         describe=_reacted,
     ),
     WriteKind(
@@ -107,10 +99,7 @@ WRITES = Registry[WriteKind[Any]](
         target=place("withdrawals"),
         urgency=Urgency.ONCE,
         late_duplicate=Harm.NONE,
-        lookup="none: a comment goes once",
-        already="404",
         perform=withdrawal,
-        settle=settle_withdrawal,
         describe=_withdrawn,
     ),
     WriteKind(
@@ -118,8 +107,6 @@ WRITES = Registry[WriteKind[Any]](
         target=place("links"),  # the old roll-up is deleted before a new one is written
         urgency=Urgency.ONCE,
         late_duplicate=Harm.NONE,
-        lookup="the thread's comments by own user id; the issue's body",
-        already="no comment of ours from before the transfer, and no section",
         perform=clean_up,
         settle=settle_clean_up,
         describe=lambda action, log: (
@@ -134,8 +121,6 @@ WRITES = Registry[WriteKind[Any]](
         target=_restored,
         urgency=Urgency.ONCE,
         late_duplicate=Harm.TWIN,
-        lookup="the issue's body; for the sentence, the thread's comments by marker and own user id",
-        already="the body says what was to be put back, or another text than was to be replaced",
         perform=restoration,
         settle=settle_restoration,
         describe=lambda action, log: (
