@@ -33,6 +33,10 @@ def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.Monk
         monkeypatch.setattr(past, "SECONDS", 0.02)
         with pytest.raises(UserMistake, match="too long"):
             await earlier.state(other, head.recorded_at)
+        # The replay goes on for a moment. asyncio's own loop hangs if it ends while a process starts.
+        await asyncio.gather(
+            *asyncio.all_tasks() - {asyncio.current_task()}, return_exceptions=True
+        )
 
     with LedgerReader(tmp_path / "ledger") as ledger:
         asyncio.run(ask(ledger))
