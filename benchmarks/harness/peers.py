@@ -14,7 +14,7 @@ def probot() -> list[str] | None:
     node, home = shutil.which("node"), PEERS / "node_modules/probot"
     if node is None or not home.exists():
         return None
-    return [node, str(Path(__file__).parents[1] / "servers/probot.mjs")]
+    return [node, str(Path(__file__).with_name("probot.mjs"))]
 
 
 def probot_entry() -> str:
