@@ -3,16 +3,18 @@
 from collections.abc import Collection, Iterator
 
 from bot.frozen import dataclass
+from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.guesses import guesses
-from bot.orchestrator.say.unresolved import Unresolved, unresolved
-from bot.record.link import Link
+from bot.orchestrator.say.unresolved import Cause, Unresolved, unresolved
+from bot.record.link import Link, Origin
 from bot.state.cycles import Path, cycle_through
 from bot.state.feature_tables.branches import based_on
 from bot.state.feature_tables.waivers import WAIVED, Waiver
 from bot.state.model import Proof, State
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.work.closing import Closer, closings
+from bot.work.status import Work
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +85,8 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
     left = [one for one in needed if not one.done]
     waived = tuple(one for one in left if one.waived)
     unread = tuple(unresolved(item, audience))
+    if audience.state.app is not None and _has_lost(item, audience):
+        unread += (Unresolved(Origin(item), 1, "", Cause.LOST),)
     closers = closings(item, audience.work).items()
     stated = {one.item for one in needed}
     return Findings(
@@ -158,3 +162,25 @@ def _guessed(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
         waits = link.source == item and link.relation is Relation.DEPENDS_ON
         if waits and counts and audience.open(link.target):
             yield link, proof
+
+
+def _has_lost(item: IssueId, audience: Audience) -> bool:
+    """Whether ``item`` depends on an upstream item that is no longer public and that its own texts do not name.
+
+    This reveals nothing: GitHub answers alike for another owner's private and deleted repositories.
+    """
+    state = audience.state
+    lost = {
+        repo
+        for repo, one in state.repositories.items()
+        if one.installation is None and not audience.may_name(repo)
+        if not name_lookup.is_ours(one.snapshot.name, audience.where, state)
+    }
+    if not lost:
+        return False
+    work = Work(state, lambda repo: repo in lost or audience.may_name(repo), audience.now)
+    return any(
+        one.item.repo in lost and not work.is_met(item, one)
+        for one, _ in work.to_merge(item)
+        if one.of != item or not state.links[one.link].live
+    )

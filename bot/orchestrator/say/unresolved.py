@@ -19,7 +19,6 @@ from bot.text.markdown.reader import read
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar
 from bot.vocabulary import IssueId, Permission, Relation, TextId
-from bot.work.status import Work
 
 _MAY_WAIT = re.compile(
     r"^.*?(?:d[eé]pend|block|bloqu|need|besoin|requi|n[eé]cessit|wait|attend|stack|top of|based on|after|apr[eè]s).*",
@@ -85,8 +84,6 @@ def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
             yield from _in_text(
                 without_notes(source) if by_bot else source, origin, grammar, audience
             )
-    if _has_lost(item, audience):
-        yield Unresolved(Origin(item), 1, "", Cause.LOST)
 
 
 def _in_text(
@@ -144,25 +141,3 @@ def _cause(mention: Mention, origin: Origin, audience: Audience) -> Cause | None
     record = state.links.get(Link(origin.item, Relation.DEPENDS_ON, found[1]))
     proved = record is not None and any(one.origin == origin for one in record.proofs)
     return None if proved or found[1] == origin.item else Cause.LATE
-
-
-def _has_lost(item: IssueId, audience: Audience) -> bool:
-    """Whether ``item`` depends on an upstream item that is no longer public and that its own texts do not name.
-
-    This reveals nothing: GitHub answers alike for another owner's private and deleted repositories.
-    """
-    state = audience.state
-    lost = {
-        repo
-        for repo, one in state.repositories.items()
-        if one.installation is None and not audience.may_name(repo)
-        if not name_lookup.is_ours(one.snapshot.name, audience.where, state)
-    }
-    if not lost:
-        return False
-    work = Work(state, lambda repo: repo in lost or audience.may_name(repo), audience.now)
-    return any(
-        one.item.repo in lost and not work.is_met(item, one)
-        for one, _ in work.to_merge(item)
-        if one.of != item or not state.links[one.link].live
-    )
