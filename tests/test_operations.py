@@ -2,8 +2,14 @@
 
 import subprocess
 import sys
+from typing import Annotated
 
+import click
+import pytest
+
+from bot.api.arguments import Arguments, Option
 from bot.api.operation import Right, Tool
+from bot.cli.operations import parameters
 from bot.operations import OPERATIONS
 
 HANDLERS = ("bot.api.handlers", "bot.api.calls", "bot.feature_list", "bot.state.model")
@@ -21,3 +27,19 @@ def test_it_imports_no_handler() -> None:
 def test_agents_may_call_the_tools_and_nothing_else() -> None:
     for operation in OPERATIONS.values():
         assert (operation.right is Right.AGENT) == isinstance(operation, Tool), operation.name
+
+
+class Sample(Arguments, frozen=True):
+    note: Annotated[str, Option()] = ""
+    times: Annotated[int, Option("How often.")] = 1
+
+
+def test_an_option_takes_any_value_and_needs_one() -> None:
+    command = click.Command("sample", params=[*parameters(Sample)])
+
+    context = command.make_context("sample", ["--note", "- a list", "--times=-1"])
+
+    assert context.params == {"note": "- a list", "times": -1}
+    assert "--times INTEGER  How often.\n" in context.get_help()
+    with pytest.raises(click.UsageError, match="requires an argument"):
+        command.make_context("sample", ["--note"])

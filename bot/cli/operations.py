@@ -38,7 +38,8 @@ def parameters(params: type) -> Iterator[click.Parameter]:
             yield click.Argument([name], required=required, **settings)
         else:
             flag = option.flag or f"--{name.replace('_', '-')}"
-            settings |= {"is_flag": kind is bool, "multiple": get_origin(kind) is tuple}
+            # With is_flag=False, click would make the value optional.
+            settings |= {"is_flag": kind is bool or None, "multiple": get_origin(kind) is tuple}
             yield click.Option([flag, name], help=option.help, **settings)
 
 
@@ -52,10 +53,10 @@ def _unwrapped(hint: Any) -> tuple[Any, list[object]]:
     return kind, notes + rest if origin is Annotated else notes
 
 
-def _type(kind: type, option: Option, notes: list[object]) -> Any:
+def _type(kind: type, option: Option, notes: list[Any]) -> Any:
     if kind is int:
-        meta = notes[0] if notes else None
-        return click.IntRange(getattr(meta, "ge", None), getattr(meta, "le", None))
+        limits = next((note for note in notes if hasattr(note, "ge")), None)
+        return click.IntRange(limits.ge, limits.le) if limits else int
     return click.Choice(option.choices) if option.choices else None
 
 
