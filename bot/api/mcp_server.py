@@ -3,6 +3,7 @@
 import json
 import sys
 from collections.abc import Awaitable, Callable, Mapping
+from enum import EnumType
 from typing import Any
 
 import msgspec
@@ -130,8 +131,13 @@ class McpServer:
         try:
             return tool, from_plain(tool.params, given)
         except ValueError as error:
-            names = ", ".join(tool.params.__struct_fields__)
+            names = ", ".join(map(_with_choices, msgspec.structs.fields(tool.params)))
             raise UserMistake(f"wrong arguments: {str(error)[:200]}; it takes {names}") from None
+
+
+def _with_choices(field: msgspec.structs.FieldInfo) -> str:
+    choices = "|".join(field.type) if isinstance(field.type, EnumType) else ""
+    return f"{field.name} ({choices})" if choices else field.name
 
 
 class _Lines(AsyncFile[Any]):

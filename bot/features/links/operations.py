@@ -24,6 +24,7 @@ class Link(Arguments, frozen=True):
 def _handler(parts: Parts) -> Handler[Link, Outcome]:
     from bot.api.calls import Calls
     from bot.features.links.handlers import LinkCalled, declared_today, thread_for
+    from bot.features.links.texts import cycle_notice
     from bot.record import link as record
 
     async def link(caller: "Caller", asked: Link) -> Outcome:
@@ -49,7 +50,10 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
                 raise UserMistake(f"an agent may make {BUDGET} links a day: ask a person, or wait")
         if any(message.failed for message in (await parts[Calls].decide(call))[1]):
             raise refusal
-        return success(f"Linked: {words}.", caller.status(source))
+        cycle = cycle_notice(
+            wanted, caller.state, lambda item: item.repo in caller.sees, caller.name
+        )
+        return success(f"Linked: {words}.{cycle}", caller.status(source))
 
     return link
 

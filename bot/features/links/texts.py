@@ -1,5 +1,6 @@
 """The replies to the commands about links."""
 
+from collections.abc import Callable
 from typing import ClassVar
 
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -7,12 +8,14 @@ from bot.orchestrator.say.wording import linking, native_name, sentence, unlinki
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
-from bot.state.cycles import RELATIONS, cycle_through
+from bot.state.cycles import RELATIONS, cycle_through, onward
+from bot.state.model import State
 from bot.text.templates import Markdown, Texts
+from bot.vocabulary import IssueId, Language
 
 TEXTS = Texts(__file__)
 
-CIRCLE = 12
+LONGEST_CYCLE = 12
 """The most items of a cycle that are named."""
 
 
@@ -61,25 +64,32 @@ class MentionsConfirmed(Message):
 
 def _linked(message: LinkConfirmed, audience: Audience) -> str:
     link, say = message.link, TEXTS[audience.language]
-    ends, circle = sentence(link, audience), _cycle(link, audience)
+    ends = sentence(link, audience)
+    cycle = cycle_notice(link, audience.state, audience.readable, audience.name, audience.language)
     if not message.news:
-        return say.already_linked(ends=ends, circle=circle)
+        return say.already_linked(ends=ends, circle=cycle)
     undo = unlinking(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
-    return say.linked(ends=ends, undo=undo, circle=circle)
+    return say.linked(ends=ends, undo=undo, circle=cycle)
 
 
-def _cycle(link: Link, audience: Audience) -> Markdown:
-    """The cycle that ``link`` closes, through items that the readers may know."""
-    record = audience.state.links.get(link)
+def cycle_notice(
+    link: Link,
+    state: State,
+    sees: Callable[[IssueId], bool],
+    name: Callable[[IssueId], Markdown],
+    language: Language = Language.ENGLISH,
+) -> Markdown:
+    """The sentence on the cycle that ``link`` closes through visible items, after a space; or nothing."""
+    record, steps = state.links.get(link), onward(state, link.relation)
     if link.relation not in RELATIONS or record is None or not record.confirmed:
         return Markdown()
-    path = cycle_through(link, audience.onward(link.relation))
+    path = cycle_through(link, lambda item: filter(sees, steps(item)))
     if path is None:
         return Markdown()
-    names = [audience.name(item) for item in path[:CIRCLE]]
-    if len(path) > CIRCLE:
-        names += [Markdown("…"), audience.name(link.source)]
-    return Markdown(" ") + TEXTS[audience.language].circle(names=Markdown(" → ").join(names))
+    names = [name(item) for item in path[:LONGEST_CYCLE]]
+    if len(path) > LONGEST_CYCLE:
+        names += [Markdown("…"), name(link.source)]
+    return Markdown(" ") + TEXTS[language].circle(names=Markdown(" → ").join(names))
 
 
 def _unlinked(message: UnlinkConfirmed, audience: Audience) -> str:

@@ -81,6 +81,18 @@ def test_each_agent_has_a_daily_budget(
     assert harness.call("ada", Link(PLAN, Relation.USES, OTHER))["ok"]
 
 
+@pytest.mark.parametrize(("between", "warned"), [("DevTools#162", True), ("Vault#7", False)])
+def test_an_agent_hears_of_a_cycle_that_it_can_see(
+    harness: AgentHarness, between: str, warned: bool
+) -> None:
+    harness.says("anna", between, f"/ecos link {CHORE} as depends-on")
+    harness.says("anna", between, f"/ecos link {OTHER} as blocks")
+
+    linked = harness.call("ada", Link(CHORE, Relation.DEPENDS_ON, OTHER))
+
+    assert ("This closes a cycle: gerivdb/WAZAA#31 → " in linked["message"]) is warned
+
+
 def test_closes_does_not_make_ecos_close_the_issue_as_done_does(harness: AgentHarness) -> None:
     harness.call("ada", Link(PULL, Relation.CLOSES, CHORE))
 
