@@ -16,9 +16,9 @@ pytestmark = pytest.mark.anyio
 COMMANDS: tuple[tuple[str, int, dict[str, Any]], ...] = (
     ("link FLUENCE#20 depends-on FLUENCE#21", 0, {"ok": True}),
     ("link FLUENCE#20 depends-on FLUENCE#99", 1, {"ok": False, "reason": "no-such-item"}),
-    ("link", 2, {"ok": False, "reason": "missing-argument"}),
+    ("link", 1, {"ok": False, "reason": "missing-argument"}),
     ("drafts", 0, {"ok": True}),
-    ("silenced --loudly", 2, {"ok": False, "reason": "unknown-option"}),
+    ("silenced --loudly", 1, {"ok": False, "reason": "unknown-option"}),
     ("agent add ada --repositories WAZAA,FLUENCE", 0, {}),
     ("team set ada --skills a,b=2", 0, {"skills": [["a", 5], ["b", 2]]}),
     ("team set ada --skills=", 0, {"skills": []}),

@@ -5,6 +5,7 @@ from typing import Any
 
 from bot.commands.catalogue import catalogue
 from bot.commands.row import CommandSpec, Place
+from bot.feature_list import register_features
 from bot.text.relations import TABLE, canonical_word
 
 _HEAD = """\
@@ -88,4 +89,5 @@ def _relations() -> str:
 
 
 if __name__ == "__main__":
+    register_features()
     sys.stdout.write(catalogue_markdown())
