@@ -88,7 +88,7 @@ def run(size: Size) -> dict[str, Any]:
         asyncio.run(_drafts(rows, size))
         rows.add(BARE, _bare(size))
         rows.add("fork and exit", _forked())
-        beside.doors(rows, size)
+        beside.endpoints(rows, size)
     return {
         "name": "crews",
         "ecos": rows.table([*_DRAFTS, *beside.OURS]),

@@ -27,9 +27,9 @@ async def measure(rows: Rows, size: Size) -> None:
     for names in ("a", "abc"):
         async with AsyncExitStack() as stack:
             folder = Path(stack.enter_context(TemporaryDirectory(prefix="bench-", dir=size.folder)))
-            play, doors = await start(stack, folder, names)
+            play, listening = await start(stack, folder, names)
             await imported(play)
-            for nth, (row, port) in enumerate(doors.items()):
+            for nth, (row, port) in enumerate(listening.items()):
                 play.box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
                 first = 1 + nth * (WARM_UP + size.commands)
                 disk = machine.sync_latency(folder, size.syncs)
@@ -42,12 +42,12 @@ async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, 
     watch, files, (floor, *ports) = Watch(), GroupFolder(folder / "group"), free_ports(7)
     there = sandbox.found(sandbox.private_key(), watch)
     box = await stack.enter_async_context(shell.running(there.world, None, None, now))
-    doors, alone = {name: ports.pop() for name in names}, len(names) == 1
+    listening, alone = {name: ports.pop() for name in names}, len(names) == 1
     if not alone:
         seats = [Seat(name, f"127.0.0.1:{ports.pop()}", "") for name in names]
         await asyncio.to_thread(init, folder / names[0], files, seats)
     processes = [Process(python("synced", floor, folder / "floor"), core=None)]
-    for name, port in doors.items():
+    for name, port in listening.items():
         command = python("unpaced_bot") if alone else python("unpaced_bot", files.file(name))
         environment = there.environment(box.api_url, folder / name, port)
         processes.append(Process(command, environment, core=None))
@@ -55,9 +55,9 @@ async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, 
         await stack.enter_async_context(beside(process))
     play = Play(there, box, watch, floor)
     if alone:
-        return play, {ONE: doors[names]}
-    leader = doors.pop(await asyncio.to_thread(_leader, environment))
-    return play, dict(zip(THREE, (leader, doors.popitem()[1]), strict=True))
+        return play, {ONE: listening[names]}
+    leader = listening.pop(await asyncio.to_thread(_leader, environment))
+    return play, dict(zip(THREE, (leader, listening.popitem()[1]), strict=True))
 
 
 async def imported(play: Play) -> None:

@@ -51,7 +51,7 @@ def run(size: Size) -> dict[str, Any]:
 
 def _rows(bench: Bench) -> dict[str, Callable[[], Measures]]:
     rows: dict[str, Callable[[], Measures]] = {
-        "door": lambda: door(bench),
+        "door": lambda: endpoint(bench),
         "starlette, signature only": lambda: _served(bench, python("signature")),
         "raw ASGI": lambda: _served(bench, python("raw")),
         "river": lambda: _river(bench),
@@ -120,7 +120,7 @@ def _check_stored(stored: int, answered: int) -> None:
         raise RuntimeError(f"{answered} deliveries were answered and {stored} are stored")
 
 
-def door(bench: Bench, pause: float = 0.0) -> Measures:
+def endpoint(bench: Bench, pause: float = 0.0) -> Measures:
     """Measure the webhook endpoint alone. ``pause``: as in :meth:`Load.run`; without it, at full load."""
     port, before = free_port(), bench.load.answered
     with _data(bench) as data:

@@ -19,11 +19,11 @@ EASE = f"{CONNECTIONS} connections that pause {PAUSE * 1000:.0f} ms in the mean 
 
 _PAUSES = {"door": 0.0, "door at ease": PAUSE}
 _CREWS, _LOOPS = "crews", "two idle loops"
-OURS = [row for door in _PAUSES for row in (door, f"{door}, {_CREWS} beside it")]
-FLOOR = [f"{door}, {_LOOPS} beside it" for door in _PAUSES]
+OURS = [row for endpoint in _PAUSES for row in (endpoint, f"{endpoint}, {_CREWS} beside it")]
+FLOOR = [f"{endpoint}, {_LOOPS} beside it" for endpoint in _PAUSES]
 
 
-def doors(rows: Rows, size: Size) -> None:
+def endpoints(rows: Rows, size: Size) -> None:
     machine.pin(machine.LOAD_CORE)
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
         there, folder = sandbox.found(sandbox.private_key()), Path(name)
@@ -36,13 +36,15 @@ def doors(rows: Rows, size: Size) -> None:
 
 
 def _both(rows: Rows, bench: ingest.Bench, beside: str) -> None:
-    for door, pause in _PAUSES.items():
-        rows.add(door + beside, ingest.door(bench, pause))
+    for endpoint, pause in _PAUSES.items():
+        rows.add(endpoint + beside, ingest.endpoint(bench, pause))
 
 
 def ratios(rows: Rows) -> dict[str, Any]:
     return {
-        f"{door}, {beside} / alone": rows.ratio(f"{door}, {beside} beside it", door, "p99_ms")
-        for door in _PAUSES
+        f"{endpoint}, {beside} / alone": rows.ratio(
+            f"{endpoint}, {beside} beside it", endpoint, "p99_ms"
+        )
+        for endpoint in _PAUSES
         for beside in (_CREWS, _LOOPS)
     }

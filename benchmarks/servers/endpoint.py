@@ -25,7 +25,7 @@ from bot.webhooks.translate import Texts
 
 
 @asynccontextmanager
-async def door() -> AsyncIterator[ASGIApp]:
+async def endpoint() -> AsyncIterator[ASGIApp]:
     ledger = Ledger(Path(os.environ["ECOS_DATA_DIR"]) / "ledger.sqlite", ONCE_KINDS)
     solo = Solo(ledger, ReplicaId("a"), lambda: Instant(time.time_ns() // 1_000_000))
     await solo.claim()
@@ -49,4 +49,4 @@ async def door() -> AsyncIterator[ASGIApp]:
 
 if __name__ == "__main__":
     register_features()
-    serve(door, int(sys.argv[1]))
+    serve(endpoint, int(sys.argv[1]))

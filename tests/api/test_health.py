@@ -7,28 +7,28 @@ from prometheus_client import CollectorRegistry
 from bot.api.health import Check
 from bot.webhooks.metrics import Meters
 from tests.webhooks.deliveries import comment_created, headers
-from tests.webhooks.endpoints import House
+from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
 
 
 @pytest.fixture
-def house() -> House:
-    return House()
+def house() -> EndpointHarness:
+    return EndpointHarness()
 
 
 @pytest.fixture
-def client(house: House) -> Iterator[httpx.Client]:
+def client(house: EndpointHarness) -> Iterator[httpx.Client]:
     with serving(house.front()) as url, httpx.Client(base_url=url) as client:
         yield client
 
 
-def test_a_process_that_answers_is_alive(client: httpx.Client, house: House) -> None:
+def test_a_process_that_answers_is_alive(client: httpx.Client, house: EndpointHarness) -> None:
     house.checks["disk"] = lambda: Check(False, "full")
 
     assert client.get("/livez").status_code == 200
 
 
-def test_it_is_ready_when_every_check_is_well(client: httpx.Client, house: House) -> None:
+def test_it_is_ready_when_every_check_is_well(client: httpx.Client, house: EndpointHarness) -> None:
     house.checks["disk"] = lambda: Check(True, "12 GB free")
     answer = client.get("/readyz")
 
@@ -39,7 +39,9 @@ def test_it_is_ready_when_every_check_is_well(client: httpx.Client, house: House
     }
 
 
-def test_one_check_that_fails_makes_it_unready_by_name(client: httpx.Client, house: House) -> None:
+def test_one_check_that_fails_makes_it_unready_by_name(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     house.checks["disk"] = lambda: Check(True, "12 GB free")
     house.checks["leader"] = lambda: Check(False, "no quorum")
     answer = client.get("/readyz")

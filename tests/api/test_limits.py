@@ -18,7 +18,7 @@ from bot.webhooks.client_limits import Quota, address_of
 from bot.webhooks.endpoint import BODY_LIMIT
 from bot.webhooks.metrics import LOG_PAUSE, Meters
 from tests.webhooks.deliveries import COMMENT, ISSUE, headers, payload, sign
-from tests.webhooks.endpoints import House
+from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
 
 PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"
@@ -66,7 +66,7 @@ def delivery(size: int) -> tuple[bytes, bytes]:
 def test_an_idle_connection_is_closed_without_a_word(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("uvicorn.Config", partial(uvicorn.Config, timeout_keep_alive=0))
     refused: list[str] = []
-    with serving(House().front(), refused.append) as url:
+    with serving(EndpointHarness().front(), refused.append) as url:
         told = answer(connect(url, (UNFINISHED + b"\r\n") * 2))
 
     assert (told.count(b"HTTP/1.1 "), told.count(b"HTTP/1.1 200 "), refused) == (2, 2, [])
@@ -76,7 +76,7 @@ def test_a_body_in_many_pieces_is_put_together() -> None:
     head, body = delivery(3_000)
     head = head.replace(b"content-length: 3000", b"transfer-encoding: chunked")
     chunks = b"".join(b"a\r\n%s\r\n" % body[at : at + 10] for at in range(0, len(body), 10))
-    with serving(House().front()) as url:
+    with serving(EndpointHarness().front()) as url:
         assert b" 202 " in answer(connect(url, head + chunks + b"0\r\n\r\n"))
 
 
@@ -90,7 +90,7 @@ def test_a_body_in_many_pieces_is_put_together() -> None:
 )
 def test_a_header_that_grows_too_large_is_cut_off(sent: bytes) -> None:
     refused: list[str] = []
-    with serving(House().front(), refused.append, Limits(MANY, header=1_000)) as url:
+    with serving(EndpointHarness().front(), refused.append, Limits(MANY, header=1_000)) as url:
         connection = connect(url, sent[:500])
         assert b" 431 " in answer(connection, sent[500:])
 
@@ -100,7 +100,7 @@ def test_a_header_that_grows_too_large_is_cut_off(sent: bytes) -> None:
 @pytest.mark.parametrize("begun", [UNFINISHED + b"x-long: ", CHUNKED + b"0\r\nx-trailer: "])
 def test_a_header_without_end_is_cut_off(begun: bytes) -> None:
     refused: list[str] = []
-    with serving(House().front(), refused.append, Limits(MANY, header=1_000)) as url:
+    with serving(EndpointHarness().front(), refused.append, Limits(MANY, header=1_000)) as url:
         send_without_end(connect(url, begun))
 
     assert refused == ["header-too-large"]
@@ -109,7 +109,7 @@ def test_a_header_without_end_is_cut_off(begun: bytes) -> None:
 def test_the_connection_that_waited_longest_makes_room_for_a_webhook() -> None:
     refused: list[str] = []
     limits = Limits(Quota(in_all=3, by_address=100))
-    with serving(House().front(), refused.append, limits) as url:
+    with serving(EndpointHarness().front(), refused.append, limits) as url:
         held = [connect(url, UNFINISHED) for _ in range(3)]
         head, body = delivery(2_000)
         assert b" 202 " in answer(connect(url, head + body))
@@ -122,7 +122,7 @@ def test_the_connection_that_waited_longest_makes_room_for_a_webhook() -> None:
 
 
 def test_one_address_has_its_own_bound_and_the_proxy_has_none() -> None:
-    with serving(House().front(), limits=Limits(Quota(in_all=100, by_address=2))) as url:
+    with serving(EndpointHarness().front(), limits=Limits(Quota(in_all=100, by_address=2))) as url:
         others = [connect(url, UNFINISHED, one) for one in (OTHER_STRANGER, *[PROXY] * 5)]
         held = [connect(url, UNFINISHED) for _ in range(3)]
 
@@ -140,7 +140,7 @@ def test_half_of_the_files_that_may_be_open_are_left_for_other_things() -> None:
 
 
 def test_the_largest_unfinished_body_makes_room_for_others() -> None:
-    house = House(memory=Quota(in_all=300_000, by_address=300_000))
+    house = EndpointHarness(memory=Quota(in_all=300_000, by_address=300_000))
     large, small = delivery(1_000_000), delivery(200_000)
     with serving(house.front()) as url:
         first = connect(url, large[0] + large[1][:250_000])
@@ -156,7 +156,7 @@ def test_the_largest_unfinished_body_makes_room_for_others() -> None:
 
 def test_one_address_has_its_own_memory_and_the_proxy_has_all() -> None:
     head, body = delivery(250_000)
-    with serving(House(memory=Quota(in_all=300_000, by_address=200_000)).front()) as url:
+    with serving(EndpointHarness(memory=Quota(in_all=300_000, by_address=200_000)).front()) as url:
         assert b" 503 " in answer(connect(url, head + body[:220_000]))
         held = connect(url, head + body[:220_000], PROXY)
 
@@ -164,20 +164,20 @@ def test_one_address_has_its_own_memory_and_the_proxy_has_all() -> None:
 
 
 def test_a_signed_body_of_the_largest_size_is_taken() -> None:
-    with serving(House().front()) as url:
+    with serving(EndpointHarness().front()) as url:
         assert b" 202 " in answer(connect(url, b"".join(delivery(BODY_LIMIT))))
 
 
 @pytest.mark.parametrize("signature", ["", "sha256=", sign(b"")[:-2], "sha1=" + "0" * 40])
 def test_a_malformed_signature_is_refused_before_the_body_comes(signature: str) -> None:
     head = f"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: {signature}\r\n"
-    with serving(House().front()) as url:
+    with serving(EndpointHarness().front()) as url:
         assert b" 401 " in answer(connect(url, head.encode() + b"content-length: 9\r\n\r\n"))
 
 
 def test_a_client_that_is_refused_early_can_still_send_all_and_read_why() -> None:
     head = b"POST /webhooks HTTP/1.1\r\nhost: x\r\ncontent-length: %d\r\n\r\n" % BODY_LIMIT
-    with serving(House(rest_timeout=DAY).front()) as url:
+    with serving(EndpointHarness(rest_timeout=DAY).front()) as url:
         assert b" 401 " in answer(connect(url, head + bytes(BODY_LIMIT)))
 
 
@@ -224,7 +224,7 @@ def test_an_address_stands_for_one_client() -> None:
 
 def test_a_malformed_request_is_counted_and_not_logged(capfd: pytest.CaptureFixture[str]) -> None:
     refused: list[str] = []
-    with serving(House().front(), refused.append) as url:
+    with serving(EndpointHarness().front(), refused.append) as url:
         assert b" 400 " in answer(connect(url, b"no HTTP\r\n\r\n"))
 
     assert refused == ["invalid"]

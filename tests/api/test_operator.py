@@ -9,7 +9,7 @@ from structlog.testing import capture_logs
 
 from bot.api.operator import ACT_LIMIT, Operator
 from bot.errors import Misconfigured, Outage, UserMistake
-from tests.webhooks.endpoints import TOKEN, House
+from tests.webhooks.endpoints import TOKEN, EndpointHarness
 from tests.webhooks.serving import serving
 
 BEARER = {"authorization": f"Bearer {TOKEN}"}
@@ -17,31 +17,33 @@ ACT = {"line": "/ecos status WAZAA#29"}
 
 
 @pytest.fixture
-def house() -> House:
-    return House()
+def house() -> EndpointHarness:
+    return EndpointHarness()
 
 
 @pytest.fixture
-def client(house: House) -> Iterator[httpx.Client]:
+def client(house: EndpointHarness) -> Iterator[httpx.Client]:
     with serving(house.front()) as url, httpx.Client(base_url=url, headers=BEARER) as client:
         yield client
 
 
-def test_what_the_terminal_says_is_carried_out(client: httpx.Client, house: House) -> None:
+def test_what_the_terminal_says_is_carried_out(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     answer = client.post("/operator", json=ACT)
 
     assert (answer.status_code, answer.json()) == (202, {"cause": "operator:1"})
     assert house.spoken == [ACT]
 
 
-def test_a_mistake_is_told(client: httpx.Client, house: House) -> None:
+def test_a_mistake_is_told(client: httpx.Client, house: EndpointHarness) -> None:
     house.fail = UserMistake("there is no such cause")
     answer = client.post("/operator", json=ACT)
 
     assert (answer.status_code, answer.json()) == (422, {"error": "there is no such cause"})
 
 
-def test_an_outage_is_told(client: httpx.Client, house: House) -> None:
+def test_an_outage_is_told(client: httpx.Client, house: EndpointHarness) -> None:
     house.fail = Outage("no quorum")
 
     assert client.post("/operator", json=ACT).status_code == 503
@@ -50,7 +52,9 @@ def test_an_outage_is_told(client: httpx.Client, house: House) -> None:
 @pytest.mark.parametrize(
     "authorization", ["", TOKEN, f"Basic {TOKEN}", f"Bearer {TOKEN}x", "Bearer", "Bearer é"]
 )
-def test_a_wrong_token_is_refused(client: httpx.Client, house: House, authorization: str) -> None:
+def test_a_wrong_token_is_refused(
+    client: httpx.Client, house: EndpointHarness, authorization: str
+) -> None:
     answer = client.post(
         "/operator", json=ACT, headers={b"authorization": authorization.encode("latin-1")}
     )
@@ -74,7 +78,7 @@ def test_a_wrong_token_is_refused(client: httpx.Client, house: House, authorizat
     ],
 )
 def test_a_browser_or_a_proxy_is_refused(
-    client: httpx.Client, house: House, header: dict[str, str]
+    client: httpx.Client, house: EndpointHarness, header: dict[str, str]
 ) -> None:
     answer = client.post("/operator", json=ACT, headers=header)
 
@@ -101,7 +105,7 @@ def test_this_machine_has_several_names(client: httpx.Client, host: str) -> None
         ("a unix socket", 403),
     ],
 )
-def test_only_this_machine_is_heard(house: House, peer: str, status: int) -> None:
+def test_only_this_machine_is_heard(house: EndpointHarness, peer: str, status: int) -> None:
     async def post() -> httpx.Response:
         wire = httpx.ASGITransport(house.front(), client=(peer, 50_000))
         async with httpx.AsyncClient(transport=wire, headers=BEARER) as machine:
@@ -123,14 +127,14 @@ def test_only_this_machine_is_heard(house: House, peer: str, status: int) -> Non
     ],
 )
 def test_what_is_no_act_is_refused(
-    client: httpx.Client, house: House, body: bytes, status: int
+    client: httpx.Client, house: EndpointHarness, body: bytes, status: int
 ) -> None:
     answer = client.post("/operator", content=body)
 
     assert (answer.status_code, house.spoken) == (status, [])
 
 
-def test_the_token_is_nowhere_to_be_seen(client: httpx.Client, house: House) -> None:
+def test_the_token_is_nowhere_to_be_seen(client: httpx.Client, house: EndpointHarness) -> None:
     with capture_logs() as lines:
         answers = [
             client.post("/operator", json=ACT),
@@ -142,12 +146,12 @@ def test_the_token_is_nowhere_to_be_seen(client: httpx.Client, house: House) -> 
     assert TOKEN not in "".join(shown) + repr(Operator(TOKEN, house.speak))
 
 
-def test_an_empty_token_opens_nothing(house: House) -> None:
+def test_an_empty_token_opens_nothing(house: EndpointHarness) -> None:
     with pytest.raises(Misconfigured):
         Operator("", house.speak)
 
 
-def test_a_terminal_that_hangs_up_is_no_error(house: House) -> None:
+def test_a_terminal_that_hangs_up_is_no_error(house: EndpointHarness) -> None:
     async def receive() -> Any:
         return {"type": "http.disconnect"}
 

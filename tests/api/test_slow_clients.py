@@ -11,7 +11,7 @@ import pytest
 from bot.api.connection import Limits
 from bot.webhooks.client_limits import Quota
 from tests.api.test_limits import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, answer, connect
-from tests.webhooks.endpoints import House
+from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
 
 SHORT_TIMEOUTS = Limits(MANY, timeout=0.05)
@@ -51,7 +51,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
 )
 def test_a_client_that_keeps_the_server_waiting_is_cut_off(sent: bytes, clock: Clock) -> None:
     refused: list[str] = []
-    with serving(House().front(), refused.append, SHORT_TIMEOUTS) as url:
+    with serving(EndpointHarness().front(), refused.append, SHORT_TIMEOUTS) as url:
         connection = connect(url, sent)
         clock.runs = True
         told = answer(connection)

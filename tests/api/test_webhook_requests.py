@@ -10,7 +10,7 @@ import pytest
 from bot.api.routes import Router
 from bot.record.entry import Proposal
 from tests.api.test_limits import THE_REST, UNFINISHED, answer, connect, delivery
-from tests.webhooks.endpoints import House
+from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
 
 HEADER, BODY = delivery(2_000)
@@ -29,7 +29,7 @@ def statuses(answered: bytes) -> list[int]:
     ids=["chunked", "HTTP/1.0"],
 )
 def test_a_webhook_in_an_unusual_form_is_committed(sent: bytes) -> None:
-    house = House()
+    house = EndpointHarness()
     with serving(house.front()) as url:
         assert statuses(answer(connect(url), sent)) == [202]
 
@@ -37,7 +37,7 @@ def test_a_webhook_in_an_unusual_form_is_committed(sent: bytes) -> None:
 
 
 def test_a_client_that_expects_it_is_told_to_continue() -> None:
-    with serving(House().front()) as url:
+    with serving(EndpointHarness().front()) as url:
         connection = connect(url, HEADER[:-2] + b"expect: 100-continue\r\n\r\n" + BODY[:500])
         assert statuses(connection.recv(100)) == [100]
         assert statuses(answer(connection, BODY[500:])) == [202]
@@ -54,7 +54,7 @@ def test_a_client_that_expects_it_is_told_to_continue() -> None:
 def test_an_unread_body_or_a_bug_closes_the_connection(
     prefix: bytes, house: dict[str, Any], status: int
 ) -> None:
-    with serving(House(**house).front()) as url:
+    with serving(EndpointHarness(**house).front()) as url:
         answered = answer(connect(url), KEPT_OPEN.replace(b"sha256=", prefix) + BODY)
 
     assert statuses(answered) == [status]
@@ -63,18 +63,18 @@ def test_an_unread_body_or_a_bug_closes_the_connection(
 
 def test_requests_sent_without_waiting_are_answered_in_order() -> None:
     sent = KEPT_OPEN + BODY + KEPT_OPEN + BODY[::-1] + UNFINISHED + THE_REST
-    with serving(House().front()) as url:
+    with serving(EndpointHarness().front()) as url:
         assert statuses(answer(connect(url), sent)) == [202, 401, 200]
 
 
 def test_a_webhook_that_waits_for_the_disk_when_the_server_ends_is_not_answered_202() -> None:
-    house, waiting = House(), threading.Event()
+    house, waiting = EndpointHarness(), threading.Event()
 
     async def propose(proposal: Proposal) -> None:
         waiting.set()
         await asyncio.Event().wait()
 
-    with serving(Router(house.endpoint(propose), House().front())) as url:
+    with serving(Router(house.endpoint(propose), EndpointHarness().front())) as url:
         connection = connect(url, KEPT_OPEN + BODY)
         waiting.wait()
 

@@ -20,7 +20,7 @@ from bot.record.payload import Received
 from bot.vocabulary import DeliveryId, Index, Instant, Term, Visibility
 from bot.webhooks.translate import EVENTS, Malformed, Texts, Translated, translate
 from tests.webhooks.deliveries import headers
-from tests.webhooks.endpoints import House
+from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
 
 Recording = tuple[str, dict[str, Any]]
@@ -209,7 +209,7 @@ def test_no_bytes_at_all_are_an_accident(event: str, body: bytes) -> None:
 
 
 def test_every_recording_is_answered_at_the_front_door(recordings: Recordings) -> None:
-    house = House()
+    house = EndpointHarness()
     with serving(house.front()) as url, httpx.Client(base_url=url) as client:
         answers = Counter(
             client.post("/webhooks", content=body, headers=headers(body, event)).status_code
@@ -223,7 +223,7 @@ def test_every_recording_is_answered_at_the_front_door(recordings: Recordings) -
 @given(st.integers(0, 2**64))
 def test_a_signed_mutation_never_breaks_the_front_door(recordings: Recordings, seed: int) -> None:
     dice = Random(seed)
-    house = House()
+    house = EndpointHarness()
     endpoint = house.endpoint()
 
     async def deliver(event: str, body: bytes) -> int:

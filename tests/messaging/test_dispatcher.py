@@ -21,7 +21,7 @@ pytestmark = pytest.mark.anyio
 TERMS = QueueLimits(lease=Duration(40), attempts=2, pause=Duration(0))
 
 
-class Desk:
+class QueueHarness:
     """A dispatcher with one job and a clock that the test sets."""
 
     def __init__(self) -> None:
@@ -65,84 +65,88 @@ class Desk:
 
 
 @pytest.fixture
-async def desk() -> AsyncIterator[Desk]:
-    desk = Desk()
-    yield desk
-    for task in desk.tasks:
+async def harness() -> AsyncIterator[QueueHarness]:
+    harness = QueueHarness()
+    yield harness
+    for task in harness.tasks:
         task.cancel()
-    await asyncio.wait(desk.tasks)
-    await desk.bus.close()
+    await asyncio.wait(harness.tasks)
+    await harness.bus.close()
 
 
 async def endless(*_: object) -> None:
     await asyncio.Event().wait()
 
 
-async def test_the_next_worker_goes_on_where_a_silent_one_stopped(desk: Desk) -> None:
-    first = await desk.claim()
-    assert await desk.dispatcher.report(Report(first.lease, output="half"))
-    desk.now += TERMS.lease
-    second = await desk.claim()
-    await desk.dispatcher.report(Report(first.lease, Stage.DONE, "late"))
+async def test_the_next_worker_goes_on_where_a_silent_one_stopped(harness: QueueHarness) -> None:
+    first = await harness.claim()
+    assert await harness.dispatcher.report(Report(first.lease, output="half"))
+    harness.now += TERMS.lease
+    second = await harness.claim()
+    await harness.dispatcher.report(Report(first.lease, Stage.DONE, "late"))
     for _ in range(2):
-        await desk.dispatcher.report(Report(second.lease, Stage.DONE, "rest"))
-    await desk.done
+        await harness.dispatcher.report(Report(second.lease, Stage.DONE, "rest"))
+    await harness.done
 
-    assert (second.input, desk.taken) == (["half"], ["half", "rest"])
-    assert await desk.dispatcher.jobs() == []
+    assert (second.input, harness.taken) == (["half"], ["half", "rest"])
+    assert await harness.dispatcher.jobs() == []
 
 
-async def test_a_long_job_keeps_its_lease_and_is_given_back_at_a_stop(desk: Desk) -> None:
-    worker = desk.work(endless)
+async def test_a_long_job_keeps_its_lease_and_is_given_back_at_a_stop(
+    harness: QueueHarness,
+) -> None:
+    worker = harness.work(endless)
     for _ in range(5):
-        job = await desk.job(lambda job: job.until == desk.now + TERMS.lease)
-        desk.now += TERMS.lease - 1
+        job = await harness.job(lambda job: job.until == harness.now + TERMS.lease)
+        harness.now += TERMS.lease - 1
     assert job.attempts == 1
     worker.cancel()
     await asyncio.wait({worker})
 
-    assert await desk.dispatcher.jobs() == [Job("a", "key")]
+    assert await harness.dispatcher.jobs() == [Job("a", "key")]
 
 
-async def test_a_dead_letter_outlives_the_bot_until_it_is_retried(desk: Desk) -> None:
+async def test_a_dead_letter_outlives_the_bot_until_it_is_retried(harness: QueueHarness) -> None:
     async def wrong(*_: object) -> str:
         return "nonsense"
 
-    worker = desk.work(wrong)
-    dead = await desk.job(lambda job: job.state is JobState.DEAD)
+    worker = harness.work(wrong)
+    dead = await harness.job(lambda job: job.state is JobState.DEAD)
     assert (dead.attempts, dead.reason) == (2, "the worker's result is not valid: nonsense")
     worker.cancel()
-    desk.start()
-    assert await desk.dispatcher.claim(Taker("w"), 0.01) is None
-    await desk.dispatcher.retry("a")
+    harness.start()
+    assert await harness.dispatcher.claim(Taker("w"), 0.01) is None
+    await harness.dispatcher.retry("a")
 
-    assert (await desk.claim()).job == "a"
+    assert (await harness.claim()).job == "a"
 
 
-async def test_the_reason_of_a_crash_quotes_nobody(desk: Desk) -> None:
+async def test_the_reason_of_a_crash_quotes_nobody(harness: QueueHarness) -> None:
     async def crash(*_: object) -> None:
         raise KeyError("what somebody wrote")
 
-    desk.work(crash)
-    assert (await desk.job(lambda job: job.state is JobState.DEAD)).reason == "KeyError"
-    await desk.dispatcher.drop("a")
-    await desk.done
-    assert (desk.taken, await desk.dispatcher.jobs()) == ([], [])
+    harness.work(crash)
+    assert (await harness.job(lambda job: job.state is JobState.DEAD)).reason == "KeyError"
+    await harness.dispatcher.drop("a")
+    await harness.done
+    assert (harness.taken, await harness.dispatcher.jobs()) == ([], [])
 
 
 @pytest.mark.parametrize("loss", ["bot", "bus"])
-async def test_a_job_comes_back_without_waiting_for_its_lease(desk: Desk, loss: str) -> None:
-    first = await desk.claim()
+async def test_a_job_comes_back_without_waiting_for_its_lease(
+    harness: QueueHarness, loss: str
+) -> None:
+    first = await harness.claim()
     if loss == "bot":
-        desk.start()
+        harness.start()
     else:
-        await desk.bus.close()
+        await harness.bus.close()
 
-    assert (await desk.claim()).job == "a"
-    assert not await desk.dispatcher.report(Report(first.lease))
+    assert (await harness.claim()).job == "a"
+    assert not await harness.dispatcher.report(Report(first.lease))
 
 
-async def test_work_that_nobody_waits_for_is_stopped(desk: Desk) -> None:
+async def test_work_that_nobody_waits_for_is_stopped(harness: QueueHarness) -> None:
     started, stopped = asyncio.Event(), asyncio.Event()
 
     async def perform(*_: object) -> None:
@@ -152,26 +156,28 @@ async def test_work_that_nobody_waits_for_is_stopped(desk: Desk) -> None:
         finally:
             stopped.set()
 
-    desk.work(perform)
+    harness.work(perform)
     await started.wait()
-    desk.done.cancel()
+    harness.done.cancel()
     await stopped.wait()
 
-    assert await desk.dispatcher.jobs() == []
+    assert await harness.dispatcher.jobs() == []
 
 
-async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(desk: Desk) -> None:
+async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(
+    harness: QueueHarness,
+) -> None:
     async def unfit(*_: object) -> None:
         raise Misconfigured("no price")
 
     with pytest.raises(Misconfigured):
-        await desk.work(unfit)
-    assert await desk.dispatcher.jobs() == [Job("a", "key")]
+        await harness.work(unfit)
+    assert await harness.dispatcher.jobs() == [Job("a", "key")]
 
 
 @pytest.mark.parametrize("kept", [True, False])
 async def test_a_worker_waits_until_its_progress_is_kept(
-    desk: Desk, kept: bool, monkeypatch: pytest.MonkeyPatch
+    harness: QueueHarness, kept: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """If that takes long, it repeats its report. If that fails, it does not go on."""
     monkeypatch.setattr("bot.messaging.jobs.dispatcher.REPORTS", 1)
@@ -184,7 +190,7 @@ async def test_a_worker_waits_until_its_progress_is_kept(
         reports.put_nowait(output)
         return keeping
 
-    monkeypatch.setattr(desk, "take", take)
+    monkeypatch.setattr(harness, "take", take)
 
     async def perform(_: Any, progress: Progress) -> None:
         try:
@@ -193,7 +199,7 @@ async def test_a_worker_waits_until_its_progress_is_kept(
         finally:
             ended.set()
 
-    desk.work(perform)
+    harness.work(perform)
     assert [await reports.get(), await reports.get()] == ["cost", "cost"]
     if kept:
         keeping.set_result(None)

@@ -36,7 +36,7 @@ Origin = tuple[int, int]
 
 
 @dataclass(frozen=True)
-class Ground:
+class Setting:
     """``roles`` of each of the people in each repository; ``trust``: Plan and Work are in one group.
 
     ``bodies``: who wrote what in each item before ecos came.
@@ -122,31 +122,31 @@ class Said:
 class Ledger:
     """What stands written, who stands behind it, and so what counts."""
 
-    adapters: Ground
+    setting: Setting
     roles: dict[tuple[str, int], Permission] = field(default_factory=dict)
     texts: dict[Origin, Said] = field(default_factory=dict)
     vouched: set[tuple[Link, Origin, int]] = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        for item, (by, claims) in enumerate(self.adapters.bodies):
+        for item, (by, claims) in enumerate(self.setting.bodies):
             self.write(by, (item, 0), claims, -1)
 
     def may(self, person: str, item: int) -> bool:
         """Whether ``person`` has triage or more where ``item`` is."""
         repo = ITEMS[item][0]
-        role = self.roles.get((person, repo), self.adapters.role(person, repo))
+        role = self.roles.get((person, repo), self.setting.role(person, repo))
         return person != BOT and role.value >= Permission.TRIAGE.value
 
     def write(self, by: str, origin: Origin, claims: Claims, nth: int) -> None:
         """A bot states only what its own pull request waits for."""
-        own = by == BOT == self.adapters.bodies[PULL][0] and origin == (PULL, 0)
+        own = by == BOT == self.setting.bodies[PULL][0] and origin == (PULL, 0)
         if own:
             claims = tuple(one for one in claims if link_of(PULL, one)[:2] == (PULL, DEPENDS))
         self.texts[origin] = Said(claims, self.may(by, origin[0]), by == BOT and not own, nth)
 
     def confirm(self, by: str, here: int, other: int) -> bool:
         """Let what is said between the two count as it is written now; false if there was nothing or ``by`` may not."""
-        seen = self.adapters.may_be_named(ITEMS[other][0], ITEMS[here][0])
+        seen = self.setting.may_be_named(ITEMS[other][0], ITEMS[here][0])
         links = [one for one in self.mentions() if {one[0], one[2]} == {here, other}]
         if not (self.may(by, here) and seen and here != other):
             return False
@@ -192,7 +192,7 @@ class Ledger:
             if one[1] in (DEPENDS, PART)
             and (one[1] == PART or one[2] not in self.reached(one[0], (PART,), ITEMS[one[0]][0]))
             and PULL not in (one[0], one[2])
-            and self.adapters.see_each_other(ITEMS[one[0]][0], ITEMS[one[2]][0])
+            and self.setting.see_each_other(ITEMS[one[0]][0], ITEMS[one[2]][0])
             and 2 not in (ITEMS[one[0]][0], ITEMS[one[2]][0])
         }
 
@@ -223,29 +223,29 @@ class Ledger:
         found = {item}
         for _ in range(steps):
             ends = (b for a, said, b in self.confirmed() if a in found and said in relations)
-            found |= {one for one in ends if self.adapters.may_be_named(ITEMS[one][0], readers)}
+            found |= {one for one in ends if self.setting.may_be_named(ITEMS[one][0], readers)}
         return found - {item}
 
     def shown(self, links: set[Link]) -> set[int]:
         """The other ends of ``links`` that may be named at the master issue."""
         ends = {a if b == 0 else b for a, _, b in links if 0 in (a, b)}
-        return {one for one in ends if self.adapters.may_be_named(ITEMS[one][0], 0)}
+        return {one for one in ends if self.setting.may_be_named(ITEMS[one][0], 0)}
 
 
-def store_of(adapters: Ground) -> Store:
+def store_of(setting: Setting) -> Store:
     issues: list[list[dict[str, object]]] = [[], [], []]
-    for nth, ((repo, number), (by, claims)) in enumerate(zip(ITEMS, adapters.bodies, strict=True)):
+    for nth, ((repo, number), (by, claims)) in enumerate(zip(ITEMS, setting.bodies, strict=True)):
         body = text_of(nth, claims, -1)
         issues[repo].append(
             {"number": number, "by": by, "title": f"Item {nth}", "body": body, "pull": nth == PULL}
         )
     repositories = {
         full: {
-            "visibility": adapters.visibility[repo],
+            "visibility": setting.visibility[repo],
             "roles": {
                 one: role.name.lower()
                 for one in PEOPLE
-                if (role := adapters.role(one, repo)) is not Permission.NONE
+                if (role := setting.role(one, repo)) is not Permission.NONE
             },
             "issues": issues[repo],
         }
@@ -263,14 +263,14 @@ expect: []
 """)
 
 
-def policy_of(adapters: Ground) -> Policy:
+def policy_of(setting: Setting) -> Policy:
     return policy_in(
         Entry(
             {
                 "owners": ["gerivdb", "partner"],
                 "adopted": ["gerivdb", "partner"],
                 "master_issues": [name(0)],
-                "trust": [list(REPOS[:2])] if adapters.trust else [],
+                "trust": [list(REPOS[:2])] if setting.trust else [],
                 "blocked_label": "blocked",
             },
             "lattice",

@@ -21,9 +21,9 @@ from tests.properties.lattice import (
     REPOS,
     SEE,
     USES,
-    Ground,
     Ledger,
     Link,
+    Setting,
     Step,
     name,
     policy_of,
@@ -39,9 +39,9 @@ GAP = 90_000
 class Play:
     """One world in which the steps are done; ``other``: whoever has no right writes something else."""
 
-    def __init__(self, adapters: Ground, *, other: bool = False) -> None:
-        self.harness = ReplicaHarness(policy=policy_of(adapters), store=store_of(adapters))
-        self.ledger = Ledger(adapters)
+    def __init__(self, setting: Setting, *, other: bool = False) -> None:
+        self.harness = ReplicaHarness(policy=policy_of(setting), store=store_of(setting))
+        self.ledger = Ledger(setting)
         self.other = other
         self.comments: list[tuple[int, CommentId]] = []
         self.asked: dict[CommentId, list[str]] = {}
@@ -67,7 +67,7 @@ class Play:
         at = place if step.what in ("edit", "delete") else item
         about_pull = PULL in (at, item, step.other)
         own_pull = (
-            about_pull and by == ledger.adapters.bodies[PULL][0]
+            about_pull and by == ledger.setting.bodies[PULL][0]
         )  # its author may make it wait
         claims = step.instead if self.other and not (ledger.may(by, at) or own_pull) else step.says
         match step.what:
@@ -162,7 +162,7 @@ class Play:
         linked = {
             end for a, said, b in ledger.confirmed() if said in (PART, DEPENDS) for end in (a, b)
         }
-        visible = {one for one in linked if ledger.adapters.may_be_named(ITEMS[one][0], 0)}
+        visible = {one for one in linked if ledger.setting.may_be_named(ITEMS[one][0], 0)}
         assert bool(self.parts()) is bool(counted or mentioned)
         assert self.heads(WAITING) & work == ledger.blocked(0) & work
         assert not self.heads("**Ready**") & ledger.blocked(0)
@@ -217,7 +217,7 @@ roles = st.one_of(
     st.tuples(*[st.permutations(RISING)] * 3),
 ).map(lambda each: tuple((*one,) for one in zip(*each, strict=True)))
 grounds = st.builds(
-    Ground,
+    Setting,
     visibility=st.tuples(*[st.sampled_from(Visibility)] * 2, st.just(Visibility.PUBLIC)),
     trust=st.booleans(),
     roles=roles.map(lambda people: (*people, (Permission.WRITE,) * 3)),
@@ -245,7 +245,7 @@ def steps(one: int, relations: tuple[str, str]) -> st.SearchStrategy[Step]:
 
 
 DOINGS = (*["confirm"] * 5, *["edit"] * 5, *["write"] * 2, "body", "title", "delete", "role")
-OPEN = Ground(
+OPEN = Setting(
     (Visibility.PUBLIC,) * 3,
     trust=False,
     roles=tuple((one,) * 3 for one in (*RISING, Permission.WRITE)),
@@ -279,9 +279,9 @@ plays = (
     ],
 )
 def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
-    adapters: Ground, steps: list[Step]
+    setting: Setting, steps: list[Step]
 ) -> None:
-    play = Play(adapters)
+    play = Play(setting)
     play.check()
     for nth, step in enumerate(steps):
         play.do(step, nth)
@@ -298,9 +298,9 @@ def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
     OPEN, [Step("write", "rita", 2, says=((PART, 0),)), Step("edit", "wim", says=((PART, 0),))]
 )
 def test_who_has_no_right_changes_nothing_but_the_list_of_mentions(
-    adapters: Ground, steps: list[Step]
+    setting: Setting, steps: list[Step]
 ) -> None:
-    one, other = Play(adapters), Play(adapters, other=True)
+    one, other = Play(setting), Play(setting, other=True)
     for nth, step in enumerate(steps):
         for play in (one, other):
             # who confirms it makes it count

@@ -25,7 +25,7 @@ TOKEN = "a token nobody may see"
 
 
 @dataclass
-class House:
+class EndpointHarness:
     """``fail`` is raised by whatever is proposed or spoken; ``hang`` lets a proposal wait for ever."""
 
     committed: list[Proposal] = field(default_factory=list)

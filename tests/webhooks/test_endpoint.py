@@ -26,7 +26,7 @@ from tests.webhooks.deliveries import (
     payload,
     sign,
 )
-from tests.webhooks.endpoints import House
+from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
 
 BODY = comment_created()
@@ -34,12 +34,12 @@ HEAD = b"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: " + sign(b""
 
 
 @pytest.fixture
-def house() -> House:
-    return House()
+def house() -> EndpointHarness:
+    return EndpointHarness()
 
 
 @pytest.fixture
-def client(house: House) -> Iterator[httpx.Client]:
+def client(house: EndpointHarness) -> Iterator[httpx.Client]:
     with serving(house.front()) as url, httpx.Client(base_url=url) as client:
         yield client
 
@@ -50,7 +50,7 @@ def deliver(client: httpx.Client, body: bytes = BODY, **changed: Any) -> httpx.R
 
 
 def test_a_signed_delivery_is_committed_under_app_and_guid(
-    client: httpx.Client, house: House
+    client: httpx.Client, house: EndpointHarness
 ) -> None:
     answer = deliver(client)
 
@@ -65,14 +65,16 @@ def test_a_signed_delivery_is_committed_under_app_and_guid(
     assert proposal.texts[-1].content == "/ecos help"
 
 
-def test_no_word_of_a_person_stands_in_the_entry(client: httpx.Client, house: House) -> None:
+def test_no_word_of_a_person_stands_in_the_entry(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     deliver(client)
 
     assert b"ecos help" not in house.committed[0].payload
     assert b"Depends-On" not in house.committed[0].payload
 
 
-def test_nothing_is_answered_before_the_commit(house: House) -> None:
+def test_nothing_is_answered_before_the_commit(house: EndpointHarness) -> None:
     sent: list[Any] = []
 
     async def send(message: Any) -> None:
@@ -99,7 +101,7 @@ def test_the_old_secret_of_a_rotation_still_opens(client: httpx.Client) -> None:
 
 @pytest.mark.parametrize("signature", ["", "sha256=", "sha256=" + "0" * 64, sign(BODY + b" ")])
 def test_a_wrong_signature_is_turned_away(
-    client: httpx.Client, house: House, signature: str
+    client: httpx.Client, house: EndpointHarness, signature: str
 ) -> None:
     assert deliver(client, x_hub_signature_256=signature).status_code == 401
     assert house.committed == []
@@ -119,20 +121,22 @@ def test_a_missing_signature_is_turned_away(client: httpx.Client) -> None:
         {"x_github_event": "<script>"},
     ],
 )
-def test_odd_headers_are_malformed(client: httpx.Client, house: House, odd: dict[str, Any]) -> None:
+def test_odd_headers_are_malformed(
+    client: httpx.Client, house: EndpointHarness, odd: dict[str, Any]
+) -> None:
     assert deliver(client, **odd).status_code == 400
     assert house.committed == []
 
 
 @pytest.mark.parametrize("body", [b"", b"{", b'{"action":"created"}', b"\xff"])
 def test_a_signed_body_that_github_would_not_send_is_malformed(
-    client: httpx.Client, house: House, body: bytes
+    client: httpx.Client, house: EndpointHarness, body: bytes
 ) -> None:
     assert deliver(client, body).status_code == 400
     assert house.counted("issue_comment", "malformed") == 1
 
 
-def test_kinds_nobody_handles_get_no_content(client: httpx.Client, house: House) -> None:
+def test_kinds_nobody_handles_get_no_content(client: httpx.Client, house: EndpointHarness) -> None:
     assert (
         deliver(client, b'{"zen":"Speak like a human."}', x_github_event="ping").status_code == 204
     )
@@ -141,7 +145,7 @@ def test_kinds_nobody_handles_get_no_content(client: httpx.Client, house: House)
 
 
 def test_an_owner_that_policy_does_not_list_gets_no_content(
-    client: httpx.Client, house: House
+    client: httpx.Client, house: EndpointHarness
 ) -> None:
     house.listed = False
 
@@ -150,7 +154,7 @@ def test_an_owner_that_policy_does_not_list_gets_no_content(
     assert house.counted("issue_comment", "not-listed") == 1
 
 
-def test_an_outage_asks_to_deliver_again(client: httpx.Client, house: House) -> None:
+def test_an_outage_asks_to_deliver_again(client: httpx.Client, house: EndpointHarness) -> None:
     house.fail = Outage("no quorum")
     answer = deliver(client)
 
@@ -159,14 +163,14 @@ def test_an_outage_asks_to_deliver_again(client: httpx.Client, house: House) -> 
 
 
 def test_what_is_not_committed_in_time_is_not_claimed() -> None:
-    house = House(hang=True, commit_timeout=Duration(1))
+    house = EndpointHarness(hang=True, commit_timeout=Duration(1))
     with serving(house.front()) as url, httpx.Client(base_url=url) as client:
         assert deliver(client).status_code == 503
 
 
 def test_who_ends_a_request_is_not_taken_for_a_slow_disk() -> None:
     async def ended() -> None:
-        request = asyncio.create_task(in_process(House(hang=True), BODY))
+        request = asyncio.create_task(in_process(EndpointHarness(hang=True), BODY))
         await asyncio.sleep(0)
         request.cancel()
         await request
@@ -175,7 +179,7 @@ def test_who_ends_a_request_is_not_taken_for_a_slow_disk() -> None:
         asyncio.run(ended())
 
 
-def test_a_broken_invariant_is_loud(house: House) -> None:
+def test_a_broken_invariant_is_loud(house: EndpointHarness) -> None:
     house.fail = BrokenInvariant("the chain is broken")
 
     with pytest.raises(BrokenInvariant):
@@ -188,34 +192,34 @@ def test_other_methods_are_refused(client: httpx.Client) -> None:
     assert (answer.status_code, answer.headers["allow"]) == (405, "POST")
 
 
-def test_a_body_that_announces_too_much_is_not_read(house: House) -> None:
+def test_a_body_that_announces_too_much_is_not_read(house: EndpointHarness) -> None:
     head = HEAD + b"content-length: 25000001\r\n\r\n"
 
     assert b" 413 " in exchange(house, head)
 
 
 def test_a_body_that_grows_too_large_is_cut_off() -> None:
-    house = House(body_limit=1_000)
+    house = EndpointHarness(body_limit=1_000)
     head = HEAD + b"transfer-encoding: chunked\r\n\r\n"
 
     assert b" 413 " in exchange(house, head + b"3e9\r\n" + b"x" * 1_001 + b"\r\n")
 
 
 def test_a_body_that_drips_is_cut_off() -> None:
-    house = House(body_timeout=Duration(20))
+    house = EndpointHarness(body_timeout=Duration(20))
     head = HEAD + b"content-length: 100\r\n\r\n"
 
     assert b" 408 " in exchange(house, head + b"x")
 
 
 @pytest.mark.parametrize("length", [b"-1", b"1e3", b"", b"9" * 5_000])
-def test_an_odd_content_length_is_refused(house: House, length: bytes) -> None:
+def test_an_odd_content_length_is_refused(house: EndpointHarness, length: bytes) -> None:
     answers = asyncio.run(in_process(house, BODY, (b"content-length", length)))
 
     assert answers[0]["status"] in {400, 413}
 
 
-def test_a_sender_that_hangs_up_gets_no_answer(house: House) -> None:
+def test_a_sender_that_hangs_up_gets_no_answer(house: EndpointHarness) -> None:
     async def hang_up() -> list[Any]:
         sent: list[Any] = []
 
@@ -232,7 +236,7 @@ def test_a_sender_that_hangs_up_gets_no_answer(house: House) -> None:
     assert asyncio.run(hang_up()) == []
 
 
-def test_a_delivery_larger_than_an_entry_is_refused_and_logged(house: House) -> None:
+def test_a_delivery_larger_than_an_entry_is_refused_and_logged(house: EndpointHarness) -> None:
     listed = [LISTED | {"id": n, "full_name": f"Stephane/{'x' * 90}{n}"} for n in range(1, 2_000)]
     document = {"action": "created", "installation": INSTALLATION, "repositories": listed}
     body = json.dumps(document).encode()
@@ -244,7 +248,7 @@ def test_a_delivery_larger_than_an_entry_is_refused_and_logged(house: House) -> 
 
 
 def test_no_answer_and_no_log_line_repeats_a_secret_or_a_strangers_words(
-    client: httpx.Client, house: House
+    client: httpx.Client, house: EndpointHarness
 ) -> None:
     stranger = "SENT-BY-A-STRANGER"
     body = json.dumps(payload("opened", issue=ISSUE | {"number": stranger})).encode()
@@ -268,11 +272,11 @@ def test_no_answer_and_no_log_line_repeats_a_secret_or_a_strangers_words(
 
 
 def test_a_hook_does_not_show_its_secrets() -> None:
-    assert SECRET.decode() not in repr(House().endpoint())
+    assert SECRET.decode() not in repr(EndpointHarness().endpoint())
 
 
 async def in_process(
-    house: House,
+    house: EndpointHarness,
     body: bytes,
     extra: tuple[bytes, bytes] | None = None,
     event: str = "issue_comment",
@@ -292,7 +296,7 @@ async def in_process(
     return sent
 
 
-def exchange(house: House, request: bytes) -> bytes:
+def exchange(house: EndpointHarness, request: bytes) -> bytes:
     """The raw answer to a raw request, until the server hangs up."""
     with serving(house.front()) as url:
         address = httpx.URL(url)

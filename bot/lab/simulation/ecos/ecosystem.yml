@@ -1,4 +1,4 @@
-name: village
+name: simulated
 ecosystem:
   app: ecos
   owners:

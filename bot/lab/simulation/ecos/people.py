@@ -56,7 +56,7 @@ _WRITING: Micros = 3 * SECOND
 
 
 @cache
-def village() -> Store:
+def seeded_store() -> Store:
     return seed(load_story(_ECOSYSTEM), Identity(APP_ID, public_key(), SECRET))
 
 

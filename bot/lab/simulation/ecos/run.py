@@ -20,7 +20,7 @@ from bot.lab.simulation.ecos.census import FOUNDER, Census
 from bot.lab.simulation.ecos.drafts import lost
 from bot.lab.simulation.ecos.fleet import Fleet
 from bot.lab.simulation.ecos.github import APP_ID, GitHub
-from bot.lab.simulation.ecos.people import People, policy, village
+from bot.lab.simulation.ecos.people import People, policy, seeded_store
 from bot.lab.simulation.ecos.pipeline import Pipeline, SharedParts
 from bot.lab.simulation.ecos.promises import broken, differing
 from bot.lab.simulation.ecos.watch import Watch
@@ -65,7 +65,7 @@ class EcosSimulation(Simulation):
         super().__init__(options, [FOUNDER], whole=whole)
         world, seed = self._world, options.seed
         self._dice = Dice(seed, "whole")
-        self._sandbox = Sandbox(village(), _faults(seed))
+        self._sandbox = Sandbox(seeded_store(), _faults(seed))
         if Dice(seed, "listing").chance(0.6):
             self._sandbox.list_deliveries_late(_LATE_LISTING)
         self._github = GitHub(self._sandbox, world.timeline, seed, self._deliver)
