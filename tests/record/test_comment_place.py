@@ -6,9 +6,9 @@ import pytest
 
 from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
-from bot.record.comment_place import CommentPlace, place_in
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
+from bot.record.partial import CommentPlace, place_in
 from bot.record.payload import Parked, Payload, Received
 from bot.state.fold.evolve import fold_to
 from bot.vocabulary import Index, Instant, Term

@@ -16,7 +16,6 @@ from bot.errors import BrokenInvariant
 from bot.frozen import replace
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
-from bot.record.comment_place import place_in
 from bot.record.entry import Committed, Entry, EntryRow
 from bot.record.group import GroupChanged
 from bot.record.inbound import (
@@ -27,6 +26,7 @@ from bot.record.inbound import (
     SweepDue,
     WorkFailed,
 )
+from bot.record.partial import place_in
 from bot.record.payload import (
     Attempting,
     Decided,
