@@ -76,7 +76,7 @@ _VERSION = b'{"version":'
 _TERM_STARTED = KINDS[TermStarted]
 _ERASED = KINDS[Erased]
 _DECIDED = KINDS[Decided]
-_CURRENT_DECISION = b"%s%d," % (_VERSION, upcasters.current(_DECIDED))
+CURRENT_DECISION = b"%s%d," % (_VERSION, upcasters.current(_DECIDED))
 """How nearly half of all entries begin. A replay does not parse their version."""
 _NO_DETAILS = Details()
 
@@ -118,7 +118,7 @@ def decode(entry: Entry) -> Payload:
     if kind == _TERM_STARTED:
         return TermStarted(entry.term, ReplicaId(entry.key))
     try:
-        usual = kind == _DECIDED and data.startswith(_CURRENT_DECISION)
+        usual = kind == _DECIDED and data.startswith(CURRENT_DECISION)
         payload: Payload = _reader(kind)(data) if usual else from_bytes(kind, data)
     except (msgspec.MsgspecError, ValueError) as error:
         raise BrokenInvariant(f"entry {entry.index} is no {entry.kind}: {error}") from error

@@ -1,12 +1,18 @@
-"""Reads only what a replay needs of received comments, the entries that it reads most."""
+"""Decodes only what a replay needs of the most frequent entries: received comments, and decisions."""
 
-from typing import final
+from collections.abc import Callable
+from typing import Any, Generic, final
 
 import msgspec
 
 from bot.frozen import dataclass
+from bot.record import codec
+from bot.record.codec import One
 from bot.record.link import Origin
-from bot.vocabulary import CommentId, IssueId, RepoId
+from bot.record.observed import AppSeen
+from bot.record.payload import Read
+from bot.registry import derived
+from bot.vocabulary import CommentId, Instant, IssueId, RepoId
 
 _COMMENT = b'{"inbound":{"kind":"comment-written",'
 
@@ -70,3 +76,45 @@ def place_in(payload: bytes) -> CommentPlace | None:
     repository = inbound.source.repository
     repo = None if repository is None else repository.id
     return CommentPlace(repo, Origin(inbound.item.id, inbound.comment.id))
+
+
+class _Observed(msgspec.Struct, gc=False):
+    at: Instant
+    app: AppSeen
+    details: tuple[()] = ()
+    """A decision with details is left to the codec, which refuses those of a newer ecos."""
+
+
+@final
+class Effect(msgspec.Struct, Generic[One], gc=False):
+    """The fields of ``Decided`` that the fold reads."""
+
+    cause: str
+    based_on: tuple[Read, ...]
+    observed: _Observed
+    facts: tuple[One, ...]
+    actions: tuple[One, ...]
+
+
+def effect_in(payload: bytes) -> Effect[Any] | None:
+    """The effect of a decision; ``None`` if it has details, another version or damage: then decode it whole.
+
+    The fields that are skipped are not validated; the hash chain shows damage there.
+    """
+    if not payload.startswith(codec.CURRENT_DECISION):
+        return None
+    try:
+        effect = _decoder()(payload)
+    except (msgspec.MsgspecError, ValueError):
+        return None
+    if effect.facts:
+        effect.facts = (*map(codec.bare, effect.facts),)
+    if effect.actions:
+        effect.actions = (*map(codec.bare, effect.actions),)
+    return effect
+
+
+@derived
+def _decoder() -> Callable[[bytes], Effect[Any]]:
+    shape: Any = Effect
+    return codec.decoder(shape[codec.tagged_today()])

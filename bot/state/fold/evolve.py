@@ -8,7 +8,7 @@ invariant.
 from collections.abc import Iterable
 from itertools import islice
 from sys import maxsize
-from typing import assert_never
+from typing import Any, assert_never
 
 from immutables import Map
 
@@ -26,7 +26,7 @@ from bot.record.inbound import (
     SweepDue,
     WorkFailed,
 )
-from bot.record.partial import place_in
+from bot.record.partial import Effect, effect_in, place_in
 from bot.record.payload import (
     Attempting,
     Decided,
@@ -56,7 +56,7 @@ from bot.vocabulary import Index, Instant, RepoId
 FOLD_VERSION = 8
 """Raise it when the same log folds to another state than before; snapshots of another version are not used."""
 
-_RECEIVED = codec.kind_of(Received)
+_RECEIVED, _DECIDED = codec.kind_of(Received), codec.kind_of(Decided)
 
 
 def evolve(state: State, committed: Committed) -> State:
@@ -77,7 +77,7 @@ def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -
     """The state after entry ``upto``, from ``rows`` that follow ``start`` or begin the log.
 
     For a sound log, the result is that of :func:`evolve`. Intermediate states are not needed, so one state is changed
-    in place. Of a received comment, only what the fold needs is decoded.
+    in place. Of the most frequent entries, only what the fold needs is decoded.
     """
     state = (State() if start is None else start).transient()
     wanted = islice(rows, max(0, min(upto - state.applied, maxsize)))
@@ -85,7 +85,9 @@ def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -
         _pass(state, index, kind, key, at)
         if not first:
             continue
-        if kind == _RECEIVED and (place := place_in(payload)) is not None:
+        if kind == _DECIDED and (effect := effect_in(payload)) is not None:
+            _decide(state, effect, index)
+        elif kind == _RECEIVED and (place := place_in(payload)) is not None:
             erasing.schedule_words(state, place.origin, key, index)
             _await(state, key, index, place.repo)
         else:
@@ -193,7 +195,7 @@ def writes(state: State, payload: Decided | Done | Failed | Settled) -> frozense
     return frozenset(trial.versions)
 
 
-def _decide(branch: State, decided: Decided, index: Index) -> None:
+def _decide(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
     waiting = branch.waiting.get(decided.cause)
     if waiting is None:
         return
@@ -207,7 +209,7 @@ def _decide(branch: State, decided: Decided, index: Index) -> None:
     branch.waiting = branch.waiting.delete(decided.cause)
 
 
-def _carry_out(branch: State, decided: Decided, index: Index) -> None:
+def _carry_out(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
     """Apply the facts and the actions of a decision that takes effect. Reads no version.
 
     Uses the time of the decision: the log's time never falls, even after a clock that was ahead is corrected.
