@@ -93,6 +93,7 @@ from bot.feature_list import register_features
 register_features()
 from bot.orchestrator.decide.replay import replay
 
+from tests.orchestrator.decide.test_replay import digest
 from tests.orchestrator.decider import a_decider
 
 decider = a_decider()
