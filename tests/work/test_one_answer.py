@@ -196,7 +196,7 @@ BUGS: dict[str, tuple[object, str, object, str]] = {
     "another order": (texts, "sort_out", reversed_order, "reply"),
     "only direct work": (data, "scope", lambda plan, work: {*work.open_work(plan)}, "roll-up"),
     "a stale board": (board, "affected", lambda items, *_: dict.fromkeys(items, False), "board"),
-    "no follow-ups": (follow_up, "_rows", tuple, "roll-up|label"),
+    "no follow-ups": (follow_up.FOLLOW_UPS, "rows", (), "roll-up|label"),
 }
 
 
