@@ -51,11 +51,12 @@ from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import nearest
 from bot.features.sessions.yjs.service import Sessions
 from bot.features.sessions.yjs.store import Store
-from bot.github.app_auth import AppAuth, load_key
+from bot.github.app_auth import AppAuth, UserAuth, load_key
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
+from bot.github.user_token import AsUser
 from bot.log.history import Snapshot
 from bot.log.ledger import Ledger
 from bot.log.port import Agreement, Log, Role
@@ -70,7 +71,9 @@ from bot.messaging.jobs.worker import Perform
 from bot.messaging.service import Basis, Messaging
 from bot.messaging.tokens import tokens_to_import
 from bot.operations import ACTS, MESSAGING, OPERATIONS, TOOLS
+from bot.orchestrator.inputs.name_lookup import owners
 from bot.orchestrator.runtime.library import Library
+from bot.orchestrator.runtime.limits import SLOW_POLLING, Polling
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import refuse_newer, snapshot_of
@@ -98,6 +101,8 @@ class Timeouts:
     hook: Callable[[int, tuple[bytes, ...]], WebhookSettings] = WebhookSettings
     github: GitHubLimits = field(default_factory=GitHubLimits)
     loop: LoopLimits = field(default_factory=LoopLimits)
+    polling: Polling = Polling()
+    slow_polling: Polling | None = SLOW_POLLING
     jobs: QueueLimits = QueueLimits()
     pbft: Times = field(default_factory=Times)
 
@@ -135,10 +140,22 @@ class Opened:
     clock: CheckedClock | None
 
 
-def _bounded(limits: LoopLimits, settings: Settings) -> LoopLimits:
-    """``limits`` with the budgets for language models from the settings."""
+def _auth(
+    settings: Settings, pbft: PbftService | None, machine: Callable[[], Instant]
+) -> AppAuth | UserAuth:
+    if settings.user is not None:
+        return settings.user
+    key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
+    return AppAuth(str(settings.app_id), key, machine)  # it learns GitHub's time by itself
+
+
+def _bounded(timeouts: Timeouts, settings: Settings) -> LoopLimits:
+    """The limits with the way to poll, and the budgets for language models from the settings."""
+    polling = timeouts.polling if settings.poll else timeouts.slow_polling
+    limits = replace(timeouts.loop, polling=polling)
     if settings.pbft is not None:  # else a liar could park a cause by superseding its decision
-        limits = replace(limits, superseded=sys.maxsize)
+        # and its replicas accept only what GitHub signed
+        limits = replace(limits, superseded=sys.maxsize, polling=None)
     crews = settings.crews
     return limits if crews is None else replace(limits, run=crews.run, day=crews.day)
 
@@ -170,20 +187,21 @@ class Bot:
         self.member = self.group.member if isinstance(self.group, GroupService) else None
         self.pbft = pbft = self.group if isinstance(self.group, PbftService) else None
         self.duty = pbft.duty if pbft else Duty.ALL
-        key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
-        auth = AppAuth(str(settings.app_id), key, machine)  # it learns GitHub's time by itself
         self.github = GithubkitClient(
-            settings.github_api_url, auth, timeout=timeouts.client_timeout
+            settings.github_api_url, _auth(settings, pbft, machine), timeout=timeouts.client_timeout
         )
+        client: GitHub = self.github
+        if settings.user is not None:
+            client = AsUser(client, lambda: owners(self.state))
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
         basis = Basis(ledger, log, self.clock or wall_clock, self.supervisor)
-        access = Access(lambda: self.state, self.github, basis.now)
+        access = Access(lambda: self.state, client, basis.now)
         self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
-        pages = QueuedPages(self.github, settings.github_api_url, queues[IMPORTS], adapters.now)
+        pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS], adapters.now)
         self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
         self.crews: Crews = TitleMatcher()
         queued: Crews = self.crews
@@ -203,8 +221,8 @@ class Bot:
             App(settings.app_id, settings.pages, settings.github_host, self.duty),
             self._ports,
             salt,
-            Pacer(timeouts.github),
-            _bounded(timeouts.loop, settings),
+            Pacer(replace(timeouts.github, shared=settings.user is not None)),
+            _bounded(timeouts, settings),
         )
         self.shell = self.replica.shell
         self._connect_operations(access)

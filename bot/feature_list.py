@@ -16,6 +16,7 @@ from bot.features.links.feature import LINKS
 from bot.features.mute.feature import MUTE
 from bot.features.native.feature import NATIVE
 from bot.features.plans.feature import PLANS
+from bot.features.polling.feature import POLLING
 from bot.features.rollup.feature import ROLLUP
 from bot.features.sessions.feature import SHARING
 from bot.features.suggestions.feature import SUGGESTIONS
@@ -41,6 +42,7 @@ FEATURES: tuple[Feature, ...] = (
     PLANS,
     MERGES,
     FOLDING,
+    POLLING,
 )
 
 

@@ -33,7 +33,7 @@ from bot.record.text import Place
 from bot.state.backlog import WaitKind, backlog
 from bot.state.feature_tables.agents import bot_works_in
 from bot.state.model import State
-from bot.vocabulary import Duration, InstallationId, IssueId, TextId
+from bot.vocabulary import Duration, InstallationId, TextId
 from bot.webhooks.endpoint import Lag, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import Waiting, WorkMeters
 from bot.webhooks.translate import Texts
@@ -181,8 +181,11 @@ class Replica:
         count: Callable[[str, str], None] = lambda *_: None,
         lag: Lag | None = None,
     ) -> WebhookEndpoint:
-        """``count`` is called with the event and the outcome of each delivery."""
-        endpoint = self._endpoint(hook, self._standing if lag is None else lambda *_: None)
+        """``count`` is called with the event and the outcome of each delivery.
+
+        A member of a group stores each text anew: it cannot tell which are about to be erased.
+        """
+        endpoint = self._endpoint(hook, self._context.standing if lag is None else lambda *_: None)
         return replace(endpoint, count=count, lag=lag)
 
     async def _take(self, attempt: Attempt, payload: bytes) -> int:
@@ -213,17 +216,3 @@ class Replica:
     async def _propose(self, proposal: Proposal) -> None:
         self._context.words.keep(proposal.texts)
         await self._ports.log.append([proposal])
-
-    def _standing(self, place: Place, content: str) -> TextId | None:
-        """The text of the item's title or body if that is known to be ``content``.
-
-        None while texts may be about to be erased: the known one would go, but the new one must stay. A member
-        of a group cannot tell, since others receive webhooks too; it stores each text anew.
-        """
-        item = self._context.state.items.get(IssueId(place.repo, place.number))
-        if item is None or self._context.leaving:
-            return None
-        for text in (item.title, item.body):
-            if text is not None and self._context.words(text) == content:
-                return text
-        return None

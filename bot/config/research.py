@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping
 
-from bot.config.values import http_address, repeated
+from bot.config.values import http_address, yes_or_no
 from bot.errors import Misconfigured
 from bot.frozen import dataclass
 
@@ -38,11 +38,9 @@ def read_research(text: Mapping[str, str]) -> ResearchSettings:
         raise Misconfigured(
             "ECOS_CROSSREF_MAILTO is no e-mail address: give one such as ops@example.org"
         )
-    if private not in ("yes", "no"):
-        raise Misconfigured(f"ECOS_RESEARCH_PRIVATE is {repeated(private)}: give yes or no")
     return ResearchSettings(
         http_address("ECOS_ARXIV_URL", text["ECOS_ARXIV_URL"], ARXIV_API),
         http_address("ECOS_CROSSREF_URL", text["ECOS_CROSSREF_URL"], CROSSREF_API).rstrip("/"),
         mailto,
-        private == "yes",
+        yes_or_no("ECOS_RESEARCH_PRIVATE", private),
     )

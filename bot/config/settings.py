@@ -24,10 +24,11 @@ from bot.config.messaging import (
 from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
 from bot.config.research import ResearchSettings, read_research
-from bot.config.values import Faults, http_address, key_file, whole_number
+from bot.config.values import Faults, http_address, key_file, whole_number, yes_or_no
 from bot.config.variables import GITHUB_API, KEY, KEY_PATH, VARIABLES, data_dir, texts_of
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured
+from bot.github.app_auth import UserAuth
 from bot.record.policy import Policy
 
 _USUAL_PORT = {"https": 443, "http": 80}
@@ -42,6 +43,7 @@ class Settings:
     """Everything that a replica needs to start. ``policy`` and ``crews`` are ``None`` if it has none.
 
     ``key_variable``: the variable that contained the private key. A replica of a ``pbft`` group has no such key.
+    ``poll``: no webhooks come. Then ``app_id`` may be 0, and ecos acts with the token of ``user``.
     """
 
     app_id: int
@@ -61,6 +63,8 @@ class Settings:
     research: ResearchSettings | None = None
     dashboard: DashboardSettings | None = None
     pbft: PbftFile | None = None
+    poll: bool = False
+    user: UserAuth | None = field(default=None, repr=False)
 
     @property
     def ledger(self) -> Path:
@@ -115,7 +119,12 @@ def read_settings(
     key_variable = KEY if text[KEY] else KEY_PATH
     faults, keyless = Faults(), pbft is not None and not pbft.executes
 
+    poll = faults.of(yes_or_no, "ECOS_POLL", text["ECOS_POLL"])
+    as_user = poll and not (number or text[KEY] or text[KEY_PATH])
+
     def private_key() -> str:
+        if as_user:
+            return ""
         if keyless:
             return _no_key(text[KEY] or text[KEY_PATH], key_variable)
         key = _private_key(text[KEY], text[KEY_PATH])
@@ -124,7 +133,7 @@ def read_settings(
         return key
 
     settings = Settings(
-        app_id=faults.of(_app_id, number) if complete or number else 0,
+        app_id=faults.of(_app_id, number) if number or (complete and not as_user) else 0,
         private_key="",
         webhook_secrets=(),
         github_api_url=faults.of(_github, text["ECOS_GITHUB_API_URL"]),
@@ -133,12 +142,13 @@ def read_settings(
         port=0,
         policy=faults.of(read_policy, Path(ecosystem)) if ecosystem else None,
         pbft=pbft,
+        poll=poll,
     )
     if complete:
         settings = replace(
             settings,
             private_key=faults.of(private_key),
-            webhook_secrets=faults.of(_secrets, environment),
+            webhook_secrets=() if poll else faults.of(_secrets, environment),
             host=faults.of(host_address, "ECOS_HOST", text["ECOS_HOST"]),
             port=faults.of(whole_number, "ECOS_PORT", text["ECOS_PORT"], 0, 65_535),
             crews=None if keyless else faults.of(read_crew_settings, text, environment),
@@ -189,7 +199,8 @@ def _no_key(given: str, variable: str) -> str:
 def _app_id(text: str) -> int:
     if not text:
         raise Misconfigured(
-            "ECOS_APP_ID is not set: give the number of the GitHub App; `ecos setup` makes one"
+            "ECOS_APP_ID is not set: give the number of the GitHub App; `ecos setup` makes one. "
+            "With your own token in its place, run `ecos serve --poll`"
         )
     return whole_number("ECOS_APP_ID", text, 1, LARGEST_ID)
 

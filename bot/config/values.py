@@ -111,3 +111,9 @@ class Faults:
         """Raises Misconfigured, with a line for each fault and for each of ``hints``, if there was a fault."""
         if self._found:
             raise Misconfigured("\n".join([*self._found, *hints]))
+
+
+def yes_or_no(name: str, text: str) -> bool:
+    if text not in ("yes", "no"):
+        raise Misconfigured(f"{name} is {repeated(text)}: give yes or no")
+    return text == "yes"

@@ -22,13 +22,14 @@ class Variable:
 
 
 VARIABLES: tuple[Variable, ...] = (
-    Variable("ECOS_APP_ID", None, "number of the GitHub App"),
+    Variable("ECOS_APP_ID", None, "number of the GitHub App; without it, polling uses your token"),
+    Variable("ECOS_POLL", "no", "yes asks GitHub for changes, as `ecos serve --poll` does"),
     Variable(KEY, "", "the App's private key, PEM text; or set the next one"),
     Variable(KEY_PATH, "", "path of the App's private key"),
     Variable(
         "ECOS_WEBHOOK_SECRET",
         None,
-        "webhook secret; during a change old and new, with a comma between",
+        "webhook secret, not needed for polling; during a change old and new, with a comma between",
     ),
     Variable(
         "ECOS_GITHUB_API_URL",

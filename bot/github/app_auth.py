@@ -1,4 +1,4 @@
-"""How ecos authenticates to GitHub: with the App's signed token, and a token for each installation.
+"""How ecos authenticates to GitHub: with the App's signed token and a token for each installation, or as a user.
 
 Keeps secrets in memory only: none may reach a log, a ``repr`` or the reason of an outcome.
 https://docs.github.com/apps/creating-github-apps/authenticating-with-a-github-app
@@ -7,6 +7,7 @@ https://docs.github.com/apps/creating-github-apps/authenticating-with-a-github-a
 import asyncio
 import re
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from email.utils import parsedate_to_datetime
@@ -33,6 +34,8 @@ TOKEN_MARGIN = Duration(60_000)
 TOKEN_LONGEST = Duration(59 * 60_000)
 """A token lasts an hour; if one seems to last longer, a clock is wrong."""
 SKEW_NOTICED = Duration(30_000)
+REREAD = Duration(10_000)
+"""How often a user's token is looked for while GitHub refuses it."""
 
 _NO_KEY = "is no private key in PEM"
 _FLAWS = (
@@ -87,6 +90,31 @@ def given_token(value: str, variable: str) -> Token:
             f"{variable} {'is no token' if value.strip() else 'is not set'}: give a token of GitHub's API"
         )
     return Token(value.strip(), Instant(0))
+
+
+class UserAuth:
+    """A user's token from ``source``. ``read`` returns the token that is there now, and may block."""
+
+    def __init__(
+        self,
+        token: Token,
+        source: str,
+        read: Callable[[], Token | None],
+        now: Callable[[], Instant],
+    ) -> None:
+        self.token, self._read, self._now = token, read, now
+        remedy = "run `gh auth login`" if source == "gh" else "replace it, and start ecos again"
+        self.refusal = f"the token from {source} is refused and may have expired: {remedy}"
+        self._read_at = Instant(0)
+
+    async def renewed(self, refused: Token) -> bool:
+        """Whether there is another token than the ``refused`` one by now."""
+        if self.token is refused and abs(self._now() - self._read_at) >= REREAD:
+            self._read_at = self._now()
+            with suppress(Misconfigured):
+                current = await asyncio.to_thread(self._read)
+                self.token = current or refused
+        return self.token.value != refused.value
 
 
 class AppAuth:

@@ -18,13 +18,11 @@ from urllib.request import getproxies, proxy_bypass
 import httpx
 from githubkit import GitHubCore
 
-from bot.github.app_auth import ANONYMOUS, AppAuth, Token, out_of_reach, suspended
+from bot.github.app_auth import ANONYMOUS, AppAuth, Token, UserAuth, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
-from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
 
 API_VERSION = "2022-11-28"
-NOT_MODIFIED = "x-ecos-not-modified"
-"""Header of an answer from the cache, which GitHub confirmed."""
 MOST_BYTES = 80_000_000
 """A page of 100 comments of 65,536 characters, each escaped with up to 12 bytes."""
 LARGE = 8_000_000
@@ -76,14 +74,14 @@ class _Raw:
 class GithubkitClient:
     """GitHub over HTTP. Open it once for the whole process: ``async with client``.
 
-    ``auth``: the App, or a token that somebody gave, which then serves for every call. ``timeout`` (seconds) limits one
-    :meth:`send` as a whole, including the request for a token. ``dated`` gets the ``Date`` header of each answer.
+    ``auth``: the App, the user, or a token for every call. ``timeout`` (seconds) limits one :meth:`send` as a whole,
+    including the request for a token. ``dated`` gets the ``Date`` header of each answer.
     """
 
     def __init__(
         self,
         base_url: str,
-        auth: AppAuth | Token,
+        auth: AppAuth | UserAuth | Token,
         *,
         timeout: float = 10.0,
         user_agent: str = "ecos",
@@ -152,6 +150,8 @@ class GithubkitClient:
         auth = self._auth
         if isinstance(auth, Token):
             return await self._follow(call, auth, progress)
+        if isinstance(auth, UserAuth):
+            return await self._as_user(call, auth, progress)
         if call.installation is None:
             if auth.relay is not None:
                 return await auth.relay(call)
@@ -177,6 +177,16 @@ class GithubkitClient:
         if not isinstance(token, Token):
             return token
         return await self._follow(call, token, progress)
+
+    async def _as_user(self, call: Call, auth: UserAuth, progress: _Progress) -> Outcome:
+        """A refused token is an outage, since the user may renew it: nothing is given up."""
+        token = auth.token
+        outcome = await self._follow(call, token, progress)
+        if _refused(outcome):
+            progress.sent = False
+            if await auth.renewed(token):
+                outcome = await self._follow(call, auth.token, progress)
+        return NoAnswer(auth.refusal, sent=False) if _refused(outcome) else outcome
 
     async def _follow(self, call: Call, token: Token, progress: _Progress) -> Outcome:
         """Send a call; a read follows redirects to the new place of a transferred issue or a renamed repository."""
@@ -208,13 +218,13 @@ class GithubkitClient:
 
     async def _ask(self, call: Call, url: httpx.URL, token: Token, progress: _Progress) -> Outcome:
         """Send the ETag of the last answer, and return that answer again if it is still valid."""
-        key = (call.installation, str(url))
-        known = None if call.writes else self._etags.get(key)
+        key, cached = (call.installation, str(url)), call.method == "GET" and call.etag is None
+        known = self._etags.get(key) if cached else None
         headers = {"X-GitHub-Api-Version": API_VERSION}
         if token.value:
             headers["Authorization"] = f"Bearer {token.value}"
-        if known is not None:
-            headers["If-None-Match"] = known.etag
+        if known is not None or call.etag:
+            headers["If-None-Match"] = known.etag if known else call.etag or ""
         progress.sent = True
         raw = await self._exchange(call, url, headers, progress)
         if isinstance(raw, NoAnswer):
@@ -223,7 +233,7 @@ class GithubkitClient:
             confirmed = {**known.headers, **raw.headers, NOT_MODIFIED: "1"}
             return Answer(200, confirmed, _decoded(known.content))
         etag = raw.headers.get("etag")
-        if etag and raw.content and raw.status == 200 and not call.writes:
+        if etag and raw.content and raw.status == 200 and cached:
             self._etags.put(key, Remembered(etag, raw.headers, raw.content))
         return Answer(raw.status, raw.headers, _decoded(raw.content))
 

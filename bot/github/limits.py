@@ -22,7 +22,7 @@ class Limits:
 
     ``write_gap``: the time between two writes of many. ``burst``: how many may go at once after a pause; GitHub allows
     80 writes of content a minute, and a burst and a minute of gaps are fewer. ``unexplained_wait``: the time after a
-    limit without a date; it doubles each time.
+    limit without a date; it doubles each time. ``shared``: all installations have one allowance, a user's.
     """
 
     minute: Duration = MINUTE
@@ -32,6 +32,7 @@ class Limits:
     write_gap: Duration = SECOND
     burst: int = 10
     unexplained_wait: Duration = MINUTE
+    shared: bool = False
 
     def faster(self, factor: int) -> "Limits":
         """The same counts in windows ``factor`` times shorter: for a sandbox, never for GitHub."""

@@ -7,7 +7,7 @@ leader learns from the log when content was written. Of other calls it knows not
 
 import re
 from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from bot.github.limits import Limits, is_limit, named_wait, nearly_used_up, primary
@@ -152,18 +152,20 @@ class Pacer:
         if call.writes:
             account.rested_at = Instant(max(account.rested_at, at) + self._limits.write_gap)
 
-    def recall(
-        self, installation: InstallationId, written: Iterable[Instant], now: Instant
-    ) -> None:
+    def recall(self, written: Mapping[InstallationId, Iterable[Instant]], now: Instant) -> None:
         """Count the content that was ``written`` before, by any replica, instead of what is counted."""
-        account, gap = self._account(installation), self._limits.write_gap
-        account.content = _Window(self._limits.hour, self._limits.content_per_hour)
-        account.rested_at = _LONG_AGO
-        for at in sorted(
-            min(one, now) for one in written if is_recent(one, now, self._limits.hour)
-        ):
+        limits, times = self._limits, list[tuple[Instant, InstallationId]]()
+        for installation, dates in written.items():
+            account = self._account(installation)
+            account.content = _Window(limits.hour, limits.content_per_hour)
+            account.rested_at = _LONG_AGO
+            times += (
+                (min(at, now), installation) for at in dates if is_recent(at, now, limits.hour)
+            )
+        for at, installation in sorted(times):
+            account = self._account(installation)
             account.content.spend(1, at)
-            account.rested_at = Instant(max(account.rested_at, at) + gap)
+            account.rested_at = Instant(max(account.rested_at, at) + limits.write_gap)
 
     def note(self, call: Call, outcome: Outcome, now: Instant) -> None:
         """Learn from GitHub's answer: a limit, or an allowance that is used up, blocks the installation."""
@@ -195,6 +197,8 @@ class Pacer:
             yield Allowance(home, "content per hour", one.content.left(now), one.content.most)
 
     def _account(self, installation: InstallationId | None) -> _Account:
+        if self._limits.shared and installation is not None:
+            installation = next(filter(None, self._accounts), installation)
         account = self._accounts.get(installation)
         if account is None:
             limits = self._limits

@@ -8,6 +8,8 @@ from bot.vocabulary import InstallationId, RepoName
 
 GRAPHQL = "/graphql"
 """The path of the GraphQL API. GitHub Enterprise Server has it beside ``/api/v3``, not below."""
+NOT_MODIFIED = "x-ecos-not-modified"
+"""Header of an answer from the client's cache, which GitHub confirmed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -17,6 +19,7 @@ class Call:
     ``body`` is JSON. The code that builds a path must quote the segments that come from people.
     ``imports``: it reads a page of a large import of this repository, which a worker may do.
     ``veto``: why it must not be sent any more, if so. A client that waits before it sends asks this after each wait.
+    ``etag``: the caller keeps it, so the client caches nothing, and the status may be 304. Empty for the first time.
     """
 
     installation: InstallationId | None
@@ -28,10 +31,12 @@ class Call:
     veto: Callable[[], Awaitable[str | None]] | None = field(
         default=None, compare=False, repr=False
     )
+    etag: str | None = None
 
     @property
     def writes(self) -> bool:
-        return self.method not in ("GET", "HEAD")
+        query = self.body.get("query", "") if self.path == GRAPHQL and self.body else ""
+        return self.method not in ("GET", "HEAD") and not query.startswith("query")
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +46,11 @@ class Answer:
     status: int
     headers: Mapping[str, str] = field(default_factory=dict)
     body: Any = None
+
+    @property
+    def counts(self) -> bool:
+        """Whether it counted against the hourly rate limit."""
+        return self.status != 304 and NOT_MODIFIED not in self.headers
 
 
 @dataclass(frozen=True, slots=True)

@@ -103,7 +103,8 @@ class Leader:
         if self._taking_over:
             return
         context.upgrading = lacks_entries(context.history, context.state)
-        for work in (self._importing, self._acting, self._reconciling, EraseWorker(context)):
+        reconciling = (self._reconciling,) if context.limits.has_webhooks else ()
+        for work in (self._importing, self._acting, *reconciling, EraseWorker(context)):
             context.scheduler.start(work.run())
         for feature in self._features:
             context.scheduler.start(restarted(context, type(feature).__name__, feature.run))

@@ -175,12 +175,13 @@ class EntriesRead(Fact):
 class CommandsHandled(Fact):
     """Digests of the commands at ``origin`` that one delivery contained and that were answered.
 
-    ``mistaken``: all commands of the current text that are mistakes, old or new.
+    ``mistaken``: all commands of the current text that are mistakes, old or new. ``first``: it was the first version.
     """
 
     origin: Origin
     digests: tuple[str, ...]
     mistaken: tuple[str, ...] = ()
+    first: bool = False
 
 
 @kind("operator-answered")

@@ -16,6 +16,8 @@ from bot.vocabulary import (
 
 SCANNER = UserId(-1)
 """Stands in for the App's account during ``ecos scan``, which has no account and writes nothing."""
+STAND_IN = UserId(2**53 - 1)
+"""Stands in for the App's account while ecos writes with a user's token. No account of GitHub has this id."""
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -1,6 +1,7 @@
 """The progress of each repository's import, and what ``ecos scan`` has read.
 
-A scan has no App, so it makes up an installation for each owner. Their ids are negative, unlike GitHub's.
+A scan has no App, so it makes up an installation for each owner. Their ids are negative, unlike GitHub's. A server
+with a user's token does the same, with ids far above GitHub's.
 """
 
 from collections.abc import Iterator
@@ -12,6 +13,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, InstallationId, Instant, RepoId, UserId
 
+TOKENS = 2**52
 ITEMS = "issues"
 """The name of the list of issues and pull requests."""
 
@@ -55,6 +57,10 @@ SCANS = FeatureTable("scans", RepoId, Scan, whole=True)
 
 def scan_installation(owner: UserId) -> InstallationId:
     return InstallationId(-owner)
+
+
+def token_installation(owner: UserId) -> InstallationId:
+    return InstallationId(TOKENS + owner)
 
 
 def is_scan(installation: InstallationId | None) -> bool:

@@ -7,9 +7,9 @@ from typing import Literal
 
 import pytest
 
-from bot.github.client import API_VERSION, NOT_MODIFIED
+from bot.github.client import API_VERSION
 from bot.github.listing import read_comments
-from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, Outcome
+from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, Outcome
 from bot.vocabulary import DAY
 from tests.github.app import INSTALLATION, client, comment, get, is_mint, key, token
 from tests.github.test_listing import COMMENT

@@ -9,9 +9,9 @@ import pytest
 from immutables import Map
 
 from bot.github.app_auth import AppAuth, load_key
-from bot.github.client import NOT_MODIFIED, GithubkitClient
+from bot.github.client import GithubkitClient
 from bot.github.limits import is_limit, named_wait
-from bot.github.port import Answer, Call, NoAnswer, Outcome
+from bot.github.port import NOT_MODIFIED, Answer, Call, NoAnswer, Outcome
 from bot.github.reader import (
     app_call,
     bot_user_call,

@@ -239,8 +239,8 @@ def test_until_when_a_limit_holds() -> None:
 def test_a_new_leader_counts_what_was_written_before() -> None:
     pacer = Pacer(SMALL)
     written = [at(-600), *(at(-100 * nth) for nth in range(1, 6)), Instant(T + 10**9)]
-    pacer.recall(ONE, written, T)
+    pacer.recall({ONE: written}, T)
     assert burst(pacer, COMMENT, T) == 2, "five of seven were within the hour"
     assert pacer.ready_at(COMMENT, T) == at(100)
-    pacer.recall(ONE, (), at(100))
+    pacer.recall({ONE: ()}, at(100))
     assert burst(pacer, COMMENT, at(100)) == 3

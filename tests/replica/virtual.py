@@ -11,12 +11,14 @@ from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from heapq import heappop, heappush
 from itertools import count
+from typing import Self
 
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.github.limits import Limits as Allowance
 from bot.github.pacer import Pacer
 from bot.github.port import Call, NoAnswer, Outcome
+from bot.github.user_token import AsUser
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.faults import chance, within
 from bot.lab.sandbox.wire import Webhook
@@ -27,6 +29,7 @@ from bot.log.history import Change, Slot, Vote
 from bot.log.memory import Memory
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.log.tail import Tail
+from bot.orchestrator.inputs.name_lookup import owners
 from bot.orchestrator.runtime.library import Library
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports, SessionReader
@@ -61,7 +64,7 @@ class Course:
     """How things go by themselves. ``crashes``: numbers of the effects before which the process dies.
 
     ``kept``: how likely what was proposed and not yet committed at a crash is committed all the same. Waits in ms.
-    ``allowance``: what the pacer takes for GitHub's limits.
+    ``allowance``: what the pacer takes for GitHub's limits. ``token``: a user's, in place of the App.
     """
 
     seed: int = 0
@@ -75,6 +78,7 @@ class Course:
     allowance: Allowance = Allowance()
     session: SessionReader | None = None
     library: Library = Library()
+    token: str | None = None
 
 
 Effect = Proposal | Call | Job
@@ -138,7 +142,7 @@ class VirtualReplica:
         """It comes to the webhook endpoint."""
         self._life.receive(webhook)
 
-    def flow(self, until: Duration = Duration(3 * 24 * 3_600_000)) -> "VirtualReplica":
+    def flow(self, until: Duration = Duration(3 * 24 * 3_600_000)) -> Self:
         """Let time pass until nothing is owed any more. Fails when something is, after ``until``."""
         end = self.now + until
         while not self.quiet():
@@ -147,7 +151,7 @@ class VirtualReplica:
             assert self.now <= end, f"still owed: {self.owed()}"
         return self
 
-    def wait(self, duration: int) -> "VirtualReplica":
+    def wait(self, duration: int) -> Self:
         """Let exactly so much time pass."""
         end = Instant(self.now + duration)
         while (at := self._next_at()) is not None and at <= end:
@@ -164,7 +168,8 @@ class VirtualReplica:
         due = self.world.next_due()
         if due is not None and due <= self.now:
             self.world.advance(self.now)
-            self._doorstep += self.world.due_webhooks(self.now)
+            sent = self.world.due_webhooks(self.now)
+            self._doorstep += sent if self.course.limits.has_webhooks else ()
         while self._doorstep:
             self.receive(self._doorstep.pop(0))
         if self._heap and self._heap[0][0] <= self.now:
@@ -215,15 +220,17 @@ class Life:
         self.unanswered: list[Webhook] = []
         self._river = harness
         self._history = harness.history
-        self._port = Port(harness.world, _signed)
+        polls, token = harness.course.limits.polling is not None, harness.course.token
+        self._port = Port(harness.world, _signed, token, {} if polls else None)
         self._events = virtual_loop(self)
         self._committing = 0
         with self._events.running():
             self._tail = Tail(harness.history)
             app = harness.world.store.app
-            ports = Ports(self._clock, harness.history, self, self, self, harness.warnings.append)
+            github = AsUser(self, lambda: owners(self.replica.state)) if token else self
+            ports = Ports(self._clock, harness.history, self, github, self, harness.warnings.append)
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
-            pacer = Pacer(harness.course.allowance)
+            pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
             self.replica.recover()
             self._endpoint = self.replica.endpoint(

@@ -18,6 +18,7 @@ from bot.config.group import GroupFile
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
+from bot.config.user_token import user_auth
 from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.running import Running, running
@@ -33,11 +34,20 @@ log = structlog.get_logger()
     metavar="FILE",
     help="Run as a member of a group, with its file from `ecos group init`.",
 )
+@click.option(
+    "--poll",
+    is_flag=True,
+    help="Ask GitHub for changes, so that no public address is needed. Without an App, use your token.",
+)
 @click.option("--shared", type=int, multiple=True, hidden=True)
 @click.option("--child", is_flag=True, hidden=True)
 @pass_settings
 def serve_command(
-    environment: Mapping[str, str], group: str | None, shared: tuple[int, ...], child: bool
+    environment: Mapping[str, str],
+    group: str | None,
+    poll: bool,
+    shared: tuple[int, ...],
+    child: bool,
 ) -> None:
     """Run the bot until SIGTERM or Ctrl-C.
 
@@ -51,7 +61,7 @@ def serve_command(
         )
     if child:  # of `ecos orchestrate`, without its sockets and token
         end_with_parent()
-    serve(environment, file, shared)
+    serve({**environment, "ECOS_POLL": "yes"} if poll else environment, file, shared)
 
 
 def serve(
@@ -59,6 +69,10 @@ def serve(
 ) -> None:
     pbft = file if isinstance(file, PbftFile) else None
     settings = read_settings(environment, load_key, make_folder, pbft=pbft)
+    if settings.poll and file is not None:
+        raise Misconfigured("A group needs webhooks: leave out --poll, and unset ECOS_POLL")
+    if not settings.app_id:
+        settings = replace(settings, user=user_auth(settings.github_host, environment))
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)
     for name, advice in misspelt(environment):

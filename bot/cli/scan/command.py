@@ -8,7 +8,7 @@ import click
 
 from bot.cli.client.ledger import Opened, opened
 from bot.cli.output.formatting import counted, show, show_result, wants_json
-from bot.cli.scan.github import RateLimited, ReadOnly, token_for
+from bot.cli.scan.github import RateLimited, ReadOnly
 from bot.cli.scan.replica import check_folder
 from bot.cli.scan.report import Data, Report
 from bot.cli.scan.screen import NEXT, UNKNOWN, progress_bar, show_note, show_roll_up, show_screen
@@ -17,6 +17,7 @@ from bot.cli.scan.targets import Target, of_checkout, target_of
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT
 from bot.config.settings import Settings, read_settings
+from bot.config.user_token import token_for
 from bot.config.values import whole_number
 from bot.config.variables import texts_of
 from bot.errors import UserMistake

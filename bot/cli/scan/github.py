@@ -5,14 +5,11 @@ A failure that a few retries do not cure ends the scan, with one line on its cau
 
 import asyncio
 import re
-from collections.abc import Mapping
 from dataclasses import replace
 from urllib.parse import urlsplit
 
-from bot.config.plain_text import unquoted
-from bot.config.programs import output_of
+from bot.config.user_token import SIGN_IN
 from bot.errors import BrokenInvariant, Outage
-from bot.github.app_auth import Token, given_token
 from bot.github.limits import MINUTE, is_limit, named_wait
 from bot.github.port import Answer, Call, GitHub
 from bot.orchestrator.say.log_text import when
@@ -24,8 +21,6 @@ PAUSES = (0.5, 2.0)
 """Seconds before a request that failed is sent again."""
 SHORT_LIMIT = Duration(2 * MINUTE)
 """A rate limit that ends so soon is waited for."""
-VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
-SIGN_IN = "run `gh auth login`, or set GH_TOKEN"
 _SSO = re.compile(r"url=(https://[\w./:?=&%-]+)")
 
 
@@ -35,15 +30,6 @@ class Interrupted(Outage):
 
 class RateLimited(Interrupted):
     pass
-
-
-def token_for(host: str, environment: Mapping[str, str]) -> tuple[Token | None, str]:
-    """The token for the GitHub at ``host``, and where it came from. Raises Misconfigured."""
-    for name in VARIABLES:
-        if environment.get(name, "").strip():
-            return given_token(unquoted(environment[name]), name), name
-    issued = output_of("gh", "auth", "token", "--hostname", host)
-    return (given_token(issued, "`gh auth token`"), "gh") if issued else (None, "")
 
 
 class ReadOnly:

@@ -15,6 +15,7 @@ TIMEOUTS = app.Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,
+    slow_polling=None,
     github=GitHubLimits().faster(FASTER),
     pbft=Times(
         listed=5,

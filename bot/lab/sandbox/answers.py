@@ -33,7 +33,8 @@ def respond(request: Request, outcome: Outcome, common: Mapping[str, str]) -> Re
     headers["x-github-media-type"] = "github.v3; format=json"
     headers["x-github-api-version-selected"] = API_VERSION
     if request.method == "GET" and outcome.status == 200:
-        link = headers.get("link", "").encode()
+        # an ETag holds for one token only
+        link = (headers.get("link", "") + request.headers.get("authorization", "")).encode()
         headers["etag"] = f'W/"{hashlib.sha256(body + link).hexdigest()}"'
         if headers["etag"] in request.headers.get("if-none-match", ""):
             return Response(304, {k: v for k, v in headers.items() if k != "content-type"}, b"")

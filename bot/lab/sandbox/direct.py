@@ -7,12 +7,12 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from urllib.parse import unquote, urlsplit
 
-from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.port import NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
 from bot.lab.sandbox.model.records import Token
 from bot.lab.sandbox.shapes.json import decode, encode
 from bot.lab.sandbox.wire import Answered, Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import InstallationId, Instant
+from bot.vocabulary import HOUR, InstallationId, Instant
 
 JWT_LIFE = 400_000
 """Milliseconds for which a signed JWT is used again, since signing takes longer than the rest of a call."""
@@ -23,11 +23,14 @@ _FOR_EVER = Instant(2**53)
 class Port:
     """Authenticates as the App or one of its installations. Tokens never expire here: the real client renews them.
 
-    ``signed``: returns a JWT of the App that is valid for :data:`JWT_LIFE` from the given time.
+    ``signed``: returns a JWT of the App that is valid for :data:`JWT_LIFE` from the given time. ``user``: a
+    user's token for all calls. With ``cache``, it asks conditionally, and an installation's token changes each hour.
     """
 
     world: World
     signed: Callable[[Instant], str]
+    user: str | None = None
+    cache: dict[Call, Answer] | None = None
 
     def send(self, call: Call, now: Instant) -> Outcome:
         outcome = self._send(call, now)
@@ -37,9 +40,13 @@ class Port:
         return outcome
 
     def _send(self, call: Call, now: Instant) -> Outcome:
-        if call.installation is not None and not self._lets_in(call.installation):
+        if not self.user and call.installation is not None and not self._lets_in(call.installation):
             return NoToken(call.installation, "no token: GitHub answered 403")
         headers = {"authorization": f"Bearer {self._credential(call.installation, now)}"}
+        cache = self.cache if call.etag is None and call.method == "GET" else None
+        known = cache.get(call) if cache is not None else None
+        if etag := known.headers["etag"] if known else call.etag:
+            headers["if-none-match"] = etag
         request = Request(
             call.method, unquote(call.path), dict(call.query), headers, encode(call.body)
         )
@@ -47,19 +54,26 @@ class Port:
         if not isinstance(answer, Answered):
             return NoAnswer(answer.kind, sent=True)
         response = answer.response
-        return Answer(response.status, response.headers, decode(response.body))
+        if known is not None and response.status == 304:
+            return replace(known, headers={**known.headers, **response.headers, NOT_MODIFIED: "1"})
+        outcome = Answer(response.status, response.headers, decode(response.body))
+        if cache is not None and response.status == 200:
+            cache[call] = outcome
+        return outcome
 
     def _credential(self, installation: InstallationId | None, now: Instant) -> str:
+        if self.user:
+            return self.user
         if installation is not None:
-            return self._token(installation)
+            return self._token(installation, "" if self.cache is None else f"_{now // HOUR}")
         return self.signed(Instant(now - now % JWT_LIFE))
 
     def _lets_in(self, installation: InstallationId) -> bool:
         known = self.world.store.installations.get(installation)
         return known is not None and known.suspended is None
 
-    def _token(self, installation: InstallationId) -> str:
-        store, text = self.world.store, f"ghs_{installation}"
+    def _token(self, installation: InstallationId, age: str) -> str:
+        store, text = self.world.store, f"ghs_{installation}{age}"
         if installation in store.installations and text not in store.tokens:
             token = Token(text, installation, None, store.app.permissions, _FOR_EVER)
             self.world.store = replace(store, tokens=store.tokens.set(text, token))

@@ -33,7 +33,7 @@ class Outbound:
         self, store: Store, happening: Happening, now: Instant, plan: FaultPlan
     ) -> tuple[Store, Happened | None]:
         """Queue the webhook of one happening, if the App subscribes to that event."""
-        if not _wants(store.app, happening.event):
+        if not happening.heard or not _wants(store.app, happening.event):
             return store, None
         self.events += 1
         name = guid(self.seed, self.events)

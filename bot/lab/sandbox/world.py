@@ -13,6 +13,7 @@ from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import Caller, caller_of
 from bot.lab.sandbox.changes import workflows
 from bot.lab.sandbox.changes.change import By, Effect
+from bot.lab.sandbox.changes.history import remember
 from bot.lab.sandbox.changes.queue import settle
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.gate import run
@@ -218,6 +219,7 @@ class World:
             self.store = outcome.store
         self.store, queued = settle(self.store, now)
         for happening in (*outcome.happened, *queued):
+            self.store = remember(self.store, happening, now)
             self.store, entry = self._outbound.tell(self.store, happening, now, self.faults)
             if entry is not None:
                 self.journal.append(entry)

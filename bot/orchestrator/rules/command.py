@@ -71,7 +71,9 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
         if _failed(one) or not (may_reply or _acts(placed))
     )
     now = correction.mistaken(heard, wrong, situation.known)
-    facts: list[Fact] = [CommandsHandled(origin, tuple(sorted(digests)), now)]
+    facts: list[Fact] = [
+        CommandsHandled(origin, tuple(sorted(digests)), now, not heard.incoming.edited)
+    ]
     facts += [fact for one in answers for fact in one.facts]
     old = correction.unreact(origin, now, situation.known) if heard.incoming.edited else ()
     face = (*old, *correction.react(origin, Reaction.CONFUSED if now else Reaction.ROCKET))

@@ -38,11 +38,11 @@ from bot.record.inbound import (
     RepositoryChanged,
 )
 from bot.record.payload import Erased, Payload, Received
-from bot.record.text import Text
+from bot.record.text import Place, Text
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import is_ahead
-from bot.vocabulary import Duration, Index, InstallationId, Instant, Term
+from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, Term, TextId
 
 GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """Changes after which texts may be erased."""
@@ -69,7 +69,7 @@ class Context:
     last corrected. ``inbounds``: the inbound of each waiting cause; ``leaving``: the causes among them that may erase
     texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``EarlierEntries``.
     ``shut_out`` is called with an installation that gives no token, ``clock_set_back`` when all waits must restart.
-    ``broken`` is done when this replica must end.
+    ``broken`` is done when this replica must end. ``unreachable``: why polling does not reach GitHub, if so.
     """
 
     def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
@@ -90,6 +90,8 @@ class Context:
         self.surveyed = self.upgrading = False
         self.notices = Notices(ports.warn)
         self.shut_out: Callable[[InstallationId], None] = lambda _: None
+        self.survey_wanted: Callable[[], None] = lambda: None
+        self.unreachable: str | None = None
         self.clock_set_back: Callable[[], None] = lambda: None
         self.broken: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.scheduler = Scheduler(lambda: self.now, self.broke)
@@ -113,8 +115,7 @@ class Context:
 
     def recall(self) -> None:
         """Have the pacer count what was written before this replica began to lead."""
-        for installation, written in self.state.written.items():
-            self._pacer.recall(installation, written, self.now)
+        self._pacer.recall(self.state.written, self.now)
 
     def broke(self, error: BaseException | None) -> None:
         """End this replica, with ``error`` if a coroutine did not handle it."""
@@ -160,6 +161,19 @@ class Context:
         self.delays.note(work, why, again, self.now)
         self.warn(f"{name or work}: {why}; asked again in {wait / 1000:.0f} s")
         return again
+
+    def standing(self, place: Place, content: str) -> TextId | None:
+        """The text of the item's title or body if that is known to be ``content``.
+
+        None while texts may be about to be erased: the known one would go, but the new one must stay.
+        """
+        item = self.state.items.get(IssueId(place.repo, place.number))
+        if item is None or self.leaving:
+            return None
+        for text in (item.title, item.body):
+            if text is not None and self.words(text) == content:
+                return text
+        return None
 
     def watch(self, look: Callable[[State], object], signal: Signal | None = None) -> Signal:
         """A signal that is set whenever ``look`` returns another object than before."""

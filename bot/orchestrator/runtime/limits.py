@@ -4,10 +4,49 @@ from bot.crews import settings
 from bot.frozen import dataclass, field
 from bot.github.writes.task import WriteTimeouts
 from bot.record.draft import Spent
-from bot.vocabulary import DAY, Duration
+from bot.vocabulary import DAY, HOUR, Duration
 
 MOST_DOUBLINGS = 20
 """Limits the exponent; the longest pause is reached long before."""
+
+
+@dataclass(frozen=True, slots=True)
+class Polling:
+    """How often the issues of an ``active`` and of a ``quiet`` repository are listed, and their other lists.
+
+    ``repositories``: how often those are listed; ``retry``: at least, while GitHub does not answer. ``relations``,
+    ``deletions``: how often they are looked for. ``overlap``: how late a list may show a change. ``per_minute``: the
+    requests while nothing changes. ``wait``: how long a change is left to its webhook; 0 if none come.
+    """
+
+    active: Duration = Duration(10_000)
+    quiet: Duration = Duration(100_000)
+    active_others: Duration = Duration(2 * 60_000)
+    quiet_others: Duration = Duration(30 * 60_000)
+    repositories: Duration = Duration(60_000)
+    retry: Duration = Duration(20_000)
+    relations: Duration = HOUR
+    deletions: Duration = DAY
+    overlap: Duration = Duration(5 * 60_000)
+    per_minute: int = 270
+    wait: Duration = Duration(0)
+
+    @property
+    def beside_webhooks(self) -> bool:
+        return self.wait > 0
+
+
+SLOW_POLLING = Polling(
+    active=HOUR,
+    quiet=HOUR,
+    active_others=DAY,
+    quiet_others=DAY,
+    repositories=HOUR,
+    retry=Duration(5 * 60_000),
+    relations=DAY,
+    wait=Duration(15 * 60_000),
+)
+"""Beside webhooks, for those that GitHub never sent."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +80,12 @@ class Limits:
     day: Spent = settings.DAY
     gathering: int = 64
     acting: int = 4
+    polling: Polling | None = None
     timeouts: WriteTimeouts = field(default_factory=WriteTimeouts)
+
+    @property
+    def has_webhooks(self) -> bool:
+        return self.polling is None or self.polling.beside_webhooks
 
     def pause(self, failures: int) -> Duration:
         """How long to wait before the next try after ``failures`` in a row."""

@@ -3,7 +3,7 @@
 GitHub does not say who removed something, so that counts as done by its "ghost" account.
 """
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from bot.errors import Outage
 from bot.github import listing
@@ -19,6 +19,7 @@ from bot.github.reader import (
     spoken,
 )
 from bot.orchestrator.sync.import_piece import Import, Piece, source_at
+from bot.record.comment import CommentKind, comment_of
 from bot.record.inbound import (
     CommentDeleted,
     ItemChange,
@@ -28,8 +29,9 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.text import Place
+from bot.state.kept import own_comment
 from bot.state.model import Repository
-from bot.vocabulary import Instant, IssueId, IssueRef, ItemState, RepoName
+from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
 
 GONE = (404, 410)
 
@@ -107,20 +109,29 @@ async def deleted_comments(
 
     Those that are in the ``thread`` need no request of their own.
     """
-    state, item = work.state, IssueId(work.repo, found.number)
-    origins = state.origins_of.get(item, ())
-    kept = {
-        one.comment for one in origins if one.comment and state.statements[one].text is not None
-    }
-    if not work.scans:
-        kept |= work.context.history.comments_at(item)
+    item = IssueId(work.repo, found.number)
+    kept = kept_comments(work, item)
     if thread is None and len(kept) > 2:
         try:
             thread = await listing.thread(work.ask, work.access, found)
         except NotOffered:
             thread = None
-    listed = {one.id for one in thread or ()}
-    for origin in (Origin(item, one) for one in sorted(kept - listed)):
+    await confirm_deleted(work, item, kept - {one.id for one in thread or ()})
+
+
+def kept_comments(work: Import, item: IssueId) -> set[CommentId]:
+    """The comments whose deletion matters. A review cannot be deleted."""
+    state = work.state
+    origins = state.origins_of.get(item, ())
+    kept = {one.comment for one in origins if state.statements[one].text is not None}
+    if not work.scans:
+        kept |= {*work.context.history.comments_at(item), own_comment(item, state) or CommentId(0)}
+    return {one for one in kept if one and comment_of(one)[0] is not CommentKind.REVIEW}
+
+
+async def confirm_deleted(work: Import, item: IssueId, comments: Collection[CommentId]) -> None:
+    """Ask for each of ``comments``, and log those that are gone."""
+    for origin in (Origin(item, one) for one in sorted(comments)):
         call = comment_call(work.access, work.home.snapshot.name, origin)
         known = work.state.items.get(item)
         if known is not None and _gone(await work.ask(call)):

@@ -155,7 +155,9 @@ class Relations:
         if not (same and own and there) or self._native(link) != before or self._in_hand(link):
             return
         texts = work.texts(Place(other.repo, other.number))
-        near, far = replace(own, body=None), texts.item(replace(found, body=None))
+        at_least = max(own.updated_at, before.heard_at)  # a relation may not move an item's time
+        near = replace(own, body=None, updated_at=at_least)
+        far = texts.item(replace(found, body=None))
         ends = (near, far) if other == link.target else (far, near)
         changed = RelationChanged(work.source(GHOST), link, present, ends, there.snapshot)
         await work.say(Piece(f"relation/{work.state.applied}", changed, texts.all))

@@ -51,7 +51,7 @@ class SurveyWorker:
 
     async def run(self) -> None:
         context, failures = self._context, 0
-        context.shut_out = self.refused
+        context.shut_out, context.survey_wanted = self.refused, self._want
         while True:
             while not self._is_due():
                 await self._due.wait(self._look_again_at())

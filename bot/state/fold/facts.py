@@ -29,7 +29,7 @@ from bot.record.link import (
 )
 from bot.registry import Registry, derived
 from bot.state import deliveries, graph, imports, keys, tables
-from bot.state.feature_tables import plans
+from bot.state.feature_tables import answered, plans
 from bot.state.fold import away, moves
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
 from bot.state.pending import Mistaken
@@ -201,6 +201,8 @@ def _handle_commands(branch: State, fact: CommandsHandled, index: Index, now: In
         branch.mistaken = branch.mistaken.set(item, after)
     elif before:
         branch.mistaken = branch.mistaken.delete(item)
+    if fact.first:
+        answered.note(branch, fact.origin, index)
     graph.touch(branch, item, index)
 
 

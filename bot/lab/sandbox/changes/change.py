@@ -6,7 +6,7 @@ from typing import Literal
 from bot.lab.sandbox.model.check_records import CheckRun
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
-from bot.vocabulary import CommentId, InstallationId, RepoId, UserId
+from bot.vocabulary import CommentId, InstallationId, IssueId, RepoId, UserId
 
 EffectKind = Literal[
     "comment-created", "comment-edited", "comment-deleted",
@@ -60,7 +60,10 @@ class Effect:
 
 @dataclass(frozen=True, slots=True)
 class Happening:
-    """One event for the App; ``payload`` has everything except what all webhooks have in common."""
+    """One event for the App; ``payload`` has everything except what all webhooks have in common.
+
+    ``heard``: the App is installed there. ``ends``: of a relation, the one in this repository first.
+    """
 
     event: str
     action: str | None
@@ -69,6 +72,8 @@ class Happening:
     repo: Json | None = None
     repo_id: RepoId | None = None
     installation: InstallationId | None = None
+    heard: bool = True
+    ends: tuple[IssueId, IssueId] | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,7 @@
 """Creates events about a repository and the items in it."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.model.records import Issue, Repository
@@ -17,12 +17,11 @@ from bot.vocabulary import ItemKind, UserId
 def about(
     store: Store, repo: Repository, event: tuple[str, str | None], sender: UserId, payload: Json
 ) -> tuple[Happening, ...]:
-    """One event in ``repo``, or none if the App is not installed there, or is suspended."""
+    """One event in ``repo``. The App does not hear it if it is not installed there, or is suspended."""
     found = store.installation_for(repo)
     if found is None or found.suspended is not None:
-        return ()
-    shown = repository(store, repo)
-    return (Happening(event[0], event[1], sender, payload, shown, repo.id, found.id),)
+        return (Happening(*event, sender, payload, repo_id=repo.id, heard=False),)
+    return (Happening(*event, sender, payload, repository(store, repo), repo.id, found.id),)
 
 
 def about_item(
@@ -61,4 +60,6 @@ def about_both(
         payload |= {f"{name}_id": item.id, name: issue(store, item)}
         if item is not here:
             payload[f"{name}_repo"] = repository(store, home)
-    return about(store, repo, (ends.event, action), sender, payload)
+    (there,) = (item.at for item in ends.named.values() if item is not here)
+    (happening,) = about(store, repo, (ends.event, action), sender, payload)
+    return (replace(happening, ends=(here.at, there)),)

@@ -1,25 +1,43 @@
-"""Of GitHub's GraphQL API, only the mutation ``minimizeComment``. Its errors have the status 200."""
+"""Of GitHub's GraphQL API, only ``minimizeComment`` and a query for editors. Its errors have the status 200."""
 
 import re
+from base64 import urlsafe_b64decode
 from dataclasses import replace
 
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed, reaches
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.comments import minimize_comment
+from bot.lab.sandbox.model.records import Comment, Issue
 from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.shapes.json import Json
+from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id
+from bot.record.comment import CommentKind, comment_id
 from bot.vocabulary import ItemKind, Permission
 
 _MINIMIZE = re.compile(
     r"mutation\(\$id:ID!\)\{minimizeComment\(input:\{subjectId:\$id,classifier:OUTDATED\}\)"
     r"\{clientMutationId\}\}"
 )
+_EDITORS = (
+    "query($ids:[ID!]!){nodes(ids:$ids){id...onComment{bodylastEditedAteditor{"
+    "__typenamelogin...onUser{databaseId}...onBot{databaseId}}}}}"
+)
+_COMMENTS = {
+    "IC": CommentKind.COMMENT,
+    "PRR": CommentKind.REVIEW,
+    "PRRC": CommentKind.REVIEW_COMMENT,
+}
 
 
 def answer(call: Call) -> Outcome:
     query, variables = "".join(call.text("query", "Query").split()), call.body.get("variables")
+    if query == _EDITORS and isinstance(variables, dict):
+        return Outcome(200, {"data": {"nodes": [_text(call, node) for node in variables["ids"]]}})
     if not _MINIMIZE.fullmatch(query) or not isinstance(variables, dict):
-        raise Refusal(422, "Of GraphQL, the sandbox has only minimizeComment as OUTDATED")
+        raise Refusal(
+            422, "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, and editors"
+        )
     store, node = call.store, variables.get("id")
     one = next((one for one in store.comments.values() if node_id("IC", one.id) == node), None)
     if one is None or not can_see(store, call.caller, store.repositories[one.on.repo]):
@@ -28,6 +46,30 @@ def answer(call: Call) -> Outcome:
         return _error("FORBIDDEN", "Resource not accessible by integration")
     done = {"data": {"minimizeComment": {"clientMutationId": None}}}
     return changed(minimize_comment(store, call.by, one), 200, done)
+
+
+def _text(call: Call, node: str) -> Json | None:
+    """An item or comment with its last edit; ``None`` if the caller cannot see it."""
+    store, (kind, _, coded) = call.store, node.partition("_")
+    number = int(urlsafe_b64decode(f"{coded}=="))
+    text: Comment | Issue | None = store.issue_with_id(number)
+    if kind in _COMMENTS:
+        text = store.comments.get(comment_id(_COMMENTS[kind], number))
+    if text is None:
+        return None
+    place = text.on if isinstance(text, Comment) else text.at
+    if not can_see(store, call.caller, store.repositories[place.repo]):
+        return None
+    shown: Json = {"id": node, "body": text.body or "", "lastEditedAt": None, "editor": None}
+    if (edit := store.history.edits.get(node)) is not None:
+        by = store.users[edit.by]
+        editor = {
+            "__typename": by.kind,
+            "login": by.login.removesuffix("[bot]"),
+            "databaseId": by.id,
+        }
+        shown |= {"lastEditedAt": iso(edit.at), "editor": editor}
+    return shown
 
 
 def _may(call: Call, kind: ItemKind) -> bool:

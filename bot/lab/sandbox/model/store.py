@@ -9,6 +9,7 @@ from immutables import Map
 
 from bot.frozen import dataclass, field, replace
 from bot.lab.sandbox.model.check_records import CheckRun, Queued, Required, WorkflowRun
+from bot.lab.sandbox.model.history import History
 from bot.lab.sandbox.model.records import (
     GITHUB,
     App,
@@ -87,6 +88,7 @@ class Store:
     deliveries: Map[DeliveryId, Delivery] = Map()
     open_items: Map[RepoId, int] = Map()
     last_numbers: Map[RepoId, int] = field(default_factory=Map)
+    history: History = field(default_factory=History)
     last_review: int = 0
     next_id: int = FIRST_ID
 

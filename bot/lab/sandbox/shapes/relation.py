@@ -49,9 +49,11 @@ def _parent_url(store: Store, at: IssueId) -> str | None:
 def shown_together(store: Store, here: Repository, other: Repository) -> bool:
     """Whether an event in ``here`` may show ``other`` to the App.
 
-    The installation decides that. A token may cover less, which is not checked here.
+    The installation decides that; without one, the owner. A token may cover less, which is not checked here.
     """
     if other.id == here.id or other.visibility is Visibility.PUBLIC:
         return True
     installation = store.installation_for(here)
-    return installation is not None and store.installation_for(other) == installation
+    if installation is None:
+        return other.owner == here.owner
+    return store.installation_for(other) == installation

@@ -97,7 +97,7 @@ def repository(store: Store, repo: Repository) -> Json:
         "open_issues_count": open_items,
         "created_at": born,
         "updated_at": born,
-        "pushed_at": born,
+        "pushed_at": iso(store.history.pushed.get(repo.id, repo.created_at)),
     }
     shown |= {name: api + path for name, path in _LINKS.items()}
     return shown | dict.fromkeys(_ZEROS, 0) | dict.fromkeys(_HAS_NOT, False)

@@ -1,0 +1,7 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.polling.worker import Poller
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.answered import ANSWERED
+
+POLLING = Feature(tables=(ANSWERED,), works=(Poller,))

@@ -1,0 +1,224 @@
+"""One poll of one repository: reads the lists that are due, and logs what is new.
+
+The list of issues shows nearly every change, so the others are read when it has changed, and rarely otherwise.
+"""
+
+import json
+from collections.abc import Callable, Iterable
+from typing import Any, TypeVar
+
+from bot.features.polling import comparing, threads, webhooks
+from bot.features.polling.lists import Changed, ListReader
+from bot.features.polling.schedule import Turns
+from bot.features.polling.threads import Threads
+from bot.features.polling.webhooks import Hook, Window
+from bot.frozen import replace
+from bot.github import changes
+from bot.github.changes import ChangedComment, ChangedItem, EndedRun, IssueEvent
+from bot.github.objects import instant
+from bot.github.reader import NotOffered
+from bot.orchestrator.inputs.admission import admitted
+from bot.orchestrator.runtime.limits import Polling
+from bot.orchestrator.sync.import_differences import deleted_comments
+from bot.orchestrator.sync.import_piece import Import
+from bot.record.comment import CommentKind
+from bot.record.entry import Proposal
+from bot.record.inbound import CommentWritten
+from bot.record.payload import Received
+from bot.state.feature_tables.agents import bot_works_in
+from bot.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
+from bot.webhooks.translate import Malformed, Texts, Translated, translate
+
+T = TypeVar("T")
+PREFIX = "poll:"
+DELIVERY = DeliveryId("poll")
+FOLLOWED = 6
+"""For so many active intervals after a change, all lists are read at each turn: one may lag behind another."""
+
+
+class RepositoryPoll:
+    """``work`` returns the repository, and how to reach GitHub and the log. ``changed``: when it last changed.
+
+    ``since``: from when on its changes may not be in the log. ``began``: the first start of polling on this log.
+    """
+
+    def __init__(
+        self, work: Callable[[], Import], pace: Polling, since: Instant, began: Instant
+    ) -> None:
+        self._work, self._pace, self._began = work, pace, began
+        self.changed = Instant(0)
+        self.default_branch = ""
+        self._followed_until = Instant(0)
+        self._kinds: set[ItemKind] = set()
+        self._page: dict[int, tuple[Instant, int]] = {}
+        """The first page of the items: number → its time, and how many comments it had."""
+        self._explained: dict[int, Instant] = {}
+        self._items = ListReader(changes.ITEMS, _updated, since)
+        self._comments = ListReader(changes.COMMENTS, _updated, since)
+        self._line_comments = ListReader(changes.LINE_COMMENTS, _updated, since)
+        self._events = ListReader(changes.EVENTS, _created, since)
+        self._runs = ListReader(changes.RUNS, _updated, since)
+        self._others: tuple[ListReader[Any], ...] = (
+            *(self._comments, self._line_comments, self._events),
+            *(() if pace.beside_webhooks else (self._runs,)),
+        )
+
+    @property
+    def complete(self) -> Instant:
+        """All changes before this time are in the log."""
+        return min(entries.complete for entries in (self._items, *self._others))
+
+    def due(self, turns: Turns) -> Instant:
+        return turns.after(self._items.asked, turns.items)
+
+    async def poll(self, turns: Turns) -> None:
+        """Raises Outage: NotOffered if GitHub does not show the issues."""
+        work, since = self._work(), self._items.since
+        items = await self._read(work, self._items)
+        self._note(items, work.context.now)
+        due = self._due_lists(turns, items, work.context.now)
+        comments = await self._read_other(work, self._comments, due)
+        line_comments = await self._read_other(work, self._line_comments, due)
+        events = await self._read_other(work, self._events, due)
+        runs = await self._read_other(work, self._runs, due)
+        changed = Threads(work, items.new)
+        await changed.add_comments(CommentKind.COMMENT, comments.new)
+        await changed.add_comments(CommentKind.REVIEW_COMMENT, line_comments.new)
+        await changed.add_events(events.new)
+        hooks = await self._hooks(work, changed, since) if changed.all else []
+        await self.log(work, [*hooks, *map(webhooks.run, runs.new)])
+        await self._look_for_gone(work, items, changed)
+        for read in (items, comments, line_comments, events, runs):
+            read.keep()
+
+    async def log(self, work: Import, hooks: Iterable[Hook]) -> None:
+        """Translate ``hooks`` as the endpoint does, and append those that are not in the log."""
+        context, batch = work.context, list[Proposal]()
+        texts = Texts(
+            work.around.salt,
+            context.standing,
+            lambda bot, repo: bot_works_in(bot, repo, context.state),
+        )
+        for place, hook in enumerate(hooks):
+            if _is_logged(work, hook.name):
+                continue
+            cause = _cause(work, hook.name or f"change/{context.state.applied}/{place}")
+            around = webhooks.envelope(work.home.snapshot, work.access, self.default_branch)
+            try:
+                payload = json.dumps(around | hook.payload).encode()
+                meaning = translate(hook.event, DELIVERY, payload, texts)
+            except Malformed as mistake:
+                context.warn(f"{cause} is left out: {mistake}")
+                continue
+            if isinstance(meaning, Translated) and admitted(meaning.inbound, context.state):
+                inbound = meaning.inbound
+                if hook.listed and isinstance(inbound, CommentWritten):
+                    inbound = replace(inbound, imported=True)
+                context.words.keep(meaning.texts)
+                batch.append(context.own.encode(Received(inbound), cause, meaning.texts))
+        if batch:
+            await context.commit(*batch)
+
+    async def _read(self, work: Import, entries: ListReader[T]) -> Changed[T]:
+        call = entries.kind.call(work.access, work.home.snapshot.name)
+        return await entries.read(work.ask, call, self._pace, work.context.now)
+
+    async def _read_other(
+        self, work: Import, entries: ListReader[T], due: list[ListReader[Any]]
+    ) -> Changed[T]:
+        if entries not in due:
+            return Changed()
+        try:
+            return await self._read(work, entries)
+        except NotOffered as refusal:
+            entries.refused_until = Instant(work.context.now + DAY)
+            what = f"polling of {entries.kind.name} for {work.home.snapshot.name.owner}"
+            work.context.notices.note(what, str(refusal))
+            return Changed()
+
+    def _note(self, items: Changed[ChangedItem], now: Instant) -> None:
+        """A list with several pages is taken to have both kinds of items."""
+        if items.first is not None:
+            self._kinds = {*map(_kind, items.first)} if items.whole else {*ItemKind}
+            self.changed = max((self.changed, *(_updated(item.read) for item in items.first)))
+        if items.new:
+            self._followed_until = Instant(now + FOLLOWED * self._pace.active)
+
+    def _due_lists(
+        self, turns: Turns, items: Changed[ChangedItem], now: Instant
+    ) -> list[ListReader[Any]]:
+        """A turn that was missed in a sleep is not made up for: the list of issues shows where that is needed."""
+        due, pulls = [], ItemKind.PULL_REQUEST in map(_kind, items.new)
+        for entries in self._others:
+            needs = {ItemKind.PULL_REQUEST} if entries is self._line_comments else {*ItemKind}
+            if not needs & self._kinds or now < entries.refused_until:
+                entries.skip(self._pace, now)
+                continue
+            turn = turns.after(
+                Instant(max(entries.asked, now - turns.items * 3 // 2)), turns.others
+            )
+            followed = pulls if entries is self._runs else now < self._followed_until
+            if followed or turn <= now:
+                due.append(entries)
+        return due
+
+    async def _hooks(self, work: Import, changed: Threads, since: Instant) -> list[Hook]:
+        self._explained = {number: at for number, at in self._explained.items() if at >= since}
+        for number, thread in changed.all.items():
+            await threads.complete(work, thread, since)
+            thread.new = thread.new and not _is_logged(work, f"{number}/opened")
+            thread.explained = max(self._explained.get(number, since), thread.last_act)
+            self._explained[number] = thread.explained
+            if self._pace.beside_webhooks:
+                threads.leave_out_known(work, thread)
+        app, edits = work.around.app or work.state.app, await changed.editors()
+        commands = Instant(max(self._began, work.context.now - DAY))
+        window, each = Window(since, commands, edits, app.user if app else None), []
+        for thread in changed.all.values():
+            known = self._pace.beside_webhooks and not thread.differs.other
+            hooks = webhooks.hooks_of(thread, replace(window, since=FOREVER) if known else window)
+            hooks = [hook for hook in hooks if not _is_logged(work, hook.name)]
+            hooks += [*webhooks.rest_of(thread, hooks, window)]
+            each.append(hooks + await threads.relations(work, thread, window.me))
+        return webhooks.in_order(each)
+
+    async def _look_for_gone(
+        self, work: Import, items: Changed[ChangedItem], changed: Threads
+    ) -> None:
+        """What was on the first page is missed at once if it goes; for the rest there is the daily look."""
+        if items.first is None:
+            return
+        page = {item.read.number: (_updated(item.read), item.read.comments) for item in items.first}
+        oldest = 0 if items.whole else min((at for at, _ in page.values()), default=0)
+        for number, (at, _) in sorted(self._page.items()):
+            if number not in page and at > oldest and number not in changed.all:
+                await comparing.gone(work, number)
+        for number, thread in changed.all.items():
+            at, count = self._page.get(number, (FOREVER, 0))
+            count += sum(
+                comment.kind is CommentKind.COMMENT and comment.created_at > at
+                for comment in thread.comments
+            )
+            if thread.unexplained or thread.item.read.comments < count:
+                await deleted_comments(work, thread.read)
+        self._page = page
+
+
+def _updated(entry: ChangedItem | ChangedComment | EndedRun) -> Instant:
+    return instant(entry.updated_at)
+
+
+def _created(event: IssueEvent) -> Instant:
+    return instant(event.created_at)
+
+
+def _kind(item: changes.Listed[ChangedItem]) -> ItemKind:
+    return ItemKind.PULL_REQUEST if item.read.pull_request else ItemKind.ISSUE
+
+
+def _cause(work: Import, name: str) -> str:
+    return f"{PREFIX}{work.repo}/{name}"
+
+
+def _is_logged(work: Import, name: str | None) -> bool:
+    return name is not None and bool(work.context.history.by_key(_cause(work, name)))

@@ -1,0 +1,55 @@
+"""How often each repository is asked. Pure.
+
+Each has its own place in an interval, so that the requests are spread evenly.
+"""
+
+from collections.abc import Mapping
+
+from bot.frozen import dataclass
+from bot.github.limits import MINUTE
+from bot.orchestrator.runtime.limits import Polling
+from bot.vocabulary import DAY, Duration, Instant, RepoId
+
+OTHER_LISTS = 4
+"""The most lists of a repository beside that of its issues."""
+QUIET_SHARE = 0.7
+"""The most that quiet repositories take of all requests. With more repositories, each is asked more rarely."""
+
+
+@dataclass(frozen=True, slots=True)
+class Turns:
+    """The intervals of a repository's list of ``items`` and of its ``others``. ``phase``: its place, from 0 to 1."""
+
+    items: Duration
+    others: Duration
+    phase: float = 0
+
+    def after(self, asked: Instant, interval: Duration) -> Instant:
+        """The first turn after ``asked``."""
+        return Instant(asked + interval - (asked - int(self.phase * interval)) % interval)
+
+
+def plan(
+    changed: Mapping[RepoId, Instant], pace: Polling, now: Instant, *, saving: bool = False
+) -> dict[RepoId, Turns]:
+    """Of the repositories that ``changed`` within a day, the latest are active: as many as the requests allow.
+
+    ``saving``: polling has used its share of the rate limit, so none is.
+    """
+    quiet = _rate(pace.quiet, pace.quiet_others) * len(changed)
+    stretch = max(1.0, quiet / (pace.per_minute * QUIET_SHARE))
+    slow = Duration(int(pace.quiet * stretch)), Duration(int(pace.quiet_others * stretch))
+    fast = pace.active, pace.active_others
+    more = _rate(*fast) - _rate(*slow)
+    room = 0 if saving or more <= 0 else int((pace.per_minute - quiet / stretch) / more)
+    latest = sorted(changed, key=lambda repo: (-changed[repo], repo))[:room]
+    active = {repo for repo in latest if changed[repo] > now - DAY}
+    return {
+        repo: Turns(*(fast if repo in active else slow), place / len(changed))
+        for place, repo in enumerate(sorted(changed))
+    }
+
+
+def _rate(items: Duration, others: Duration) -> float:
+    """Requests a minute for one repository."""
+    return MINUTE / items + OTHER_LISTS * MINUTE / others

@@ -1,0 +1,155 @@
+"""Collects the new comments and events of each changed item, and compares the item with the state.
+
+Its functions raise Outage.
+"""
+
+from functools import partial
+
+from bot.features.polling import comparing, webhooks
+from bot.features.polling.webhooks import Differences, Hook, Thread, Written
+from bot.github import changes, listing, reader
+from bot.github.changes import ChangedComment, ChangedItem, Edit, IssueEvent, Json, Listed
+from bot.github.objects import Pull, instant, parse
+from bot.github.reader import NotOffered
+from bot.orchestrator.sync.import_differences import is_at
+from bot.orchestrator.sync.import_piece import Import
+from bot.record.comment import CommentKind
+from bot.record.link import Origin
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.claims import marked
+from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState, RepoName, UserId
+
+
+class Threads:
+    """The changed items of one poll, by number."""
+
+    def __init__(self, work: Import, items: list[Listed[ChangedItem]]) -> None:
+        self._work = work
+        self.all = {item.read.number: _thread(item) for item in items}
+
+    async def add_comments(self, kind: CommentKind, comments: list[Listed[ChangedComment]]) -> None:
+        for comment in comments:
+            number = reader.number_at(comment.read.issue_url or comment.read.pull_request_url)
+            if thread := await self._thread(number):
+                thread.comments.append(Written.comment(kind, comment))
+
+    async def add_events(self, events: list[Listed[IssueEvent]]) -> None:
+        for event in events:
+            if event.read.issue and (thread := await self._thread(event.read.issue.number)):
+                thread.events.append(event)
+
+    async def editors(self) -> dict[str, Edit | None]:
+        work, edits = self._work, dict[str, Edit | None]()
+        nodes = [node for thread in self.all.values() for node in thread.to_ask() if node]
+        for start in range(0, len(nodes), changes.MOST_NODES):
+            call = changes.editors_call(work.access, nodes[start : start + changes.MOST_NODES])
+            edits |= changes.read_editors(await work.ask(call))
+        return edits
+
+    async def _thread(self, number: int) -> Thread | None:
+        """The list of items may not show a change that another list does."""
+        missing = number and number not in self.all
+        if missing and (item := await _item(self._work, self._work.ref(number))):
+            self.all[number] = _thread(item)
+        return self.all.get(number)
+
+
+async def complete(work: Import, thread: Thread, since: Instant) -> None:
+    """Fetch what only the API of pull requests shows, and find out what is new."""
+    read, item = thread.read, IssueId(work.repo, thread.read.number)
+    if read.kind is ItemKind.PULL_REQUEST:
+        outcome = await work.ask(changes.pull_call(work.access, work.ref(read.number)))
+        thread.pull = reader.if_present(outcome, Json, "a pull request")
+        thread.comments += await _reviews(work, item, since) if thread.pull else ()
+    moved = any(event.read.event == "transferred" for event in thread.events)
+    if moved or (item not in work.state.items and read.created_at < since):
+        await comparing.transferred(work, read)
+    thread.new = read.created_at >= since and not moved and item not in work.state.moved.values()
+    thread.differs = _differences(work, thread)
+
+
+def leave_out_known(work: Import, thread: Thread) -> None:
+    """Beside webhooks: drop what the state shows already, so that it is not logged a second time."""
+    state, item = work.state, IssueId(work.repo, thread.read.number)
+    stored = work.context.history.comments_at(item)
+
+    def is_known(comment: Written) -> bool:
+        known = state.statements.get(Origin(item, comment.id))
+        if known is not None and known.text is not None:
+            return work.context.words(known.text) == comment.json.get("body")
+        return comment.id in stored or (comment.json.get("user") or {}).get("type") == "Bot"
+
+    thread.new = thread.new and item not in state.items
+    thread.comments = [comment for comment in thread.comments if not is_known(comment)]
+    thread.events = thread.events if thread.differs.marks or thread.differs.other else []
+
+
+async def relations(work: Import, thread: Thread, me: UserId | None) -> list[Hook]:
+    """The state has those that ecos made from their receipts."""
+    hooks = []
+    for event in thread.events:
+        field, _, verb = event.read.event.rpartition("_")
+        other = getattr(event.read, field) if field in webhooks.RELATIONS else None
+        own = event.read.actor is not None and event.read.actor.id == me
+        if other is None or own or verb not in ("added", "removed"):
+            continue
+        name = RepoName(other.repository.owner.login, other.repository.name)
+        if there := await _item(work, IssueRef(name, other.number)):
+            hooks.append(webhooks.relation(event, field, thread.item.json, there.json))
+    return hooks
+
+
+def _thread(item: Listed[ChangedItem]) -> Thread:
+    return Thread(item, reader.item_from(item.read))
+
+
+async def _item(work: Import, ref: IssueRef) -> Listed[ChangedItem] | None:
+    """``None`` if it is gone, or elsewhere."""
+    shown = reader.if_present(await work.ask(reader.item_call(work.access, ref)), Json, "an item")
+    if shown is None:
+        return None
+    item = Listed(parse(shown, ChangedItem, "an item"), shown)
+    return item if is_at(reader.item_from(item.read), ref) else None
+
+
+async def _reviews(work: Import, pull: IssueId, since: Instant) -> list[Written]:
+    """Those that are new, or say something else than the state knows."""
+    call = changes.reviews_call(work.access, work.ref(pull.number))
+    read = partial(changes.entries, shape=changes.Review, what="reviews")
+    try:
+        reviews = await listing.whole(work.ask, call, read)
+    except NotOffered:
+        return []
+    written = []
+    for listed in reviews:
+        if listed.read.submitted_at is None or not listed.read.body:
+            continue
+        review = Written.review(listed, instant(listed.read.submitted_at))
+        known = work.state.statements.get(Origin(pull, review.id))
+        words = work.context.words(known.text) if known and known.text else None
+        if review.created_at >= since or words not in (None, listed.read.body):
+            written.append(review)
+    return written
+
+
+def _differences(work: Import, thread: Thread) -> Differences:
+    state, words, read = work.state, work.context.words, thread.read
+    item = IssueId(work.repo, read.number)
+    known = state.items.get(item)
+    if known is None:
+        return Differences(body=read.body is not None, other=True, marks=True)
+    if known.updated_at > read.updated_at:
+        return Differences()
+    if thread.pull is None:
+        marks = read.kind is ItemKind.ISSUE and read.marks != marked(item, state).marks
+    else:
+        pull = parse(thread.pull, Pull, "a pull request")
+        shown = pull.head.sha if pull.head else None, pull.branches()
+        stored = state.heads.get(item), BRANCHES.of(state).get(item)
+        marks = read.state is ItemState.OPEN and shown != stored
+    return Differences(
+        read.body != (known.body and words(known.body)),
+        (read.state, read.title) != (known.state, words(known.title)),
+        marks,
+        known.updated_at < read.updated_at,
+    )

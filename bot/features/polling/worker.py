@@ -1,0 +1,323 @@
+"""Runs the polling: one coroutine for each repository, one for the list of repositories, and two that compare.
+
+The list of repositories also shows whether GitHub can be reached. While it cannot, nothing else is asked.
+"""
+
+from collections import deque
+from collections.abc import Awaitable, Callable, Iterable
+from functools import partial
+from hashlib import sha256
+
+from bot.errors import Outage
+from bot.features.polling import comparing, schedule
+from bot.features.polling.repository import PREFIX, RepositoryPoll
+from bot.features.polling.webhooks import push
+from bot.frozen import dataclass, field
+from bot.github import changes, listing, reader
+from bot.github.changes import PushedRepository
+from bot.github.objects import instant
+from bot.github.port import Answer, Call, Outcome
+from bot.github.reader import NotOffered
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.admission import of_the_ecosystem
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.limits import MOST_DOUBLINGS, Polling
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.import_piece import Import, Job
+from bot.record.inbound import RepositorySnapshot
+from bot.record.payload import Reconciled
+from bot.state.imports import SCANS
+from bot.state.pending import is_ahead
+from bot.vocabulary import HOUR, Duration, Instant, RepoId
+
+BEGAN, MARK = f"{PREFIX}began", f"{PREFIX}complete"
+"""The keys of the entries that say when polling first started, and up to when all changes are in the log."""
+AT_ONCE = 4
+"""Repositories that are read at the same time."""
+COUNTED = 1_500
+"""Requests of an hour that count against the rate limit, after which polling slows down."""
+COMPARING = 150
+"""Requests an hour for the daily look."""
+
+
+@dataclass(slots=True)
+class _Served:
+    """``listed``: as GitHub last listed it. ``wake`` is set when it may be due earlier than it was.
+
+    ``again``: when to ask after a failure. ``compared``: when each comparison was last made.
+    """
+
+    poll: RepositoryPoll
+    wake: Signal
+    listed: PushedRepository
+    turns: schedule.Turns
+    again: Instant = Instant(0)
+    pages: comparing.Pages = field(default_factory=dict)
+    compared: dict[str, Instant] = field(default_factory=dict)
+
+
+class Poller(FeatureWorker):
+    """Implements ``ImportPacing`` too. ``_listed_at``: when GitHub last listed the repositories; 0 while it fails."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._served: dict[RepoId, _Served] = {}
+        self._listing: object = None
+        self._listed_at = self._began = self._since = Instant(0)
+        self._counted: deque[Instant] = deque()
+        self._reading = 0
+        self._queue: deque[Signal] = deque()
+        self._check = Signal(context.scheduler)
+
+    @property
+    def _pace(self) -> Polling:
+        assert self._context.limits.polling is not None, "it runs only then"
+        return self._context.limits.polling
+
+    async def run(self) -> None:
+        context = self._context
+        if context.limits.polling is None:
+            return
+        if not self._began:
+            await self._begin()
+        failures = 0
+        while True:
+            try:
+                await self._list()
+            except Outage as outage:
+                self._lose(outage)
+                pause = min(context.limits.pause(failures), self._pace.retry)
+                failures += 1
+                await context.scheduler.sleep_until(Instant(context.now + pause))
+                continue
+            failures = 0
+            await self._mark()
+            await self._check.wait(Instant(context.now + self._pace.repositories))
+
+    async def _begin(self) -> None:
+        """After a scan, the import reads what changed since. Beside webhooks, a day is looked at again."""
+        context, pace = self._context, self._pace
+        if not context.history.by_key(BEGAN):
+            scanned = SCANS.of(context.state) and not pace.beside_webhooks
+            upto = context.now if scanned else context.state.reconciled
+            await context.propose(Reconciled(upto), BEGAN)
+        began = context.history.by_key(BEGAN)[0].entry.recorded_at
+        began = min(began, context.now)
+        self._began = Instant(began - began % 1_000)  # GitHub's times are whole seconds
+        marked = context.state.reconciled
+        marked = self._began if is_ahead(marked, context.now) else marked
+        self._since = Instant(marked - pace.overlap)
+        if pace.beside_webhooks:
+            self._since = Instant(max(self._began, min(marked, context.now - pace.deletions)))
+            await context.scheduler.sleep_until(Instant(context.now + pace.wait))
+        context.watch(lambda state: state.repositories, self._check)
+        context.scheduler.start(self._compare("relations", pace.relations, self._relations))
+        context.scheduler.start(self._compare("deletions", pace.deletions, self._deletions))
+
+    async def _list(self) -> None:
+        """Read the repositories, have the survey log what changed in them, and plan the polls."""
+        context, listed = self._context, dict[RepoId, PushedRepository]()
+        call, read = reader.installations_call(), reader.read_installations
+        installations = of_the_ecosystem(await listing.whole(self.send, call, read), context.state)
+        for installation in installations:
+            call = reader.installation_repositories_call(installation.id)
+            try:
+                listed |= {r.id: r for r in await listing.whole(self.send, call, _repositories)}
+            except NotOffered:
+                continue  # the survey reports that
+        summary = installations, {repo: (r.snapshot(), r.topics) for repo, r in listed.items()}
+        if self._listing not in (None, summary) or (self._listing is None and self._lacks(listed)):
+            context.survey_wanted()
+        self._listing, paused = summary, not self._may_ask()
+        if context.unreachable:
+            context.unreachable = None
+            context.warn("GitHub answers again")
+        self._listed_at = context.now
+        await self._serve(listed)
+        self._plan(wake=paused)
+
+    def _lacks(self, listed: Iterable[RepoId]) -> bool:
+        """Whether the survey at the start failed, or is out of date."""
+        return self._context.surveyed and {*listed} != {*self._context.state.repositories}
+
+    def _lose(self, outage: Outage) -> None:
+        if not self._context.unreachable:
+            self._context.warn(f"{outage}; ecos keeps trying, and then catches up")
+        self._context.unreachable, self._listed_at = str(outage), Instant(0)
+
+    async def _serve(self, listed: dict[RepoId, PushedRepository]) -> None:
+        context, first = self._context, not self._served
+        for repo in self._served.keys() - listed.keys():
+            self._served.pop(repo).wake.set()
+        for repo, shown in listed.items():
+            if (served := self._served.get(repo)) is None:
+                since = self._since if first else Instant(context.now - self._pace.overlap)
+                poll = RepositoryPoll(partial(self._work, repo), self._pace, since, self._began)
+                turns = schedule.Turns(self._pace.quiet, self._pace.quiet_others)
+                served = self._served[repo] = _Served(poll, Signal(context.scheduler), shown, turns)
+                context.scheduler.start(self._keep_polling(repo, served))
+            before, served.listed = served.listed, shown
+            served.poll.default_branch = shown.default_branch
+            if shown.pushed_at is not None:
+                served.poll.changed = max(served.poll.changed, instant(shown.pushed_at))
+            if (
+                before.pushed_at != shown.pushed_at
+                and self._is_polled(repo)
+                and not self._pace.beside_webhooks
+            ):
+                await served.poll.log(self._work(repo), [push(shown.default_branch, context.now)])
+
+    def _plan(self, *, wake: bool = False) -> None:
+        polled = {repo: s.poll.changed for repo, s in self._served.items() if self._is_polled(repo)}
+        planned = schedule.plan(polled, self._pace, self._context.now, saving=self._is_saving())
+        for repo, turns in planned.items():
+            served = self._served[repo]
+            if wake:
+                served.again = Instant(0)
+            if wake or turns != served.turns or served.wake.until is None:
+                served.turns = turns
+                served.wake.set()
+
+    def _is_polled(self, repo: RepoId) -> bool:
+        """Not before the state has its name as listed: the former one may be another repository's by now."""
+        state, served = self._context.state, self._served.get(repo)
+        known = state.repositories.get(repo)
+        if served is None or known is None or known.installation is None:
+            return False
+        shown = served.listed.snapshot()
+        same = (known.snapshot.name, known.snapshot.visibility) == (shown.name, shown.visibility)
+        return same and not shown.archived and not state.suspended(known.installation)
+
+    def _may_ask(self) -> bool:
+        """After a sleep, the repositories are listed first."""
+        return self._context.now < self._listed_at + 2 * self._pace.repositories
+
+    async def _keep_polling(self, repo: RepoId, served: _Served) -> None:
+        context, failures = self._context, 0
+        while self._served.get(repo) is served:
+            due = max(served.poll.due(served.turns), served.again)
+            if not (self._may_ask() and self._is_polled(repo)):
+                await served.wake.wait()
+            elif context.now < due:
+                await served.wake.wait(due)
+            elif await self._attempt(repo, partial(self._poll, repo, served)):
+                failures = 0
+            else:
+                served.again = Instant(
+                    context.now + min(context.limits.first_retry << failures, HOUR)
+                )
+                failures = min(failures + 1, MOST_DOUBLINGS)
+
+    async def _poll(self, repo: RepoId, served: _Served) -> None:
+        if self._reading >= AT_ONCE:
+            self._queue.append(turn := Signal(self._context.scheduler))
+            await turn.wait()
+        else:
+            self._reading += 1
+        try:
+            if self._may_ask() and self._is_polled(repo):
+                before = served.poll.changed
+                await served.poll.poll(served.turns)
+                if served.poll.changed > before and served.turns.items != self._pace.active:
+                    self._plan()
+        finally:
+            if self._queue:
+                self._queue.popleft().set()
+            else:
+                self._reading -= 1
+
+    async def _attempt(self, repo: RepoId, job: Job) -> bool:
+        """Whether ``job`` succeeded. After a failure, the list of repositories shows whose it is."""
+        context, name = self._context, f"polling of {self._served[repo].listed.snapshot().name}"
+        try:
+            await job()
+        except Outage as outage:
+            if self._may_ask():
+                again = Instant(context.now + self._pace.quiet)
+                context.delays.note(name, str(outage), again, context.now)
+            if context.now >= self._listed_at + self._pace.active:
+                self._check.set()
+            return False
+        except Exception as error:  # noqa: BLE001 whatever it is, the other repositories go on
+            if self._is_polled(repo):  # else it left meanwhile
+                park(context, error, "polling")
+            return False
+        return True
+
+    async def _compare(
+        self, what: str, interval: Duration, compare: Callable[[RepoId], Awaitable[None]]
+    ) -> None:
+        """One repository after another. The order differs at each start, so that short runs reach all in the end."""
+        context = self._context
+
+        def order(repo: RepoId) -> tuple[Instant, bytes]:
+            shuffled = sha256(f"{repo}/{context.since}".encode()).digest()
+            return self._served[repo].compared.get(what, Instant(0)), shuffled
+
+        while True:
+            repos = [
+                r for r in self._served if self._is_polled(r) and r not in context.state.imports
+            ]
+            gap = min(interval, HOUR) // max(len(repos), 1) if repos else self._pace.repositories
+            await context.scheduler.sleep_until(Instant(context.now + gap))
+            repo = min(filter(self._is_polled, repos), key=order, default=None)
+            if repo is None or not self._may_ask() or self._is_saving():
+                continue
+            if order(repo)[0] + interval <= context.now + gap:
+                self._served[repo].compared[what] = context.now
+                await self._attempt(repo, partial(compare, repo))
+
+    async def _relations(self, repo: RepoId) -> None:
+        await comparing.relations(self._work(repo), self._served[repo].pages)
+
+    async def _deletions(self, repo: RepoId) -> None:
+        """It then pauses for as long as its requests take at the rate of :data:`COMPARING`."""
+        context, began = self._context, self._context.now
+        await comparing.deletions(self._work(repo))
+        used = sum(at >= began for at in self._counted)
+        gap = min(self._pace.deletions, HOUR) // COMPARING
+        await context.scheduler.sleep_until(Instant(began + used * gap))
+
+    async def _mark(self) -> None:
+        """Log how far all lists are read, so that the next start goes on from there."""
+        context = self._context
+        polled = (served.poll for repo, served in self._served.items() if self._is_polled(repo))
+        complete = min((poll.complete for poll in polled), default=Instant(0))
+        if not self._pace.beside_webhooks and complete >= context.state.reconciled + HOUR:
+            await context.propose(Reconciled(complete), MARK)
+
+    def _is_saving(self) -> bool:
+        while self._counted and self._counted[0] <= self._context.now - HOUR:
+            self._counted.popleft()
+        return len(self._counted) >= COUNTED
+
+    def _work(self, repo: RepoId) -> Import:
+        return Import(
+            repo, self._context.state.applied, Instant(0), self._context, self._around, self
+        )
+
+    async def send(self, call: Call) -> Outcome:
+        outcome = await self._context.send(call, background=True)
+        if isinstance(outcome, Answer) and outcome.counts and call.installation is not None:
+            self._counted.append(self._context.now)
+        return outcome
+
+    async def turn(self) -> None:
+        """What a poll finds is as urgent as a webhook."""
+
+    async def run_all(self, *jobs: Job) -> None:
+        for job in jobs:
+            await job()
+
+    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+        """Nothing to do: the survey has found all repositories that ``texts`` may name."""
+
+    def believes(self, what: str) -> bool:
+        return True
+
+
+def _repositories(page: Outcome) -> list[PushedRepository]:
+    listed = changes.entries(page, PushedRepository, "repositories", "repositories")
+    return [repository.read for repository in listed]

@@ -1,0 +1,115 @@
+"""GitHub with a user's token, made to look like an App, so that nothing else in ecos needs to know the difference.
+
+It answers what an App asks about itself. Each owner has a made-up installation, with the repositories in which the user
+may write. ecos has a made-up account, :data:`STAND_IN`.
+"""
+
+import re
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from typing import Any
+
+from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.github.reader import segment
+from bot.record.observed import STAND_IN
+from bot.state.imports import token_installation
+from bot.vocabulary import InstallationId, UserId
+
+SLUG = "ecos"
+ACCOUNT = {"id": STAND_IN, "login": f"{SLUG}[bot]", "type": "Bot"}
+_MISSING = Answer(404, body={"message": "Not Found"})
+_INSTALLATION_OF = re.compile(r"(/repos/[^/]+/[^/]+)/installation")
+
+Json = dict[str, Any]
+
+
+class AsUser:
+    """Implements ``GitHub``. ``owners`` returns the logins to serve; if there are none, the user's own is."""
+
+    def __init__(self, github: GitHub, owners: Callable[[], Collection[str]]) -> None:
+        self._github = github
+        self._owners = owners
+        self._user: Json = {}
+        self._accounts: dict[InstallationId, Json] = {}
+
+    async def send(self, call: Call) -> Outcome:
+        if call.path == "/app":
+            return Answer(200, body={"id": STAND_IN, "slug": SLUG})
+        if call.path == f"/users/{segment(f'{SLUG}[bot]')}":
+            return Answer(200, body=ACCOUNT)
+        if call.path == "/app/installations":
+            return await self._installations()
+        if call.path.startswith("/app/"):
+            return _MISSING
+        if call.path == "/installation/repositories":
+            return await self._repositories(call)
+        if asked := _INSTALLATION_OF.fullmatch(call.path):
+            return await self._installation_of(replace(call, path=asked[1]))
+        return await self._github.send(call)
+
+    async def _installations(self) -> Outcome:
+        """An owner that GitHub does not know has none."""
+        outcome = await self._github.send(Call(None, "GET", "/user"))
+        if (user := _object(outcome)) is None:
+            return outcome
+        accounts, own = [], str(user.get("login")).casefold()
+        for login in sorted(self._owners() or (own,)):
+            if login == own:
+                accounts.append(user)
+                continue
+            outcome = await self._github.send(Call(None, "GET", f"/users/{segment(login)}"))
+            if (account := _object(outcome)) is not None:
+                accounts.append(account)
+            elif not isinstance(outcome, Answer) or outcome.status != 404:
+                return outcome
+        known = {token_installation(UserId(account["id"])): account for account in accounts}
+        if (renamed := token_installation(UserId(user["id"]))) in self._accounts:
+            known[renamed] = user
+        self._user, self._accounts = user, known
+        return Answer(200, body=[_installation(account) for account in known.values()])
+
+    async def _repositories(self, call: Call) -> Outcome:
+        """Only the lists of the user's own account have the private repositories of a person."""
+        owner = self._accounts.get(call.installation) if call.installation else None
+        if owner is None:
+            return _MISSING
+        query = dict(call.query)
+        if owner.get("type") == "Organization":
+            path = f"/orgs/{segment(owner['login'])}/repos"
+        else:
+            path = "/user/repos"
+            query["affiliation"] = "owner" if owner["id"] == self._user["id"] else "collaborator"
+        outcome = await self._github.send(replace(call, path=path, query=(*query.items(),)))
+        if not (isinstance(outcome, Answer) and isinstance(outcome.body, list)):
+            return outcome
+        served = [repository for repository in outcome.body if self._home(repository) is owner]
+        return replace(outcome, body={"repositories": served})
+
+    async def _installation_of(self, repository: Call) -> Outcome:
+        outcome = await self._github.send(repository)
+        if (shown := _object(outcome)) is None:
+            return outcome
+        owner = self._home(shown)
+        return _MISSING if owner is None else Answer(200, body=_installation(owner))
+
+    def _home(self, repository: object) -> Json | None:
+        """The owner of a repository that is served. Without the right to push, GitHub tells nobody's rights."""
+        match repository:
+            case {"permissions": {"push": False}}:
+                return None
+            case {"owner": {"id": int(owner)}}:
+                return self._accounts.get(token_installation(UserId(owner)))
+            case _:
+                return None
+
+
+def _object(outcome: Outcome) -> Json | None:
+    match outcome:
+        case Answer(status=200, body={"id": int()} as body):
+            return dict(body)
+        case _:
+            return None
+
+
+def _installation(account: Json) -> Json:
+    return {"id": token_installation(UserId(account["id"])), "account": account}

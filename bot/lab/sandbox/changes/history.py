@@ -1,0 +1,43 @@
+"""Adds what has happened to the history, whether or not an App hears of it."""
+
+from bot.frozen import replace
+from bot.lab.sandbox.changes.change import Happening
+from bot.lab.sandbox.model.history import IssueEvent
+from bot.lab.sandbox.model.records import Stamp
+from bot.lab.sandbox.model.store import Store
+from bot.lab.sandbox.shapes.json import Json
+from bot.vocabulary import Instant, IssueId
+
+_LISTED = ("closed", "reopened", "labeled", "unlabeled", "assigned", "unassigned")
+
+
+def remember(store: Store, happening: Happening, now: Instant) -> Store:
+    repo, payload, history = happening.repo_id, happening.payload, store.history
+    if repo is None:
+        return store
+    made, item = Stamp(happening.sender, now), payload.get("issue") or payload.get("pull_request")
+    if happening.event == "push" or happening.action == "synchronize":
+        history = replace(history, pushed=history.pushed.set(repo, now))
+    elif happening.action == "edited" and "body" in payload.get("changes", ()):
+        text = payload.get("comment") or payload.get("review") or item or {}
+        node = text["node_id"].replace("PR_", "I_")
+        history = replace(history, edits=history.edits.set(node, made))
+    elif (event := _event(happening, item, made, history.last_event + 1)) is not None:
+        events = history.events.set(repo, (*history.events.get(repo, ()), event))
+        history = replace(history, events=events, last_event=event.id)
+    return store if history is store.history else replace(store, history=history)
+
+
+def _event(happening: Happening, item: Json | None, made: Stamp, id_: int) -> IssueEvent | None:
+    action, payload = happening.action or "", happening.payload
+    if happening.ends is not None:
+        return IssueEvent(id_, happening.ends[0], action, made, other=happening.ends[1])
+    if item is None or happening.repo_id is None:
+        return None
+    on = IssueId(happening.repo_id, item["number"])
+    if action == "opened" and "old_repository" in payload.get("changes", ()):
+        return IssueEvent(id_, on, "transferred", made)
+    if action not in _LISTED:
+        return None
+    label, assignee = payload.get("label", {}), payload.get("assignee", {})
+    return IssueEvent(id_, on, action, made, label.get("name"), assignee.get("id"))

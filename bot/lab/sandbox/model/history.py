@@ -1,0 +1,30 @@
+"""What GitHub remembers of past changes: issue events, the last edit of each text, and the last push."""
+
+from immutables import Map
+
+from bot.frozen import dataclass
+from bot.lab.sandbox.model.records import Stamp
+from bot.vocabulary import Instant, IssueId, RepoId, UserId
+
+
+@dataclass(frozen=True, slots=True)
+class IssueEvent:
+    """``other``: the other end of a relation."""
+
+    id: int
+    on: IssueId
+    name: str
+    made: Stamp
+    label: str | None = None
+    assignee: UserId | None = None
+    other: IssueId | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class History:
+    """``events``: oldest first. ``edits``: by node id."""
+
+    events: Map[RepoId, tuple[IssueEvent, ...]] = Map()
+    edits: Map[str, Stamp] = Map()
+    pushed: Map[RepoId, Instant] = Map()
+    last_event: int = 0

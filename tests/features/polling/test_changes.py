@@ -1,0 +1,253 @@
+"""What polling finds, on the simulated GitHub in virtual time."""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+import pytest
+
+from bot.features.rollup.runs import failing
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan
+from bot.orchestrator.runtime.limits import SLOW_POLLING
+from bot.state.feature_tables.claims import CLAIMS
+from bot.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import ReplicaHarness, place
+
+WAZAA, FLUENCE = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "FLUENCE")
+COMMAND = "/ecos link FLUENCE#20 as uses"
+USES = ("WAZAA#29", "uses", "FLUENCE#20")
+Step = Callable[[ReplicaHarness], object]
+
+
+def _act(act: acts.Act) -> Step:
+    return lambda harness: harness.act(act)
+
+
+def _last_comment(harness: ReplicaHarness) -> CommentId:
+    store = harness.world.store
+    return max(c.id for c in store.comments.values() if c.author != store.app.user)
+
+
+STORIES: dict[str, list[Step]] = {
+    "a command": [lambda h: h.say("anna", "WAZAA#29", COMMAND)],
+    "a command in a new issue": [lambda h: h.open("anna", "WAZAA", "New", "/ecos link #29")],
+    "a comment that is edited, then deleted": [
+        lambda h: h.say("anna", "WAZAA#31", "Depends on FLUENCE#20"),
+        lambda h: h.edit("anna", _last_comment(h), "Part of #29"),
+        lambda h: h.act(acts.DeleteComment("anna", _last_comment(h))),
+    ],
+    "a maintainer edits an outsider's issue": [
+        lambda h: h.open("stranger", "WAZAA", "Mine", "Part of #29"),
+        lambda h: h.rewrite("anna", "WAZAA#32", "Part of #29, yes"),
+    ],
+    "a bot edits a maintainer's comment": [
+        lambda h: h.say("anna", "WAZAA#31", "Part of #29"),
+        lambda h: h.edit("renobot", _last_comment(h), "Depends on FLUENCE#20"),
+    ],
+    "a blocker is closed and reopened": [
+        lambda h: h.rewrite("anna", "WAZAA#31", "Part of #29. Depends on FLUENCE#20"),
+        _act(acts.CloseIssue("anna", FLUENCE, 20)),
+        _act(acts.ReopenIssue("anna", FLUENCE, 20)),
+    ],
+    "a pull request is reviewed, pushed to and merged": [
+        _act(acts.Review("anna", WAZAA, 30, "Part of #29")),
+        _act(acts.Review("anna", WAZAA, 30, "/ecos link FLUENCE#20", at_line=True)),
+        _act(acts.Push("tom", WAZAA, 30)),
+        _act(acts.MergePull("anna", WAZAA, 30)),
+    ],
+    "GitHub's own relations": [
+        _act(acts.AddSubIssue("anna", FLUENCE, 20, place("WAZAA#29"))),
+        _act(acts.Block("anna", WAZAA, 31, place("FLUENCE#20"))),
+        _act(acts.Unblock("anna", WAZAA, 31, place("FLUENCE#20"))),
+    ],
+    "an issue is transferred, then deleted": [
+        lambda h: h.rewrite("anna", "WAZAA#31", "Part of WAZAA#29"),
+        _act(acts.TransferIssue("anna", WAZAA, 31, FLUENCE)),
+        _act(acts.DeleteIssue("anna", FLUENCE, 21)),
+    ],
+    "a repository is renamed, then hidden": [
+        lambda h: h.say("anna", "WAZAA#29", COMMAND),
+        _act(acts.RenameRepository("anna", FLUENCE, "FLOW")),
+        _act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLOW"), Visibility.PRIVATE)),
+    ],
+    "a claim, and somebody else is assigned": [
+        lambda h: h.say("tom", "WAZAA#31", "/ecos claim"),
+        _act(acts.Assign("anna", WAZAA, 31, "anna")),
+    ],
+    "a configuration file": [
+        lambda h: h.say("anna", "WAZAA#29", COMMAND),
+        _act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr\n")),
+    ],
+    "the roll-up is edited": [
+        lambda h: h.say("anna", "WAZAA#29", COMMAND),
+        lambda h: h.edit("anna", h.own_comments("WAZAA#29")[-1].id, "mine"),
+    ],
+}
+
+
+def _outcome(harness: ReplicaHarness) -> dict[str, object]:
+    places = [harness.written(item) for item in sorted(harness.state.items)]
+    places = [where for where in places if not where.startswith("Shop")]
+    return {
+        "links": harness.links(),
+        "mentions": harness.links(confirmed=False),
+        "states": {harness.written(i): item.state for i, item in harness.state.items.items()},
+        "heads": dict(harness.state.heads).keys(),
+        "claims": {item: claim.holder for item, claim in CLAIMS.of(harness.state).items()},
+        "replies": {where: len(harness.said(where)) for where in places},
+        "roll-ups": {where: harness.shown(where) for where in places},
+        "labels": {where: harness.labels(where) for where in places},
+    }
+
+
+@pytest.mark.parametrize("story", STORIES)
+def test_each_step_ends_as_it_does_with_webhooks(story: str) -> None:
+    polled, hooked = PollingHarness(), ReplicaHarness().flow()
+    for step in STORIES[story]:
+        before = _outcome(polled)
+        hooked.wait(polled.now - hooked.now)
+        for harness in (polled, hooked):
+            step(harness)
+            harness.wait(125_000).flow()
+        assert _outcome(polled) == _outcome(hooked)
+    assert polled.warnings == []
+    assert _outcome(polled) != before or len(STORIES[story]) > 1
+
+
+def test_a_command_runs_once_over_restarts() -> None:
+    harness = PollingHarness()
+    harness.say("anna", "WAZAA#29", COMMAND)
+    for _ in range(3):
+        harness.catch_up().die()
+    harness.catch_up()
+    assert harness.links() == {USES}
+    assert len(harness.said("WAZAA#29")) == 1
+
+
+@pytest.mark.parametrize("stopped", [False, True])
+def test_a_command_runs_up_to_a_day_later_and_older_texts_still_count(stopped: bool) -> None:
+    harness = PollingHarness()
+    harness.sleep(HOUR)
+    harness.say("anna", "WAZAA#31", "/ecos link FLUENCE#20")
+    harness.say("anna", "WAZAA#31", "Part of #29")
+    harness.open("anna", "WAZAA", "Old", "Part of #29\n\n/ecos link DevTools#162")
+    harness.sleep(2 * HOUR)
+    harness.say("anna", "WAZAA#29", COMMAND)
+    harness.sleep(DAY - HOUR)
+    if stopped:
+        harness.die()
+    harness.catch_up()
+    parts = {(part, "part-of", "WAZAA#29") for part in ("WAZAA#31", "WAZAA#32")}
+    assert {link for link in harness.links() if link[1] != "relates"} == {USES, *parts}
+    assert [len(harness.said(f"WAZAA#{number}")) for number in (29, 31, 32)] == [1, 0, 0]
+
+
+def test_an_edited_command_does_not_run() -> None:
+    harness = PollingHarness()
+    seen = harness.say("anna", "WAZAA#29", "Hello")
+    harness.catch_up()
+    harness.edit("anna", seen, COMMAND)
+    unseen = harness.say("anna", "WAZAA#29", "Hello")
+    new = harness.open("anna", "WAZAA", "New", "Hello")
+    harness.sleep(1_000)
+    harness.edit("renobot", unseen, COMMAND)
+    harness.rewrite("anna", new, COMMAND)
+    harness.catch_up()
+    assert USES not in harness.links()
+    assert harness.said("WAZAA#29") == harness.said(new) == []
+
+
+def test_a_command_from_before_the_first_start_does_not_run() -> None:
+    earlier = ReplicaHarness()
+    earlier.now = Instant(earlier.now - 60_000)
+    earlier.say("anna", "WAZAA#29", COMMAND)
+    harness = PollingHarness(store=earlier.world.store)
+    assert USES not in harness.links()
+    assert harness.said("WAZAA#29") == []
+
+
+def test_a_list_that_lags_behind_loses_no_command() -> None:
+    harness = PollingHarness(plan=FaultPlan(stale_lists=Duration(45_000)))
+    for number in range(5):
+        harness.say("anna", "WAZAA#31", f"/ecos help\n\nNumber {number}")
+        harness.wait(17_000)
+    assert len(harness.catch_up().said("WAZAA#31")) == 5
+
+
+def test_more_changes_than_a_page_has_are_all_found() -> None:
+    harness = PollingHarness()
+    opened = [harness.open("anna", "FLUENCE", f"Part {n}") for n in range(35)]
+    for where in opened:
+        harness.say("anna", where, "Uses DevTools#162")
+    assert {link[0] for link in harness.catch_up().links()} == {*opened}
+
+
+def test_a_failed_workflow_is_found() -> None:
+    harness = PollingHarness()
+    harness.say("anna", "WAZAA#30", "Working on it")
+    harness.act(acts.EndWorkflow("anna", WAZAA, "CI", "failure", number=30))
+    assert len(failing(harness.catch_up().state, harness.id("WAZAA#30"))) == 1
+
+
+def test_a_relation_that_no_list_shows_is_found_within_the_hour() -> None:
+    harness = PollingHarness(polling=replace(SLOW_POLLING, wait=Duration(0), relations=HOUR))
+    harness.act(acts.Block("anna", WAZAA, 31, place("FLUENCE#20")))
+    harness.wait(2 * HOUR)
+    assert harness.links() == {("WAZAA#31", "depends-on", "FLUENCE#20")}
+    store = harness.world.store
+    relations = store.relations.without_blocker(harness.id("WAZAA#31"), harness.id("FLUENCE#20"))
+    harness.world.store = replace(store, relations=relations)
+    harness.wait(HOUR + 60_000)
+    assert harness.links() == set()
+
+
+def test_what_was_deleted_while_ecos_was_stopped_is_found_within_a_day() -> None:
+    harness = PollingHarness(polling=replace(SLOW_POLLING, wait=Duration(0)))
+    comment = harness.say("anna", "WAZAA#31", "Part of #29")
+    harness.wait(2 * HOUR)
+    store = harness.world.store.without_comment(harness.world.store.comments[comment])
+    harness.world.store = store.without_issue(store.issues[harness.id("FLUENCE#20")], None)
+    assert harness.links()
+    harness.die()
+    harness.wait(DAY)
+    assert harness.links() == set()
+    assert harness.id("FLUENCE#20") not in harness.state.items
+
+
+def _polled(harness: ReplicaHarness) -> list[str]:
+    entries = (committed.entry for committed in harness.history.read())
+    return [
+        entry.key for entry in entries if entry.kind == "received" and entry.key.startswith("poll:")
+    ]
+
+
+def test_beside_webhooks_nothing_is_logged_twice() -> None:
+    harness = PollingHarness(polling=SLOW_POLLING)
+    harness.wait(HOUR)
+    harness.say("anna", "WAZAA#29", COMMAND)
+    harness.open("anna", "WAZAA", "New", "Part of #29")
+    harness.act(acts.CloseIssue("anna", FLUENCE, 20))
+    harness.wait(3 * HOUR)
+    assert len(harness.said("WAZAA#29")) == 1
+    assert _polled(harness) == []
+
+
+def test_beside_webhooks_one_that_github_never_sent_is_caught_and_runs_once() -> None:
+    harness = PollingHarness(polling=SLOW_POLLING)
+    harness.wait(HOUR)
+    harness.say("anna", "WAZAA#29", COMMAND)
+    harness.act(acts.CloseIssue("anna", FLUENCE, 20))
+    unsent = harness.world.due_webhooks(harness.now)
+    for webhook in unsent:
+        harness.world.delivered(webhook, 202, harness.now)
+    harness.world.store = replace(
+        harness.world.store, deliveries=type(harness.world.store.deliveries)()
+    )
+    harness.wait(80 * 60_000)
+    assert harness.links() == {USES}
+    assert harness.state.items[harness.id("FLUENCE#20")].state is ItemState.CLOSED
+    harness.world.delivered = lambda *_: None  # type: ignore[method-assign]
+    for webhook in unsent:
+        harness.receive(webhook)
+    assert len(harness.flow().said("WAZAA#29")) == 1
