@@ -16,7 +16,7 @@ from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import Inbound, InstallationChanged, Pushed, RepositorySnapshot, Source
 from bot.record.payload import FilesRead
 from bot.record.policy import OWNERS_HOME, ConfigFile, FileKind, FilePlace
-from bot.vocabulary import DAY, HOUR, InstallationId, Instant, RepoName
+from bot.vocabulary import DAY, FOREVER, HOUR, InstallationId, Instant, RepoName
 
 KEY = "configuration files"
 """This worker's name in the log and among the delays."""
@@ -60,7 +60,9 @@ class FileWatcher(FeatureWorker):
             failures = 0
             times = (again for _, again in self._looks.values())
             # what is due and was not read is out of reach; the signal is set when it returns
-            await self._due.wait(min((at for at in times if at > context.now), default=None))
+            await self._due.wait(
+                min((at for at in times if context.now < at < FOREVER), default=None)
+            )
 
     def received(self, inbound: Inbound) -> None:
         """A push may change a file; a change of an installation may grant the permission to read files."""
@@ -82,9 +84,8 @@ class FileWatcher(FeatureWorker):
         found: list[Found] = []
         for place, home in sorted(self._places(), key=lambda due: self._failed.get(due[0], 0)):
             known = self._context.state.files.get(place)
-            often = known is not None or place.kind is FileKind.OWNER
             # noted before the call: a push while GitHub answers takes it away again
-            self._looks[place] = home, Instant(self._context.now + (HOUR if often else DAY))
+            self._looks[place] = home, self._again_at(place)
             try:
                 file = await self._read(place, home, known)
             except NotOffered as refusal:
@@ -102,6 +103,14 @@ class FileWatcher(FeatureWorker):
             if file != known:
                 found.append((place, file))
         return found, None
+
+    def _again_at(self, place: FilePlace) -> Instant:
+        """The webhook of a push may be lost. Polling misses none."""
+        context = self._context
+        if not context.limits.has_webhooks:
+            return FOREVER
+        often = place in context.state.files or place.kind is FileKind.OWNER
+        return Instant(context.now + (HOUR if often else DAY))
 
     async def _read(
         self, place: FilePlace, home: _Home, known: ConfigFile | None

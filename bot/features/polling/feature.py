@@ -2,6 +2,6 @@
 
 from bot.features.polling.worker import Poller
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.answered import ANSWERED
+from bot.state.feature_tables.commands_run import COMMANDS_RUN
 
-POLLING = Feature(tables=(ANSWERED,), works=(Poller,))
+POLLING = Feature(tables=(COMMANDS_RUN,), works=(Poller,))

@@ -41,7 +41,7 @@ from bot.record.inbound import (
 from bot.record.link import Origin
 from bot.record.listed import PageListed
 from bot.state.feature_tables.agents import bot_works_in
-from bot.state.feature_tables.answered import is_answered
+from bot.state.feature_tables.commands_run import commands_have_run
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, IssueId, RepoId, TextId, UserId
@@ -226,7 +226,7 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
         case ItemWritten(source, item, change, rewritten, moved_from=moved_from):
             # a transfer opens the issue elsewhere and says nothing new: its commands ran where it was opened first
             opening = change is ItemChange.OPENED and source.sender.id == item.author.id
-            if opening and moved_from is None and not is_answered(Origin(item.id), known):
+            if opening and moved_from is None and not commands_have_run(Origin(item.id), known):
                 return _body(item, source.sender, known, opening=True)
             if moved_from is not None and inbound.imported:
                 # a list of its new repository may have come first, where `#8` means another issue
@@ -288,7 +288,8 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
             statement.text if statement else None,
             by,
             comment.updated_at,
-            commands=not inbound.imported and (inbound.edited or not is_answered(origin, known)),
+            commands=not inbound.imported
+            and (inbound.edited or not commands_have_run(origin, known)),
             late=statement is not None and statement.at > comment.updated_at,
             edited=inbound.edited,
             replaced=inbound.replaced,

@@ -29,7 +29,7 @@ from bot.record.link import (
 )
 from bot.registry import Registry, derived
 from bot.state import deliveries, graph, imports, keys, tables
-from bot.state.feature_tables import answered, plans
+from bot.state.feature_tables import commands_run, plans
 from bot.state.fold import away, moves
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
 from bot.state.pending import Mistaken
@@ -202,7 +202,7 @@ def _handle_commands(branch: State, fact: CommandsHandled, index: Index, now: In
     elif before:
         branch.mistaken = branch.mistaken.delete(item)
     if fact.first:
-        answered.note(branch, fact.origin, index)
+        commands_run.note(branch, fact.origin, index)
     graph.touch(branch, item, index)
 
 

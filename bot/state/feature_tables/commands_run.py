@@ -8,14 +8,14 @@ from bot.vocabulary import CommentId, Index, IssueId
 MOST = 50
 """How many are remembered at one item."""
 
-ANSWERED = FeatureTable("answered", IssueId, tuple[CommentId, ...])
+COMMANDS_RUN = FeatureTable("commands-run", IssueId, tuple[CommentId, ...])
 """Item → the comments whose first version was answered, oldest first. 0 stands for the body."""
 
 
-def is_answered(origin: Origin, state: State) -> bool:
-    return origin.comment in ANSWERED.of(state).get(origin.item, ())
+def commands_have_run(origin: Origin, state: State) -> bool:
+    return origin.comment in COMMANDS_RUN.of(state).get(origin.item, ())
 
 
 def note(branch: State, origin: Origin, index: Index) -> None:
-    before = ANSWERED.of(branch).get(origin.item, ())
-    ANSWERED.put(branch, origin.item, (*before, origin.comment)[-MOST:], index)
+    before = COMMANDS_RUN.of(branch).get(origin.item, ())
+    COMMANDS_RUN.put(branch, origin.item, (*before, origin.comment)[-MOST:], index)
