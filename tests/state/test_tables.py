@@ -12,7 +12,7 @@ from bot.state import keys, snapshot
 from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.slice import slice_of
-from bot.state.tables import FeatureTable
+from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import CommentId, Index
 from tests.features.added import added
 from tests.state.logs import ITEMS, START
@@ -134,3 +134,8 @@ def test_a_value_follows_an_item_that_moved() -> None:
 
     assert dict(FLAGS.of(state)) == {"red": FAR, "blue": THERE}
     assert [state.version(keys.item_key(item)) for item in (THERE, FAR)] == [2, 9]
+
+
+def test_no_two_tables_have_one_name() -> None:
+    names = [table.name for table in FEATURE_TABLES.rows]
+    assert len(names) == len({*names}) > 1

@@ -12,7 +12,7 @@ from bot.features.polling.lists import Changed, ListReader
 from bot.features.polling.schedule import Turns
 from bot.features.polling.threads import Threads
 from bot.features.polling.webhooks import Hook, Window
-from bot.frozen import replace
+from bot.frozen import dataclass, replace
 from bot.github import changes
 from bot.github.changes import ChangedComment, ChangedItem, EndedRun, IssueEvent
 from bot.github.objects import instant
@@ -33,7 +33,22 @@ T = TypeVar("T")
 PREFIX = "poll:"
 DELIVERY = DeliveryId("poll")
 FOLLOWED = 6
-"""For so many active intervals after a change, all lists are read at each turn: one may lag behind another."""
+"""For so many active intervals after a change, the lists that may show it are read at each turn: they may lag."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Shown:
+    """What an item's entry says of its other lists. ``marks``: a hash of what changes with an issue event."""
+
+    at: Instant
+    comments: int
+    marks: int
+
+    @classmethod
+    def of(cls, item: ChangedItem) -> "_Shown":
+        relations = item.parent_issue_url, item.sub_issues_summary, item.issue_dependencies_summary
+        marks = item.state, item.closed_at, item.labels, item.assignees, relations
+        return cls(_updated(item), item.comments, hash(repr(marks)))
 
 
 class RepositoryPoll:
@@ -48,10 +63,10 @@ class RepositoryPoll:
         self._work, self._pace, self._began = work, pace, began
         self.changed = Instant(0)
         self.default_branch = ""
-        self._followed_until = Instant(0)
+        self._followed: dict[ListReader[Any], Instant] = {}
         self._kinds: set[ItemKind] = set()
-        self._page: dict[int, tuple[Instant, int]] = {}
-        """The first page of the items: number → its time, and how many comments it had."""
+        self._page: dict[int, _Shown] = {}
+        """The first page of the items, by number."""
         self._explained: dict[int, Instant] = {}
         self._items = ListReader(changes.ITEMS, _updated, since)
         self._comments = ListReader(changes.COMMENTS, _updated, since)
@@ -68,15 +83,19 @@ class RepositoryPoll:
         """All changes before this time are in the log."""
         return min(entries.complete for entries in (self._items, *self._others))
 
+    @property
+    def polled(self) -> Instant:
+        return self._items.asked
+
     def due(self, turns: Turns) -> Instant:
-        return turns.after(self._items.asked, turns.items)
+        return turns.of_items(self._items.asked)
 
     async def poll(self, turns: Turns) -> None:
         """Raises Outage: NotOffered if GitHub does not show the issues."""
         work, since = self._work(), self._items.since
         items = await self._read(work, self._items)
         self._note(items, work.context.now)
-        due = self._due_lists(turns, items, work.context.now)
+        due = self._due_lists(turns, work.context.now)
         comments = await self._read_other(work, self._comments, due)
         line_comments = await self._read_other(work, self._line_comments, due)
         events = await self._read_other(work, self._events, due)
@@ -137,28 +156,34 @@ class RepositoryPoll:
             return Changed()
 
     def _note(self, items: Changed[ChangedItem], now: Instant) -> None:
-        """A list with several pages is taken to have both kinds of items."""
+        """Note which other lists may have changed. A list with several pages may have both kinds of items."""
         if items.first is not None:
             self._kinds = {*map(_kind, items.first)} if items.whole else {*ItemKind}
             self.changed = max((self.changed, *(_updated(item.read) for item in items.first)))
-        if items.new:
-            self._followed_until = Instant(now + FOLLOWED * self._pace.active)
+        for item in items.new:
+            shown, pull = _Shown.of(item.read), _kind(item) is ItemKind.PULL_REQUEST
+            before = self._page.get(item.read.number)
+            plain = _created(item.read) == shown.at and not (
+                item.read.labels or item.read.assignees
+            )
+            for entries, changed in (
+                (self._comments, shown.comments > 0),
+                (self._line_comments, pull),
+                (self._events, shown.marks != before.marks if before else not plain),
+                (self._runs, pull and item.read.state == "open"),
+            ):
+                if changed:
+                    self._followed[entries] = Instant(now + FOLLOWED * self._pace.active)
 
-    def _due_lists(
-        self, turns: Turns, items: Changed[ChangedItem], now: Instant
-    ) -> list[ListReader[Any]]:
+    def _due_lists(self, turns: Turns, now: Instant) -> list[ListReader[Any]]:
         """A turn that was missed in a sleep is not made up for: the list of issues shows where that is needed."""
-        due, pulls = [], ItemKind.PULL_REQUEST in map(_kind, items.new)
+        due = []
         for entries in self._others:
             needs = {ItemKind.PULL_REQUEST} if entries is self._line_comments else {*ItemKind}
+            turn = turns.of_others(Instant(max(entries.asked, now - turns.items * 3 // 2)))
             if not needs & self._kinds or now < entries.refused_until:
                 entries.skip(self._pace, now)
-                continue
-            turn = turns.after(
-                Instant(max(entries.asked, now - turns.items * 3 // 2)), turns.others
-            )
-            followed = pulls if entries is self._runs else now < self._followed_until
-            if followed or turn <= now:
+            elif turn <= now or now < self._followed.get(entries, 0):
                 due.append(entries)
         return due
 
@@ -188,15 +213,15 @@ class RepositoryPoll:
         """What was on the first page is missed at once if it goes; for the rest there is the daily look."""
         if items.first is None:
             return
-        page = {item.read.number: (_updated(item.read), item.read.comments) for item in items.first}
-        oldest = 0 if items.whole else min((at for at, _ in page.values()), default=0)
-        for number, (at, _) in sorted(self._page.items()):
-            if number not in page and at > oldest and number not in changed.all:
+        page = {item.read.number: _Shown.of(item.read) for item in items.first}
+        oldest = 0 if items.whole else min((shown.at for shown in page.values()), default=0)
+        for number, shown in sorted(self._page.items()):
+            if number not in page and shown.at > oldest and number not in changed.all:
                 await comparing.gone(work, number)
         for number, thread in changed.all.items():
-            at, count = self._page.get(number, (FOREVER, 0))
-            count += sum(
-                comment.kind is CommentKind.COMMENT and comment.created_at > at
+            before = self._page.get(number, _Shown(FOREVER, 0, 0))
+            count = before.comments + sum(
+                comment.kind is CommentKind.COMMENT and comment.created_at > before.at
                 for comment in thread.comments
             )
             if thread.unexplained or thread.item.read.comments < count:
@@ -208,8 +233,8 @@ def _updated(entry: ChangedItem | ChangedComment | EndedRun) -> Instant:
     return instant(entry.updated_at)
 
 
-def _created(event: IssueEvent) -> Instant:
-    return instant(event.created_at)
+def _created(entry: IssueEvent | ChangedItem) -> Instant:
+    return instant(entry.created_at)
 
 
 def _kind(item: changes.Listed[ChangedItem]) -> ItemKind:

@@ -14,19 +14,24 @@ OTHER_LISTS = 4
 """The most lists of a repository beside that of its issues."""
 QUIET_SHARE = 0.7
 """The most that quiet repositories take of all requests. With more repositories, each is asked more rarely."""
+GOLDEN_RATIO = (1 + 5**0.5) / 2
 
 
 @dataclass(frozen=True, slots=True)
 class Turns:
-    """The intervals of a repository's list of ``items`` and of its ``others``. ``phase``: its place, from 0 to 1."""
+    """The intervals of a repository's list of ``items`` and of its ``others``. It is one ``place`` of ``places``."""
 
     items: Duration
     others: Duration
-    phase: float = 0
+    place: int = 0
+    places: int = 1
 
-    def after(self, asked: Instant, interval: Duration) -> Instant:
-        """The first turn after ``asked``."""
-        return Instant(asked + interval - (asked - int(self.phase * interval)) % interval)
+    def of_items(self, after: Instant) -> Instant:
+        return _next(after, self.items, self.place / self.places)
+
+    def of_others(self, after: Instant) -> Instant:
+        """They are read with the items, so neighbours in one order must be far apart in the other."""
+        return _next(after, self.others, self.place * GOLDEN_RATIO % 1)
 
 
 def plan(
@@ -45,9 +50,13 @@ def plan(
     latest = sorted(changed, key=lambda repo: (-changed[repo], repo))[:room]
     active = {repo for repo in latest if changed[repo] > now - DAY}
     return {
-        repo: Turns(*(fast if repo in active else slow), place / len(changed))
+        repo: Turns(*(fast if repo in active else slow), place, len(changed))
         for place, repo in enumerate(sorted(changed))
     }
+
+
+def _next(after: Instant, interval: Duration, phase: float) -> Instant:
+    return Instant(after + interval - (after - int(phase * interval)) % interval)
 
 
 def _rate(items: Duration, others: Duration) -> float:

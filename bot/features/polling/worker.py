@@ -65,7 +65,7 @@ class Poller(FeatureWorker):
         super().__init__(context, around)
         self._served: dict[RepoId, _Served] = {}
         self._listing: object = None
-        self._listed_at = self._began = self._since = Instant(0)
+        self._listed_at = self._resumed = self._began = self._since = Instant(0)
         self._counted: deque[Instant] = deque()
         self._reading = 0
         self._queue: deque[Signal] = deque()
@@ -135,8 +135,26 @@ class Poller(FeatureWorker):
             context.unreachable = None
             context.warn("GitHub answers again")
         self._listed_at = context.now
+        if paused:
+            self._fall_behind()
         await self._serve(listed)
         self._plan(wake=paused)
+
+    def _fall_behind(self) -> None:
+        """After a start or a pause, what ecos keeps on GitHub waits until each repository was read."""
+        if not self._pace.beside_webhooks:
+            self._resumed = self._context.now
+            self._context.behind_until = Instant(self._resumed + 2 * self._pace.quiet)
+
+    def _catch_up(self) -> None:
+        context = self._context
+        if context.now < context.behind_until and all(
+            served.poll.polled >= self._resumed or served.again > context.now
+            for repo, served in self._served.items()
+            if self._is_polled(repo)
+        ):
+            context.behind_until = Instant(0)
+            context.caught_up()
 
     def _lacks(self, listed: Iterable[RepoId]) -> bool:
         """Whether the survey at the start failed, or is out of date."""
@@ -222,6 +240,7 @@ class Poller(FeatureWorker):
                 await served.poll.poll(served.turns)
                 if served.poll.changed > before and served.turns.items != self._pace.active:
                     self._plan()
+                self._catch_up()
         finally:
             if self._queue:
                 self._queue.popleft().set()

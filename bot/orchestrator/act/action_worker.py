@@ -35,7 +35,7 @@ from bot.state.fold import evolve, refusals
 from bot.state.model import State
 from bot.state.pending import Pending
 from bot.state.visibility import hidden_in
-from bot.vocabulary import Instant, Term, UserId
+from bot.vocabulary import Instant, RepoId, Term, UserId
 
 End = Performed | Postponed | GivenUp | Settled
 
@@ -53,11 +53,11 @@ class ActionWorker:
         self._context = context
         self._around = around
         self._lost = lost
-        self._agenda = ActionQueue(lambda: context.state, context.limits.acting, importing.busy)
+        self._agenda = ActionQueue(lambda: context.state, context.limits.acting, self._is_held)
         self._importing = importing
         self._due = Signal(context.scheduler)
         self._warned: set[tuple[Kind, str]] = set()
-        importing.moved = self.look
+        importing.moved = context.caught_up = self.look
         self._agenda.fill()
 
     async def run(self) -> None:
@@ -69,7 +69,10 @@ class ActionWorker:
                     self._context.scheduler.start(self._act(action, me))
                     # if the pacer holds this one back, no text is rendered for the next of its kind
                     await self._context.scheduler.let_others_go()
-                wake = min((*self._agenda.wakes(), *self._importing.stalls()), default=None)
+                behind = [at for at in (self._context.behind_until,) if at > self._context.now]
+                wake = min(
+                    (*self._agenda.wakes(), *self._importing.stalls(), *behind), default=None
+                )
             await self._due.wait(wake)
 
     def look(self) -> None:
@@ -93,6 +96,9 @@ class ActionWorker:
     def _me(self) -> UserId | None:
         app = self._around.app or self._context.state.app
         return app.user if app else None
+
+    def _is_held(self, repo: RepoId) -> bool:
+        return self._context.now < self._context.behind_until or self._importing.busy(repo)
 
     async def _act(self, action: ActionId, me: UserId) -> None:
         """Run one action that is due, and log how it ended."""

@@ -70,6 +70,7 @@ class Context:
     texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``EarlierEntries``.
     ``shut_out`` is called with an installation that gives no token, ``clock_set_back`` when all waits must restart.
     ``broken`` is done when this replica must end. ``unreachable``: why polling does not reach GitHub, if so.
+    ``behind_until``: how long refreshes wait at most for polling, which calls ``caught_up`` if it ends earlier.
     """
 
     def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
@@ -92,6 +93,8 @@ class Context:
         self.shut_out: Callable[[InstallationId], None] = lambda _: None
         self.survey_wanted: Callable[[], None] = lambda: None
         self.unreachable: str | None = None
+        self.behind_until = Instant(0)
+        self.caught_up: Callable[[], None] = lambda: None
         self.clock_set_back: Callable[[], None] = lambda: None
         self.broken: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.scheduler = Scheduler(lambda: self.now, self.broke)

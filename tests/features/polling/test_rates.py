@@ -1,0 +1,149 @@
+"""How soon polling answers, and what it costs, with 200 repositories in virtual time. ``-s`` shows the figures."""
+
+from bisect import bisect_left
+from dataclasses import replace
+from functools import cache
+
+import pytest
+import yaml
+
+from bot.features.polling.schedule import OTHER_LISTS, plan
+from bot.github.limits import MINUTE
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.store import Store
+from bot.orchestrator.runtime.limits import Polling
+from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import policy, seeded_store
+
+REPOSITORIES = 200
+NOW = Instant(100 * DAY)
+WAYS = pytest.mark.parametrize("user", ["gerivdb", None], ids=["token", "App"])
+
+
+@pytest.mark.parametrize("count", [1, 22, 200, 1_000])
+@pytest.mark.parametrize("age", [0, 2 * DAY])
+def test_the_plan_stays_within_the_requests_of_a_minute(count: int, age: int) -> None:
+    pace = Polling()
+    changed = {RepoId(number): Instant(NOW - age - number) for number in range(count)}
+    turns = plan(changed, pace, NOW)
+    rate = sum(MINUTE / t.items + OTHER_LISTS * MINUTE / t.others for t in turns.values())
+    assert rate <= pace.per_minute
+    assert (turns[RepoId(0)].items == pace.active) is (age == 0)
+    assert count > REPOSITORIES or max(t.items for t in turns.values()) <= pace.quiet
+
+
+def test_no_repository_is_active_once_polling_has_used_its_share() -> None:
+    pace = Polling()
+    assert plan({RepoId(1): NOW}, pace, NOW, saving=True)[RepoId(1)].items == pace.quiet
+
+
+@cache
+def _account() -> Store:
+    """One person's repositories, each with four issues and a pull request."""
+    items = [
+        {"number": number, "by": "gerivdb", "title": f"Item {number}", "pull": number == 5}
+        for number in range(1, 6)
+    ]
+    repositories = {
+        f"gerivdb/r{number}": {"visibility": "public", "issues": [dict(item) for item in items]}
+        for number in range(REPOSITORIES)
+    }
+    act = {"at": "2026-03-02T09:00:00Z", "by": "gerivdb", "comment": "r0#1", "body": "not played"}
+    ecosystem = {
+        "app": "ecos",
+        "owners": {"gerivdb": {"kind": "user"}},
+        "users": {},
+        "repositories": repositories,
+    }
+    story = {"name": "many", "ecosystem": ecosystem, "acts": [act], "expect": []}
+    return seeded_store(yaml.safe_dump(story, sort_keys=False))
+
+
+def _started(user: str | None) -> PollingHarness:
+    chosen = policy(
+        owners=["gerivdb"], adopted=["gerivdb"], repositories={}, master_issues=["gerivdb/r0#1"]
+    )
+    return PollingHarness(user, policy=chosen, store=_account())
+
+
+def _answered_after(harness: PollingHarness, where: str) -> float:
+    """Seconds until GitHub has the reply to a command."""
+    comment, began = harness.say("gerivdb", where, "/ecos status"), harness.now
+    while harness.world.store.comments_on(harness.id(where))[-1].id == comment:
+        harness.wait(100)
+        assert harness.now < began + HOUR
+    return (harness.now - began) / 1000
+
+
+def _most(times: list[Instant], window: int) -> int:
+    return max(place - bisect_left(times, at - window + 1) + 1 for place, at in enumerate(times))
+
+
+@pytest.mark.long
+@WAYS
+def test_commands_are_answered_soon(user: str | None) -> None:
+    harness = _started(user)
+    quiet, active = [], []
+    for number in range(20):
+        harness.wait(7_300)
+        quiet.append(_answered_after(harness, f"r{number * 10 + 3}#2"))
+    for number in range(20):
+        harness.wait(1_700 * number)
+        active.append(_answered_after(harness, f"r{193 - number % 10 * 10}#3"))
+    print(f"\nanswered within {max(active)} s if active, {max(quiet)} s if quiet")
+    assert max(active) <= 15
+    assert 15 < max(quiet) <= 120
+
+
+@pytest.mark.long
+@WAYS
+def test_idle_polling_leaves_the_rate_limit_to_others(user: str | None) -> None:
+    """As many repositories are active as can be. The first hour reads each list once, so it is left out."""
+    harness = _started(user)
+    for number in range(30):
+        harness.say("gerivdb", f"r{number}#2", "Hello")
+    began = harness.wait(HOUR + 5 * MINUTE).now
+    requests = harness.wait(2 * HOUR).requests(began)
+    a_minute = _most([request.at for request in requests], MINUTE)
+    counted = _most([request.at for request in requests if request.status != 304], HOUR)
+    print(f"\nat most {a_minute} requests a minute, and {counted} an hour that count")
+    assert a_minute <= 300
+    assert counted <= (250 if user else 1_500)
+    assert harness.warnings == []
+
+
+@pytest.mark.long
+@WAYS
+def test_the_state_is_right_soon_after_a_night_with_500_changes(user: str | None) -> None:
+    harness = _started(user)
+    harness.course = replace(harness.course, round_trip=400)
+    links, closed = set(), []
+    for number in range(500):
+        harness.sleep(MINUTE)
+        name = f"r{number % REPOSITORIES}"
+        if number < REPOSITORIES:
+            harness.say("gerivdb", f"{name}#2", "Part of r0#1")
+            links.add((f"{name}#2", "part-of", "r0#1"))
+        elif number % 2:
+            links.add(
+                (harness.open("gerivdb", name, "New", "Depends on #3"), "depends-on", f"{name}#3")
+            )
+        else:
+            item = 5 if number < 2 * REPOSITORIES else 4
+            harness.act(acts.CloseIssue("gerivdb", RepoName("gerivdb", name), item))
+            closed.append(harness.id(f"{name}#{item}"))
+    woke = harness.now
+
+    def is_right() -> bool:
+        ended = all(harness.state.items[item].state is ItemState.CLOSED for item in closed)
+        return ended and harness.links() == links
+
+    while not is_right():
+        assert harness.wait(1_000).now <= woke + 2 * MINUTE
+    requests = harness.requests(woke)
+    print(f"\nright after {(harness.now - woke) / 1000} s and {len(requests)} requests")
+    requests = harness.wait(10 * MINUTE).requests(woke)
+    assert not [request for request in requests if request.status in (403, 429)]
+    assert _most([request.at for request in requests], MINUTE) <= 900
+    assert "200" in harness.world.store.comments_on(harness.id("r0#1"))[-1].body
