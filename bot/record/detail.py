@@ -22,6 +22,8 @@ class Ended(Detail):
 class CheckKept(Ended):
     """``run``: the id of a check run by ecos on ``commit``. ``notes``: a digest of its annotations, if it has any.
 
+    Of a commit status: its id, and a digest of all that it says.
+
     ``older``: the runs that it replaced, on this commit and earlier ones. ``hidden``: repositories that are hidden from
     the readers and were already removed from these runs.
     """

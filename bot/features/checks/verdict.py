@@ -45,7 +45,7 @@ def report(
             f"{say.pull(name=audience.name(one.item))}\n\n{part}"
             for one, part in zip(found, parts, strict=True)
         ]
-    return CheckRun(
+    run = CheckRun(
         DEPENDENCIES,
         commit,
         _conclusion(all(one.free for one in found), level),
@@ -59,6 +59,27 @@ def report(
         ),
         tuple(_buttons(found, say)),
     )
+    return _as_status(run, found, audience) if audience.reads_statuses else run
+
+
+def _as_status(run: CheckRun, found: Sequence[Findings], audience: Audience) -> CheckRun:
+    """One line says why. Its address is that of the first open dependency, or else of the pull request."""
+    waiting = next((pull for pull in found if not pull.free), found[0])
+    item, why = waiting.item, ""
+    if waiting.open:
+        item = waiting.open[0].item
+        if waiting.circle is not None:
+            why = " → ".join(map(audience.short, waiting.circle[:NAMES]))
+    elif waiting.misread:
+        why = _reason(waiting.misread[0], audience).replace("`", '"')
+    description = TEXTS[audience.language].status(
+        title=Markdown(run.title),
+        advice=not waiting.free and run.conclusion is not Conclusion.FAILURE,
+        cycle=bool(waiting.open),
+        why=Markdown(why),
+    )
+    name = audience.state.repositories[item.repo].snapshot.name
+    return run.as_status(str(description), f"{audience.pages}/{name}/issues/{item.number}")
 
 
 def _note(found: Sequence[Findings], level: CheckLevel, say: Macros) -> Iterator[str]:

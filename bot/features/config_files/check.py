@@ -47,12 +47,16 @@ _NOT_SHOWN = (403, 404, 410, 451)
 
 @dataclass(frozen=True, slots=True)
 class ToRead:
-    """The head commit, and for each possible file the aliases that take precedence over its own."""
+    """The head commit, and for each possible file the aliases that take precedence over its own.
+
+    ``files``: the address of the commit's files, if the check is a commit status.
+    """
 
     commit: str
     language: Language
     taken: dict[FileKind, tuple[Alias, ...]]
     known: CheckKept | None
+    files: str | None
 
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
@@ -90,7 +94,8 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
         for kind in kinds
     }
     known = own.details.get(CheckKept) if own else None
-    return replace(task, plan=ToRead(commit, audience.language, taken, known))
+    files = f"{audience.pages}/{where.name}/blob/{commit}" if audience.reads_statuses else None
+    return replace(task, plan=ToRead(commit, audience.language, taken, known, files))
 
 
 def idle(task: Task, state: State) -> Performed | None:
@@ -169,7 +174,7 @@ def _report(found: dict[str, FileRead], plan: ToRead) -> CheckRun | None:
     ]
     wrong = sum(len(read.mistakes) for read in found.values())
     paths = Markdown(", ").join(Markdown(f"`{path}`") for path in found)
-    return CheckRun(
+    run = CheckRun(
         name=NAME,
         commit=plan.commit,
         conclusion=Conclusion.FAILURE if wrong else Conclusion.SUCCESS,
@@ -178,3 +183,12 @@ def _report(found: dict[str, FileRead], plan: ToRead) -> CheckRun | None:
         annotations=tuple(notes[:MOST_ANNOTATIONS]),  # one request, whatever the file contains
         known=plan.known,
     )
+    if plan.files is None:
+        return run
+    first = min(notes, key=lambda note: note.level != "failure", default=None)
+    if first is None:
+        return run.as_status(run.title, f"{plan.files}/{next(iter(found))}")
+    description = say.status(
+        title=Markdown(run.title), line=first.line, why=Markdown(first.message)
+    )
+    return run.as_status(str(description), f"{plan.files}/{first.path}#L{first.line}")

@@ -1,13 +1,14 @@
 """Writes check runs. A run on the same commit is edited, so that none of its former texts stays readable.
 
 GitHub can only add annotations to a run. When they change, a new run is made, and GitHub shows the newest of a name.
+With a user's token, a commit status is written in its place.
 
 https://docs.github.com/rest/checks/runs
 """
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, astuple, dataclass, field
+from dataclasses import asdict, astuple, dataclass, field, replace
 from enum import StrEnum
 from hashlib import sha256
 from typing import Any
@@ -16,6 +17,7 @@ from bot.errors import BrokenInvariant
 from bot.github.objects import Named, Shape, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
+from bot.github.writes.commit_status import CommitStatus, shown_status, write_status
 from bot.github.writes.own_comments import repository_path
 from bot.github.writes.repetition import settle_at
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
@@ -66,7 +68,7 @@ class CheckRun:
 
     ``known``: the last run that ecos made for it, maybe on another commit. ``cleared``: the text that replaces that of
     its former runs if they name something now hidden; else empty. ``hidden`` as in ``CheckKept``. ``details``: further
-    details for the receipt.
+    details for the receipt. ``status``: what is written in place of the run.
     """
 
     name: str
@@ -80,15 +82,20 @@ class CheckRun:
     cleared: str = ""
     hidden: tuple[RepoId, ...] = ()
     details: Details = field(default_factory=Details)
+    status: CommitStatus | None = None
+
+    def as_status(self, description: str, address: str) -> "CheckRun":
+        fails = self.conclusion is Conclusion.FAILURE
+        return replace(self, status=CommitStatus.of(self.name, description, address, fails=fails))
 
     def digest(self) -> str:
         """A digest of the check's whole content."""
         plain = (self.name, self.commit, self.conclusion, self.title, self.summary)
         more = (*map(astuple, self.annotations), *map(astuple, self.buttons))
-        return _digest((*plain, *more))
+        return _digest((*plain, *more, *(astuple(self.status) if self.status else ())))
 
     def edited(self) -> int | None:
-        """The run to edit; ``None`` if a new one is needed."""
+        """The run to edit; ``None`` if a new one is needed. Of a status: the one that says the same."""
         known = self.known
         if known is None or (known.commit, known.notes) != (self.commit, self._notes()):
             return None
@@ -96,7 +103,7 @@ class CheckRun:
 
     def replaced(self) -> tuple[int, ...]:
         """The former runs, which stay as they are."""
-        if self.known is None:
+        if self.known is None or self.status is not None:
             return ()
         return self.known.older if self.edited() else (*self.known.older, self.known.run)
 
@@ -106,6 +113,9 @@ class CheckRun:
         return CheckKept(run, self.commit, self._notes(), older, self.hidden)
 
     def _notes(self) -> str:
+        """A digest of what cannot be edited."""
+        if self.status is not None:
+            return _digest(astuple(self.status))
         return _digest([*map(astuple, self.annotations)]) if self.annotations else ""
 
 
@@ -123,6 +133,9 @@ async def check_run(task: Task) -> Result:
             return failure(task, seen)
         if seen.body is not None:
             return _done(task, seen.body, seen, already=True)
+    elif run.status is not None and (same := run.edited()) is not None:
+        details = run.details | Details(run.kept(same))
+        return Performed(0, text=run.digest(), as_of=task.as_of, already=True, details=details)
     written = await _write(task)
     if not isinstance(written, Success):
         return failure(task, written)
@@ -153,6 +166,8 @@ class _Runs(Shape):
 async def _newest(task: Task) -> Success | Denied | Later:
     """The id of the newest run of this name, if it has the wanted content."""
     run = _run(task)
+    if run.status is not None:
+        return await shown_status(task, run.commit, run.status)
 
     def read(body: Any) -> int | None:
         listed = parse(body, _Runs, "check runs").check_runs
@@ -171,6 +186,8 @@ async def _newest(task: Task) -> Success | Denied | Later:
 async def _write(task: Task) -> Success | Denied | Later:
     """Edit the run or make a new one, with all annotations. Returns its id."""
     run = _run(task)
+    if run.status is not None:
+        return await write_status(task, run.commit, run.status)
     known = run.edited()
     output = {"title": run.title[:MOST_TITLE], "summary": run.summary[:MOST_TEXT]}
     body: dict[str, Any] = {

@@ -19,6 +19,7 @@ from bot.lab.sandbox.endpoints import (
     pulls,
     relations,
     repositories,
+    statuses,
 )
 from bot.lab.sandbox.endpoints import checks as workflows
 from bot.lab.sandbox.model.records import Access
@@ -34,6 +35,7 @@ _ISSUES: Need = (("issues", "read"),)
 _ISSUES_WRITE: Need = (("issues", "write"),)
 _CHECKS: Need = (("checks", "read"),)
 _CHECKS_WRITE: Need = (("checks", "write"),)
+_STATUSES: Need = (("statuses", "read"),)
 _FILES: Need = (("contents", "read"),)
 _FILES_WRITE: Need = (("contents", "write"),)
 _PULLS: Need = (("pull_requests", "read"),)
@@ -195,6 +197,12 @@ ROUTES = (
         "GET", _R + "/commits/{ref}/check-runs", checks.list_of_commit, _CHECKS,
         takes="app_id check_name filter status",
     ),
+    Route(
+        "POST", _R + "/statuses/{sha}", statuses.create, (("statuses", "write"),),
+        act=acts.RerunCheck, takes=statuses.FIELDS,
+    ),
+    Route("GET", _R + "/commits/{ref}/statuses", statuses.list_of_commit, _STATUSES),
+    Route("GET", _R + "/commits/{ref}/status", statuses.show_combined, _STATUSES),
     Route("GET", _P, issues.show_pull, _PULLS),
     Route(
         "PUT", _P + "/merge", pulls.merge, _FILES_WRITE, creates=True, act=acts.MergePull,

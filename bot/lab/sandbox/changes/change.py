@@ -3,7 +3,7 @@
 from dataclasses import asdict, dataclass
 from typing import Literal
 
-from bot.lab.sandbox.model.check_records import CheckRun
+from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.vocabulary import CommentId, InstallationId, IssueId, RepoId, UserId
@@ -19,6 +19,7 @@ EffectKind = Literal[
     "commits-pushed",
     "queued", "unqueued", "workflow-ended", "check-required", "check-not-required",
     "check-created", "check-updated", "check-rerequested", "checks-rerequested", "check-pressed",
+    "status-created",
     "repository-renamed", "repository-visibility", "repository-archived",
     "repository-unarchived", "repository-transferred", "repository-deleted", "role-set",
     "installed", "uninstalled", "installation-changed", "suspended", "unsuspended",
@@ -42,7 +43,7 @@ class Effect:
     ``id`` is the database id of what was created or changed, ``content`` its body, reaction or label. A relation is
     recorded at the sub-issue or the blocked issue, and ``content`` is the other end: ``17#4`` is number 4 of repository
     17. ``comment`` is the comment that a reaction belongs to, None if that is the item itself. ``check`` is a check run
-    as it was then.
+    as it was then, ``status`` a new commit status.
     """
 
     kind: EffectKind
@@ -53,6 +54,7 @@ class Effect:
     by: str = ""
     comment: CommentId | None = None
     check: CheckRun | None = None
+    status: CommitStatus | None = None
 
     def json(self) -> Json:
         return asdict(self)

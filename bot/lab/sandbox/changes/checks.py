@@ -1,10 +1,10 @@
-"""Check runs: written by their App, asked for again, and their buttons."""
+"""Check runs: written by their App, asked for again, and their buttons. Commit statuses."""
 
 from dataclasses import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.model.check_records import CheckRun, Required
+from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus, Required
 from bot.lab.sandbox.model.merging import check_plan
 from bot.lab.sandbox.model.records import Issue, Repository
 from bot.lab.sandbox.model.refusal import Refusal, invalid
@@ -44,6 +44,16 @@ def update(store: Store, by: By, after: CheckRun) -> Change:
     ended = after.status == "completed" != before.status
     happenings = _happenings(store, by, after, "completed") if ended else ()
     return Change(store, _effect(store, "check-updated", after, by), happenings)
+
+
+def add_status(store: Store, draft: CommitStatus) -> Change:
+    """It sends no webhook."""
+    store, fresh = store.fresh()
+    made, pull = replace(draft, id=fresh), pull_of(store, draft.sha)
+    statuses = store.statuses.set(made.sha, (*store.statuses.get(made.sha, ()), made))
+    number, login = pull.at.number if pull else None, store.users[made.by].login
+    effect = Effect("status-created", fresh, made.repo, number, made.context, login, status=made)
+    return Change(replace(store, statuses=statuses), effect)
 
 
 def rerequest(store: Store, by: By, one: CheckRun) -> Change:

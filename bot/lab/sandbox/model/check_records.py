@@ -7,6 +7,8 @@ CONCLUSIONS = (
     "success", "failure", "neutral", "cancelled", "skipped", "timed_out", "action_required",
 )  # fmt: skip
 """How a check or a workflow can end."""
+STATES = ("error", "failure", "pending", "success")
+"""Those of a commit status."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +60,22 @@ class CheckRun:
     external_id: str = ""
     output: Output = Output()
     actions: tuple[Button, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class CommitStatus:
+    id: int
+    repo: RepoId
+    sha: str
+    context: str
+    state: str
+    description: str | None
+    target_url: str | None
+    by: UserId
+    at: Instant
+
+    def is_of(self, context: str) -> bool:
+        return self.context.casefold() == context.casefold()
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,6 +11,13 @@ from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import RepoId, Visibility
 
 PASSED = ("success", "neutral", "skipped")
+Why = Literal["expected", "in progress", "failing"]
+_WHY: dict[str, Why | None] = {
+    "success": None,
+    "pending": "in progress",
+    "failure": "failing",
+    "error": "failing",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,7 +25,7 @@ class Missing:
     """A required check that does not allow to merge."""
 
     check: str
-    why: Literal["expected", "in progress", "failing"]
+    why: Why
 
 
 def has_rules(store: Store, repo: RepoId) -> bool:
@@ -40,17 +47,21 @@ def required_in(store: Store, repo: RepoId) -> tuple[Required, ...]:
 
 
 def missing(store: Store, repo: RepoId, sha: str) -> tuple[Missing, ...]:
-    runs = store.checks_of(sha)
+    """If a check run and a status have the same name, both must pass. A rule that names an App takes no status."""
+    runs, statuses = store.checks_of(sha), store.statuses_of(sha)
     found = []
-    for one in required_in(store, repo):
-        own = [run for run in runs if run.name == one.check and one.app in (None, run.app)]
-        why = "expected" if not own else _why(own[-1])
+    for rule in required_in(store, repo):
+        own = [run for run in runs if run.name == rule.check and rule.app in (None, run.app)]
+        reasons = [_why(run) for run in own[-1:]] + [
+            _WHY[status.state] for status in statuses if status.is_of(rule.check) and not rule.app
+        ]
+        why = next(filter(None, reasons), None) if reasons else "expected"
         if why is not None:
-            found.append(Missing(one.check, why))
+            found.append(Missing(rule.check, why))
     return tuple(found)
 
 
-def _why(run: CheckRun) -> Literal["in progress", "failing"] | None:
+def _why(run: CheckRun) -> Why | None:
     if run.status != "completed":
         return "in progress"
     return None if run.conclusion in PASSED else "failing"

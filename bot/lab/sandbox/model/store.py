@@ -8,7 +8,13 @@ from collections.abc import Iterator
 from immutables import Map
 
 from bot.frozen import dataclass, field, replace
-from bot.lab.sandbox.model.check_records import CheckRun, Queued, Required, WorkflowRun
+from bot.lab.sandbox.model.check_records import (
+    CheckRun,
+    CommitStatus,
+    Queued,
+    Required,
+    WorkflowRun,
+)
 from bot.lab.sandbox.model.history import History
 from bot.lab.sandbox.model.records import (
     GITHUB,
@@ -49,7 +55,7 @@ class Store:
     """``names`` also has the old names of renamed repositories; ``places``: issues by database id.
 
     ``tips``: the newest commit of each branch that has one; ``proposed``: the pull requests from each branch;
-    ``checked``: the check runs of each commit.
+    ``checked``: the check runs of each commit, and ``statuses`` its statuses, oldest first.
 
     ``registered``: Apps that were made from a manifest and have no key yet, by their code.
     ``moved``: the new place of a transferred issue, or None for a deleted one. ``comments`` and ``threads`` have
@@ -68,6 +74,7 @@ class Store:
     proposed: Map[Ref, tuple[IssueId, ...]] = Map()
     checks: Map[int, CheckRun] = Map()
     checked: Map[str, tuple[int, ...]] = Map()
+    statuses: Map[str, tuple[CommitStatus, ...]] = Map()
     required: Map[RepoId, tuple[Required, ...]] = Map()
     workflows: Map[int, WorkflowRun] = Map()
     queues: Map[RepoId, tuple[Queued, ...]] = Map()
@@ -179,6 +186,11 @@ class Store:
         """The newest run of each check of a commit, by the App that owns it and its name."""
         runs = (self.checks[one] for one in self.checked.get(sha, ()))
         return tuple({(run.app, run.name): run for run in runs}.values())
+
+    def statuses_of(self, sha: str) -> tuple[CommitStatus, ...]:
+        """The newest status of each context."""
+        statuses = self.statuses.get(sha, ())
+        return tuple({status.context.casefold(): status for status in statuses}.values())
 
     def with_reaction(self, reaction: Reaction) -> "Store":
         kept = (*self.reacted.get(reaction.on, ()), reaction.id)

@@ -1,9 +1,9 @@
-"""Check runs, and the suite that holds all runs of one App for one commit."""
+"""Check runs, and the suite that holds all runs of one App for one commit. Commit statuses."""
 
 from dataclasses import asdict
 from urllib.parse import quote
 
-from bot.lab.sandbox.model.check_records import Annotation, CheckRun
+from bot.lab.sandbox.model.check_records import Annotation, CheckRun, CommitStatus
 from bot.lab.sandbox.model.commits import MAIN
 from bot.lab.sandbox.model.records import Commit, Issue
 from bot.lab.sandbox.model.store import Store
@@ -148,3 +148,19 @@ def check_suite(store: Store, one: CheckRun, commit: Commit) -> Json:
 def annotation(store: Store, run: CheckRun, one: Annotation) -> Json:
     page = web_url(store, store.repositories[run.repo])
     return asdict(one) | {"blob_href": f"{page}/blob/{run.head_sha}/{quote(one.path)}"}
+
+
+def commit_status(store: Store, status: CommitStatus) -> Json:
+    """``simple-commit-status``."""
+    return {
+        "url": f"{api_url(store, store.repositories[status.repo])}/statuses/{status.sha}",
+        "avatar_url": f"{store.links.web}/avatars/u/{status.by}",
+        "id": status.id,
+        "node_id": node_id("SC", status.id),
+        "state": status.state,
+        "description": status.description,
+        "target_url": status.target_url,
+        "context": status.context,
+        "created_at": iso(status.at),
+        "updated_at": iso(status.at),
+    }

@@ -3,7 +3,7 @@
 from collections import Counter
 from dataclasses import dataclass
 
-from bot.lab.sandbox.model.check_records import CONCLUSIONS, CheckRun, Required
+from bot.lab.sandbox.model.check_records import CONCLUSIONS, CheckRun, CommitStatus, Required
 from bot.lab.sandbox.model.commits import MAIN, found
 from bot.lab.sandbox.model.merging import PASSED, missing_on, required_in
 from bot.lab.sandbox.model.records import Issue, Repository
@@ -16,18 +16,20 @@ _WORDS = {
     "action_required": "action required",
     "in_progress": "in progress",
 }
+_STATES = {"success": "passed", "pending": "running"}
 _LOOKS = ("failed", "running", "neutral", "passed")
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One check. ``run`` is None if it is required and nobody has written it yet. ``look``: its icon."""
+    """One check: a ``run``, a ``status``, or neither if it is required and not written yet. ``look``: its icon."""
 
     name: str
     run: CheckRun | None
     look: str
     said: str
     required: bool
+    status: CommitStatus | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,10 +59,13 @@ def branch_of(store: Store, repo: Repository) -> Branch:
     commit = found(store, repo, MAIN)
     files = {} if commit is None else dict(commit.files)
     items = sorted(store.issues_in(repo.id), key=lambda item: item.at.number)
+    names = {run.name for run in store.checks.values() if run.repo == repo.id}
+    for statuses in store.statuses.values():
+        names.update(status.context for status in statuses if status.repo == repo.id)
     return Branch(
         tuple((path, text.decode("utf-8", "replace")) for path, text in sorted(files.items())),
         required_in(store, repo.id),
-        tuple(sorted({run.name for run in store.checks.values() if run.repo == repo.id})),
+        tuple(sorted(names)),
         tuple(item for item in items if item.open and item.branch is not None),
     )
 
@@ -73,6 +78,7 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
     required = {one.check for one in required_in(store, repo) if pull.branch.into == MAIN}
     lacking = missing_on(store, pull.branch)
     rows = [_row(run, run.name in required) for run in store.checks_of(sha)]
+    rows += [_status_row(status, required) for status in store.statuses_of(sha)]
     rows += [
         Row(one.check, None, "running", one.why, True) for one in lacking if one.why == "expected"
     ]
@@ -105,3 +111,8 @@ def _row(run: CheckRun, required: bool) -> Row:
     else:
         look = "failed"
     return Row(run.name, run, look, _WORDS.get(state, state), required)
+
+
+def _status_row(status: CommitStatus, required: set[str]) -> Row:
+    look, said = _STATES.get(status.state, "failed"), _WORDS.get(status.state, status.state)
+    return Row(status.context, None, look, said, any(map(status.is_of, required)), status)
