@@ -4,7 +4,7 @@ They keep no state that must outlive them: pending work is in the log.
 """
 
 from collections.abc import Callable
-from typing import Any, assert_never
+from typing import Any, TypeVar, assert_never
 
 from bot.orchestrator.act.action_worker import ActionWorker
 from bot.orchestrator.decide.decision_worker import DecisionWorker
@@ -43,6 +43,8 @@ from bot.record.payload import (
 )
 from bot.state.imports import scanned
 
+Worker = TypeVar("Worker", bound=FeatureWorker)
+
 
 class _Onlooker:
     """Replaces the ``DecisionWorker`` if others decide. It only starts the surveys that decisions wait for."""
@@ -79,6 +81,9 @@ class Leader:
     def busy(self) -> bool:
         """Whether a feature will have a result soon, although the log shows no pending work."""
         return any(work.busy for work in self._features)
+
+    def worker(self, kind: type[Worker]) -> Worker:
+        return next(work for work in self._features if isinstance(work, kind))
 
     def begin(self, *, persistent: bool) -> None:
         """Start all pending work of the log; ``persistent``: restart the persistent coroutines as well.

@@ -30,6 +30,7 @@ from bot.lab.demo.cast import Cast
 from bot.lab.demo.chaos import Chaos
 from bot.lab.demo.dashboard import dashboard_line
 from bot.lab.demo.demo_report import projection_of, reckon
+from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
@@ -56,6 +57,7 @@ class DemoOptions:
     keep: str | None
     replicas: int
     pbft: bool
+    poll: PollAs | None
 
     @property
     def compares(self) -> bool:
@@ -77,6 +79,13 @@ class DemoOptions:
     "--replicas", type=click.Choice((1, 3, 5)), default=1, help="Run a group, and kill its leader."
 )
 @click.option("--pbft", is_flag=True, help="Run four replicas and an executor, and let one lie.")
+@click.option(
+    "--poll",
+    type=click.Choice([way.value for way in PollAs]),
+    is_flag=False,
+    flag_value=PollAs.TOKEN.value,
+    help="Send no webhooks: ecos polls with a maintainer's token, or as the App.",
+)
 @click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="First port to try.")
 @click.option("--keep", metavar="FOLDER", help="Keep ledger and journal there.")
 def demo_command(**chosen: Any) -> int:
@@ -89,15 +98,18 @@ def demo_command(**chosen: Any) -> int:
     level = logging.WARNING if calm else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
-    plain = calm and not (chosen["once"] or wants_json() or chosen["sabotage"])
+    plain = calm and not (chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"])
     story = story_path(chosen["story"] or (SHOWCASE if plain else AUDITED))
-    programme = DemoOptions(**(chosen | {"story": story}))
+    poll = chosen["poll"] and PollAs(chosen["poll"])
+    programme = DemoOptions(**(chosen | {"story": story, "poll": poll}))
     if programme.has_team and programme.chaos is not None:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
         )
     if programme.pbft and programme.replicas > 1:
         raise click.UsageError("--pbft always runs four replicas: leave out --replicas.")
+    if (programme.replicas > 1 or programme.pbft) and programme.poll:
+        raise click.UsageError("--poll works with one replica: leave out --replicas and --pbft.")
     if (programme.replicas > 1 or programme.pbft) and (
         programme.sabotage or programme.chaos is not None
     ):
@@ -143,7 +155,9 @@ async def _give(programme: DemoOptions) -> int:
         if programme.chaos is not None:
             scenes = tuple(in_haste(story))
             chaos = Chaos(programme.chaos, len(scenes))
-        variant = Variant(sabotage, chaos, programme.replicas, not programme.once, programme.pbft)
+        variant = Variant(
+            sabotage, chaos, programme.replicas, not programme.once, programme.pbft, programme.poll
+        )
         async with demo_run(story, folder, programme.port, variant) as audience:
             doubted = sabotage is not None or chaos is not None
             team = Team(audience, _tell, not programme.once) if programme.has_team else None
@@ -179,7 +193,7 @@ async def _calm(
     """The result of the story without faults, and its failures, if there is anything to compare."""
     if not programme.compares:
         return None, ()
-    async with demo_run(story, folder, programme.port) as audience:
+    async with demo_run(story, folder, programme.port, Variant(poll=programme.poll)) as audience:
         failures = await _play(audience, tuple(as_written(story)))
         return projection_of(audience, folder), tuple(f"the calm play: {one}" for one in failures)
 

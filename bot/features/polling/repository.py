@@ -87,6 +87,10 @@ class RepositoryPoll:
     def polled(self) -> Instant:
         return self._items.asked
 
+    @property
+    def others_polled(self) -> Instant:
+        return min(entries.asked for entries in self._others)
+
     def due(self, turns: Turns) -> Instant:
         return turns.of_items(self._items.asked)
 

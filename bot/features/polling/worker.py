@@ -76,6 +76,12 @@ class Poller(FeatureWorker):
         assert self._context.limits.polling is not None, "it runs only then"
         return self._context.limits.polling
 
+    def polled(self) -> tuple[Instant, Instant]:
+        """Since when the repositories and all their issues were listed, and since when all their other lists."""
+        polls = [served.poll for repo, served in self._served.items() if self._is_polled(repo)]
+        issues = min((self._listed_at, *(poll.polled for poll in polls)))
+        return issues, min((issues, *(poll.others_polled for poll in polls)))
+
     async def run(self) -> None:
         context = self._context
         if context.limits.polling is None:

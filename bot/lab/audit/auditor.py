@@ -13,6 +13,7 @@ from bot.lab.audit.expectations import judge
 from bot.lab.audit.journal_file import read_journal
 from bot.lab.audit.ledger_file import read_ledger
 from bot.lab.audit.logbook import Logbook, Place, logbook, place_of
+from bot.lab.audit.polled import audit_changes
 from bot.lab.audit.sections import audit_sections
 from bot.lab.audit.standing_links import standing
 from bot.lab.sandbox.stories.story import Expectation
@@ -47,7 +48,7 @@ def audit(journal: Path, ledger: Path, scene: Scene, expect: tuple[Expectation, 
     findings = Findings()
     if evidence.file.broken is not None:
         findings.wrong(f"the chain of hashes is broken: {evidence.file.broken}")
-    deliveries = audit_deliveries(evidence, findings)
+    deliveries = (audit_deliveries if scene.polled is None else audit_changes)(evidence, findings)
     decided = audit_decisions(evidence, findings)
     actions = audit_deeds(evidence, findings)
     audit_sections(evidence, findings)

@@ -6,14 +6,14 @@ from typing import Any
 
 from bot.lab.audit.journal_file import read
 from bot.lab.audit.logbook import Place
-from bot.lab.sandbox.model.check_records import CheckRun
+from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus, Output
 from bot.lab.sandbox.model.merging import missing_on
 from bot.lab.sandbox.model.store import Store
 
 
 @dataclass(frozen=True, slots=True)
 class Pull:
-    """``checks``: those of the newest commit; ``blocked``: why it cannot be merged, empty if it can.
+    """``checks``, ``statuses``: those of the newest commit; ``blocked``: why it cannot be merged, empty if it can.
 
     ``open``: once it is merged or closed, ecos leaves its checks as they are.
     """
@@ -21,6 +21,7 @@ class Pull:
     checks: tuple[CheckRun, ...]
     blocked: str
     open: bool
+    statuses: tuple[CommitStatus, ...]
 
 
 def pulls_of(store: Store) -> Mapping[Place, Pull]:
@@ -32,7 +33,9 @@ def pulls_of(store: Store) -> Mapping[Place, Pull]:
                 f"{one.check} is {one.why}" for one in missing_on(store, item.branch)
             )
             blocked = lacking if item.open else "it is not open"
-            found[at.repo, at.number] = Pull(store.checks_of(head), blocked, item.open)
+            found[at.repo, at.number] = Pull(
+                store.checks_of(head), blocked, item.open, store.statuses_of(head)
+            )
     return found
 
 
@@ -45,13 +48,20 @@ def words_of(run: CheckRun) -> str:
 
 
 def judge_check(wanted: Mapping[str, Any], pull: Pull | None, *, negative: bool) -> str | None:
-    """What was found instead, or None."""
-    runs = () if pull is None else pull.checks
+    """What was found instead, or None. A commit status counts as a check, and is a success in place of neutral."""
+    runs = () if pull is None else (*pull.checks, *map(_as_run, pull.statuses))
+    if pull is not None and pull.statuses and wanted.get("is") == "neutral":
+        wanted = {**wanted, "is": "success"}
     fits = [run for run in runs if _fits(run, wanted)]
     if bool(fits) is not negative:
         return None
     shown = fits or runs
     return "there is " + (" and ".join(map(_shown, shown)) or "no check on its newest commit")
+
+
+def _as_run(status: CommitStatus) -> CheckRun:
+    at = status.id, status.repo, status.sha, 0, status.context, status.at
+    return CheckRun(*at, conclusion=status.state, output=Output(status.description))
 
 
 def _fits(run: CheckRun, wanted: Mapping[str, Any]) -> bool:

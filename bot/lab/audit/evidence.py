@@ -23,7 +23,8 @@ class FinalRepository:
 class Scene:
     """What neither file contains. ``names``: what the labels of acts stand for.
 
-    ``repositories``: ids by full name in lower case, former names too.
+    ``repositories``: ids by full name in lower case, former names too. ``bot``: the login in which ecos writes.
+    ``polled``: the repositories that it polls, if it gets no webhooks.
     """
 
     app_id: int
@@ -32,6 +33,7 @@ class Scene:
     rooms: Mapping[int, FinalRepository]
     names: Names
     pulls: Mapping[Place, Pull] = field(default_factory=dict)
+    polled: frozenset[int] | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,7 @@
-"""The auditor's reader of the sandbox's journal: which events the App got, and what it wrote."""
+"""The auditor's reader of the sandbox's journal: which events the App got, and what it wrote.
+
+With a user's token, "the App" is whatever calls the API in that user's name. What the user does as a person is an act.
+"""
 
 import json
 import re
@@ -72,6 +75,7 @@ class Journal:
     ``filed``: the issues that it has opened, each with the action in its marker.
     ``checks``: all texts that the App's checks had.
     ``bodies``: the bodies that each item had, oldest first, without the one before the first act.
+    ``acts``: what people did that led to an event, and when.
     """
 
     bot: str
@@ -91,6 +95,7 @@ class Journal:
     closed: set[Place] = field(default_factory=set)
     assigned: set[tuple[Place, str]] = field(default_factory=set)
     filed: dict[Place, str] = field(default_factory=dict)
+    acts: list[tuple[int, Json]] = field(default_factory=list)
     _fresh: list[Event] = field(default_factory=list)
 
     def note(self, line: Json) -> None:
@@ -105,10 +110,13 @@ class Journal:
                 effect = line["effect"]
                 for event in self._fresh:
                     event.repo = effect["repo"]
+                ours = is_ours(line, self.bot)
+                if self._fresh and not ours:
+                    self.acts.append((line["at"], effect))
                 self._fresh.clear()
-                self._changed(effect)
-                self._bodies(effect, line["at"])
-                if effect["by"] == self.bot:
+                self._changed(effect, by_bot=ours)
+                self._bodies(effect, line["at"], ours=ours)
+                if ours:
                     self._worked(effect)
             case _:
                 pass
@@ -120,18 +128,21 @@ class Journal:
                 self.closed.add(place)
             case "issue-opened":
                 self.filed[place] = marker(content)[1]
+            case "status-created":
+                status = effect["status"]
+                self.checks.append((place, f"{status['description']}\n{status['target_url']}"))
             case "assigned" | "unassigned" if content:
                 self.assigned |= {(place, login) for login in content.split(", ")}
             case _:
                 pass
 
-    def _bodies(self, effect: Json, at: int) -> None:
+    def _bodies(self, effect: Json, at: int, *, ours: bool) -> None:
         if effect["kind"] in ("issue-opened", "issue-edited"):
-            place, ours = (effect["repo"], effect["number"]), effect["by"] == self.bot
+            place = (effect["repo"], effect["number"])
             self.bodies.setdefault(place, []).append(Body(at, effect["content"], ours))
 
-    def _changed(self, effect: Json) -> None:
-        kind, number, by_bot = effect["kind"], effect["id"], effect["by"] == self.bot
+    def _changed(self, effect: Json, *, by_bot: bool) -> None:
+        kind, number = effect["kind"], effect["id"]
         place = (effect["repo"], effect["number"])
         match kind:
             case "comment-created" if by_bot:
@@ -192,6 +203,11 @@ class Journal:
             self.native = {one for one in self.native if one[:2] != edge[:2]}
         self.native.add(edge)
         return edge
+
+
+def is_ours(line: Json, bot: str) -> bool:
+    """Whether ecos made the change of this line."""
+    return bool(line["type"] == "request" and line["effect"]["by"] == bot)
 
 
 def read_journal(path: Path, bot: str) -> Journal:

@@ -11,11 +11,12 @@ from pathlib import Path
 
 from bot.lab.audit.checks import words_of
 from bot.lab.audit.evidence import Evidence
-from bot.lab.audit.journal_file import Comment, Target, read_lines
+from bot.lab.audit.journal_file import Comment, Target, is_ours, read_lines
 from bot.lab.audit.ledger_file import Json
 from bot.lab.audit.logbook import Place, place_of
 from bot.lab.audit.sections import standing_section, theirs
 from bot.lab.audit.standing_links import Link, Origin, Proof
+from bot.lab.sandbox.model.merging import PASSED
 
 Projection = Counter[str]
 """Sentences, and how often each is true."""
@@ -28,12 +29,13 @@ _DRAFT = re.compile(
     r"(?<=`)[0-9a-f]{8}(?=`)|(?<=/ecos approve )[0-9a-f]{8}\b|(?<=/ecos reject )[0-9a-f]{8}\b"
 )
 _RUN = re.compile(r"(?<=/actions/runs/)\d+")
+_COMMIT = re.compile(r"(?<=/blob/)[0-9a-f]{40}")
 _MARKER = re.compile(r"\n*<!-- ecos:[^>]*-->\s*")
 
 
 def project(evidence: Evidence, journal: Path) -> Projection:
     """``journal``: names each comment by its author, since ids differ between runs."""
-    view = _View(evidence, dict(_comment_names(journal)))
+    view = _View(evidence, dict(_comment_names(journal, evidence.scene.bot)))
     kinds = (_links, _states, _labels, _natives, _comments, _bodies, _pins, _felt, _checks)
     return Counter(sentence for kind in kinds for sentence in kind(view))
 
@@ -63,15 +65,16 @@ class _View:
         return place in self.evidence.journal.removed or place in self.evidence.moves
 
 
-def _comment_names(journal: Path) -> Iterator[tuple[int, str]]:
+def _comment_names(journal: Path, bot: str) -> Iterator[tuple[int, str]]:
     """The n-th comment of an author on an item is the same one in every run."""
     count = Counter[tuple[str, int, int]]()
     for line in read_lines(journal):
         effect = line.get("effect")
         if effect and effect["kind"] == "comment-created":
-            key = (effect["by"], effect["repo"], effect["number"])
+            author = "ecos" if is_ours(line, bot) else effect["by"]
+            key = (author, effect["repo"], effect["number"])
             count[key] += 1
-            yield effect["id"], f"comment {count[key]} of {effect['by']}"
+            yield effect["id"], f"comment {count[key]} of {author}"
 
 
 def _links(view: _View) -> Iterator[str]:
@@ -217,6 +220,16 @@ def _checks(view: _View) -> Iterator[str]:
         for run in pull.checks if pull.open else ():
             text = f"{run.conclusion or run.status}: {_lines(words_of(run))}"
             yield f"check {run.name} on {view.item(place)} is {text}"
+            yield _verdict(run.name, view.item(place), passes=run.conclusion in PASSED)
+        for status in pull.statuses if pull.open else ():
+            text = _neutral(f"{status.state}: {status.description} {status.target_url}")
+            yield f"status {status.context} on {view.item(place)} is {_COMMIT.sub('', text)}"
+            yield _verdict(status.context, view.item(place), passes=status.state == "success")
+
+
+def _verdict(name: str, item: str, *, passes: bool) -> str:
+    """What a check run and a commit status have in common."""
+    return f"verdict of {name} on {item}: {'passes' if passes else 'holds it'}"
 
 
 def _felt(view: _View) -> Iterator[str]:

@@ -14,7 +14,7 @@ from bot.app import Adapters, Timeouts
 from bot.cluster.group.local import Shared
 from bot.config.settings import Settings
 from bot.errors import Outage
-from bot.github.port import Call, GitHub, Outcome
+from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.outcome import Stopped
@@ -154,9 +154,9 @@ class _Life:
         if self.died is not None:
             self.died()
 
-    def cross(self) -> None:
+    def cross(self, *, counts: bool = True) -> None:
         """Raises Stopped if the bot is dead or dies at this moment."""
-        if not self.dead and (death := self.moment()) is not None:
+        if counts and not self.dead and (death := self.moment()) is not None:
             self.die(death)
         if self.dead:
             raise Stopped("killed")
@@ -180,7 +180,8 @@ class _CrashableCalls:
         self._life = life
 
     async def send(self, call: Call) -> Outcome:
-        self._life.cross()
+        """A poll that finds nothing is no moment to die: most kills would hit one of these."""
+        self._life.cross(counts=not call.etag)
         outcome = await self._real.send(call)
-        self._life.cross()
+        self._life.cross(counts=not (isinstance(outcome, Answer) and outcome.status == 304))
         return outcome

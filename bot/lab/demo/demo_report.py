@@ -12,6 +12,7 @@ from bot.lab.audit.checks import pulls_of
 from bot.lab.audit.evidence import FinalRepository, Scene
 from bot.lab.audit.projection import Projection, differences, project
 from bot.lab.demo.crashable_bot import CrashableBot
+from bot.lab.demo.polling import Polled
 from bot.lab.demo.run import DemoRun, journal_of, ledger_of
 from bot.lab.demo.timeouts import APP_ID
 from bot.lab.sandbox.stories.story import Story
@@ -54,7 +55,10 @@ class ChaosResult:
 
 @dataclass(frozen=True, slots=True)
 class DemoReport:
-    """``failures``: a sentence for each; ``expected``: how many expectations were checked."""
+    """``failures``: a sentence for each; ``expected``: how many expectations were checked.
+
+    ``group``: the figures of replicas, or of polling.
+    """
 
     audit: Audit
     hash: StateHash
@@ -72,7 +76,7 @@ class DemoReport:
     def as_json(self, seconds: float) -> str:
         """One object on one line."""
         counts = {name: getattr(self.audit, name) for name in COUNTS}
-        wild = self.aftermath.as_json() if self.aftermath else self.group
+        wild = self._variant()
         engines = dict(self.audit.engines)
         rest = {
             "engines": engines,
@@ -86,7 +90,7 @@ class DemoReport:
         """For people: whether all is well comes first."""
         rows = [f"  {name.replace('_', ' '):<13}{getattr(self.audit, name)}" for name in COUNTS]
         rows += self._drafters()
-        wild = self.aftermath.as_json() if self.aftermath else self.group
+        wild = self._variant()
         rows += [f"  {name.replace('_', ' '):<13}{value}" for name, value in wild.items()]
         rows += [f"  state hash   {self.hash[:16]}", f"  seconds      {seconds:.1f}"]
         judged = f"{self.expected} expectations ({self.negative} of them negative)"
@@ -96,6 +100,9 @@ class DemoReport:
                 f"  - {failure}" for failure in self.failures
             )
         return "\n".join((head, *rows))
+
+    def _variant(self) -> dict[str, object]:
+        return (self.aftermath.as_json() if self.aftermath else {}) | self.group
 
     def _drafters(self) -> list[str]:
         """Who wrote the drafts, and why no crew did."""
@@ -121,6 +128,8 @@ def reckon(
     """Audit a run. ``failures``: those already known; ``calm``: the result without chaos or a liar, to compare with."""
     whole = all(act.label is None or act.label in stage.names for act in story.acts)
     expect = story.expect if whole else ()  # an interrupted run cannot meet them
+    lacking = _lacking(stage.polled)
+    expect = tuple(one for one in expect if one.fields.get("needs") not in lacking)
     try:
         audited = audit(journal_of(folder), ledger_of(folder), scene_of(stage), expect)
         folded = _folded(folder)
@@ -135,12 +144,22 @@ def reckon(
     failures = (*failures, *audited.failures, *different)
     negative = sum(one.negative for one in expect)
     group: dict[str, object] = {}
+    if stage.polled is not None:
+        left_out = sum(one.fields.get("needs") in lacking for one in story.expect)
+        group = {"polled_as": scene_of(stage).bot, "left_out": left_out}
     if stage.group is not None:
         apart = stage.group.differences()
         failures = (*failures, *apart)
         group = stage.group.figures() | {"agree": not apart}
         group |= {} if calm is None else {"equal": not different}
     return DemoReport(audited, folded, failures, len(expect), negative, aftermath, group)
+
+
+def _lacking(polled: Polled | None) -> tuple[str, ...]:
+    """What an expectation may need, and this run has not."""
+    if polled is None:
+        return ()
+    return ("webhooks", "app") if polled.user else ("webhooks",)
 
 
 def _aftermath(stage: DemoRun, different: tuple[str, ...]) -> ChaosResult | None:
@@ -163,10 +182,10 @@ def projection_of(stage: DemoRun, folder: Path) -> Projection:
 
 def scene_of(stage: DemoRun) -> Scene:
     """The names and ids in the sandbox."""
-    store = stage.world.store
+    store, polled = stage.world.store, stage.polled
     return Scene(
         APP_ID,
-        store.users[store.app.user].login,
+        store.users[polled.user.id if polled and polled.user else store.app.user].login,
         {str(name): repo for name, repo in store.names.items()},
         {
             repo.id: FinalRepository(str(store.full_name(repo)), repo.visibility.value)
@@ -174,4 +193,16 @@ def scene_of(stage: DemoRun) -> Scene:
         },
         stage.names,
         pulls_of(store),
+        None if polled is None else _served(stage, polled),
+    )
+
+
+def _served(stage: DemoRun, polled: Polled) -> frozenset[int]:
+    """The repositories of the policy's owners that ecos could reach from the start to the end."""
+    store, policy = stage.world.store, stage.bot.settings.policy
+    owners = {owner.casefold() for owner in policy.owners} if policy else set()
+    return frozenset(
+        repo
+        for repo in polled.at_start & polled.reached()
+        if not owners or store.full_name(store.repositories[repo]).owner.casefold() in owners
     )

@@ -35,6 +35,7 @@ from bot.lab.demo.dashboard import with_dashboard
 from bot.lab.demo.invitation import invitation
 from bot.lab.demo.machine import Machine
 from bot.lab.demo.pbft_group import PbftGroup
+from bot.lab.demo.polling import INTERVAL, PACE, PollAs, Polled
 from bot.lab.demo.rest import Bots, asleep, at_rest, missed
 from bot.lab.demo.sabotage import Sabotage
 from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
@@ -48,7 +49,7 @@ from bot.lab.sandbox.world import World
 from bot.messaging.jsonrpc import LONGEST
 from bot.record.policy import Policy
 from bot.running import Running
-from bot.vocabulary import DAY, Duration
+from bot.vocabulary import DAY, Duration, Instant
 
 GLANCE_S = 0.005
 SILENCE_S = 0.2
@@ -73,6 +74,7 @@ class DemoRun:
     bot: Bots
     clock: Clock
     chaos: Chaos | None = None
+    polled: Polled | None = None
     names: Names = field(default_factory=dict)
     _clients: dict[Address, Client] = field(default_factory=dict)
 
@@ -100,15 +102,17 @@ class DemoRun:
         """Play one act at its date. Raises UserMistake if the story does not fit the sandbox."""
         self.clock.leap(act.at)
         self.names, _ = play(self.world, act, self.names, self.clock())
+        if self.polled is not None:  # the next poll is then known to come after the act
+            self.clock.leap(Instant(self.clock() + 1))
         self.box.touched()
         self.run.bot.shell.roused()  # timers are due after the leap, also if the act sent no webhook
 
     async def rest(self) -> None:
         """Wait until everything that was started has ended. Raises the error that ended the bot."""
         seen, since = self._progress(), time.monotonic()
-        while not at_rest(self.bot, self.box) or self._goes_on():
+        while not (rests := at_rest(self.bot, self.box)) or self._goes_on():
             if asleep(self.bot, self.box):
-                self._hurry()
+                self._hurry(rests=rests)
             await asyncio.sleep(GLANCE_S)
             await self.bot.mind()
             if self._progress() != seen:
@@ -124,20 +128,29 @@ class DemoRun:
         return invitation(self.world, settings.policy or Policy(), self.box.url, settings.data_dir)
 
     def _goes_on(self) -> bool:
-        """Whether, after faults, the bot has still to find missed webhooks, or a kill is overdue, which happens now."""
-        if not isinstance(self.bot, CrashableBot):
-            return missed(self.run.bot, self.world, APP_ID)
-        if self.chaos is None or missed(self.run.bot, self.world, APP_ID):
-            return self.chaos is not None
+        """Whether the bot has still to find changes or missed webhooks, or a kill is overdue, which happens now."""
+        if self.polled is not None:
+            behind = self.polled.is_behind(self.run.bot)
+        else:
+            faulty = self.chaos is not None or self.group is not None
+            behind = faulty and missed(self.run.bot, self.world, APP_ID)
+        if behind or self.chaos is None or not isinstance(self.bot, CrashableBot):
+            return behind
         death = self.chaos.overdue()
         if death is not None:
             self.bot.kill(death)
         return death is not None
 
-    def _hurry(self) -> None:
-        """Jump to when the bot or the sandbox next does something without being asked."""
-        wakes = (self.run.bot.shell.sleeps_until, self.world.next_due())
-        self.clock.leap(min((at for at in wakes if at is not None), default=self.clock()))
+    def _hurry(self, *, rests: bool) -> None:
+        """Jump to when the bot or the sandbox next does something without being asked.
+
+        If it ``rests``, only polls are left: then to when all of them are due.
+        """
+        if rests and self.polled is not None:
+            self.clock.leap(Instant(self.clock() + INTERVAL))
+        else:
+            wakes = (self.run.bot.shell.sleeps_until, self.world.next_due())
+            self.clock.leap(min((at for at in wakes if at is not None), default=self.clock()))
         self.box.touched()
         self.run.bot.shell.roused()
 
@@ -156,13 +169,14 @@ class DemoRun:
 
 @dataclass(frozen=True, slots=True)
 class Variant:
-    """``sabotage`` and ``chaos`` work with one replica only."""
+    """``sabotage``, ``chaos`` and ``poll`` work with one replica only."""
 
     sabotage: Sabotage | None = None
     chaos: Chaos | None = None
     replicas: int = 1
     dashboard: bool = False
     pbft: bool = False
+    poll: PollAs | None = None
 
 
 @asynccontextmanager
@@ -194,24 +208,27 @@ async def demo_run(
             crews=crews_available(),
             research=stand_ins_at(box.url),
         )
+        polled = Polled.begin(world, variant.poll) if variant.poll else None
+        settings = polled.configured(settings) if polled else settings
         adapters = app.Adapters(clock, steady=None)
         if variant.dashboard:
             settings, adapters = with_dashboard(stack, settings, adapters, world.store, port)
         if sabotage is not None:
             adapters = replace(adapters, agreement=sabotage.agreement, github=sabotage.github)
-        timeouts, moment = (CHAOS_TIMEOUTS, chaos.moment) if chaos else (TIMEOUTS, never)
-        machine = _machine(folder, chaos, sabotage)
+        timeouts = replace(CHAOS_TIMEOUTS if chaos else TIMEOUTS, polling=PACE)
+        machine, moment = _machine(folder, chaos, sabotage), chaos.moment if chaos else never
         bot: Bots
         if variant.pbft:
             bot = PbftGroup(settings, timeouts, adapters, box)
         elif variant.replicas > 1:
             bot = CrashableGroup(settings, timeouts, adapters, box, variant.replicas)
         else:
-            bot = CrashableBot(settings, timeouts, adapters, partial(_moved, box), moment, machine)
+            moved = partial(_moved, box, hooked=polled is None)
+            bot = CrashableBot(settings, timeouts, adapters, moved, moment, machine)
         stack.push_async_callback(bot.end)
         await bot.begin()
         box.kill = bot.kill
-        stage = DemoRun(world, box, bot, clock, chaos)
+        stage = DemoRun(world, box, bot, clock, chaos, polled)
         stack.push_async_callback(stage.close_clients)
         yield stage
 
@@ -230,8 +247,8 @@ def _machine(folder: Path, chaos: Chaos | None, sabotage: Sabotage | None) -> Ma
     return machine if sabotage is None else sabotage.machine(machine)
 
 
-def _moved(box: shell.Sandbox, url: str) -> None:
-    box.webhook_url = f"{url}/webhooks"
+def _moved(box: shell.Sandbox, url: str, *, hooked: bool) -> None:
+    box.webhook_url = f"{url}/webhooks" if hooked else None
 
 
 def journal_of(folder: Path) -> Path:

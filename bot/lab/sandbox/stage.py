@@ -276,6 +276,12 @@ def _newest(store: Store, one: StoryAct, item: Named) -> NamedComment:
 
 
 def newest_of_the_app(store: Store, item: IssueId) -> CommentId | None:
-    """The last comment that the App has on this item, however old."""
-    own = [one.id for one in store.comments_on(item) if one.author == store.app.user]
+    """The last comment that the App has on this item, however old; or that ecos wrote there with a user's token."""
+    writers = {*store.user_tokens.values()}
+    own = [
+        comment.id
+        for comment in store.comments_on(item)
+        if comment.author == store.app.user
+        or (comment.author in writers and "<!-- ecos:" in comment.body)
+    ]
     return own[-1] if own else None

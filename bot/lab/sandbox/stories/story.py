@@ -27,6 +27,7 @@ Fields = Mapping[str, Any]
 _CHOICES = {
     "conclusion": CONCLUSIONS,
     "content": CONTENTS,
+    "needs": ("webhooks", "app"),
     "reason": CLOSED_AS,
     "strategy": tuple(Strategy),
 }
@@ -273,7 +274,7 @@ def _contents(row: Entry) -> str | None:
 def _expectation(one: Table) -> Expectation:
     kind = one["kind"].one_of(KINDS)
     needed, optional = KINDS[kind]
-    one.allow(("kind", *needed), (*optional, "because"))
+    one.allow(("kind", *needed), (*optional, "because", "needs"))
     fields = {name: _field(one, name) for name in one.rows if name != "kind"}
     if "relation" in one:
         known = NATIVE if kind.endswith("native") else tuple(map(str, Relation))
