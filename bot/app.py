@@ -31,7 +31,7 @@ from bot.cluster.group.status import GroupMeters
 from bot.cluster.untrusted.service import PbftService
 from bot.cluster.untrusted.status import DropMeters
 from bot.cluster.untrusted.times import Times
-from bot.config.folder import replica_id, sessions_in
+from bot.config.folder import own_writes_in, replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.salts import salt
 from bot.config.settings import Settings
@@ -54,6 +54,10 @@ from bot.features.sessions.yjs.store import Store
 from bot.github.app_auth import AppAuth, UserAuth, load_key
 from bot.github.client import GithubkitClient
 from bot.github.limits import Limits as GitHubLimits
+from bot.github.own.attribution import Attribution
+from bot.github.own.authorship import Authorship
+from bot.github.own.journal import ADVICE, SCHEMA, Journal
+from bot.github.own.port import Attributed, Sealing
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
 from bot.github.user_token import AsUser
@@ -65,6 +69,7 @@ from bot.log.solo import Solo
 from bot.messaging.access import Access
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import QueueLimits
+from bot.messaging.database import Database
 from bot.messaging.jobs.crews import QueuedCrews, performer
 from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import Perform
@@ -190,14 +195,12 @@ class Bot:
         self.github = GithubkitClient(
             settings.github_api_url, _auth(settings, pbft, machine), timeout=timeouts.client_timeout
         )
-        client: GitHub = self.github
-        if settings.user is not None:
-            client = AsUser(client, lambda: owners(self.state))
+        client = self._client(adapters.now)
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
         basis = Basis(ledger, log, self.clock or wall_clock, self.supervisor)
-        access = Access(lambda: self.state, client, basis.now)
+        access = Access(lambda: self.state, self._attributed(client), basis.now)
         self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
@@ -208,12 +211,14 @@ class Bot:
         if settings.crews is not None:
             self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)
             self.performers[CREWS] = performer(self.crews, settings.crews.model)
-        github, folded = adapters.github(pages), self._folded
+        github, folded = adapters.github(self._attributed(pages)), self._folded
         self.sessions = self._sessions(adapters)
         self._ports = Ports(
             adapters.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
         )
-        self._ports = replace(self._ports, machine=machine)
+        self._ports = replace(self._ports, machine=machine, as_user=settings.user is not None)
+        if pbft is None:
+            self._ports = replace(self._ports, attributed=self._attribution.webhook)
         if (research := settings.research) is not None:
             self._ports = replace(self._ports, library=Library(Services(research).ask, research))
         self.planner = Planner(SolverProcess(settings.crews) if settings.crews else None)
@@ -228,6 +233,21 @@ class Bot:
         self._connect_operations(access)
         self._measure()
         self._connect_clock()
+
+    def _client(self, now: Callable[[], Instant]) -> GitHub:
+        """An App reads the journal too, if a token wrote from this folder before."""
+        path, as_user = own_writes_in(self.settings.data_dir), self.settings.user is not None
+        self.own_writes = Database(path, SCHEMA, ADVICE)
+        journal = Journal(self.own_writes.run, os.urandom(32)) if as_user or path.exists() else None
+        self._attribution = Attribution(Authorship(journal, lambda: self.state))
+        if journal is None or not as_user:
+            return self.github
+        sealing = Sealing(self.github, self._attribution, journal, now)
+        return AsUser(sealing, lambda: owners(self.state))
+
+    def _attributed(self, github: GitHub) -> GitHub:
+        """The replicas of a PBFT group accept only what GitHub sent."""
+        return github if self.pbft else Attributed(github, self._attribution)
 
     def _connect_operations(self, access: Access) -> None:
         messaging = self.messaging

@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any
 
 from bot.config.policy import check_change, losses, policy_hash
+from bot.errors import Misconfigured
 from bot.github.pacer import Pacer
 from bot.github.reconcile import Attempt
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -32,6 +33,7 @@ from bot.record.policy import Policy
 from bot.record.text import Place
 from bot.state.backlog import WaitKind, backlog
 from bot.state.feature_tables.agents import bot_works_in
+from bot.state.imports import is_made_up
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, TextId
 from bot.webhooks.endpoint import Lag, WebhookEndpoint, WebhookSettings
@@ -153,9 +155,14 @@ class Replica:
         }
 
     def recover(self) -> None:
-        """Restore the state and the waiting causes from the log."""
+        """Restore the state and the waiting causes from the log. Raises Misconfigured."""
         history = self._ports.history
         state = recover(history)
+        if self._ports.as_user and not all(map(is_made_up, state.installations)):
+            raise Misconfigured(
+                "This is the data folder of an App, and a token cannot take it over: "
+                "set ECOS_APP_ID and the App's key, or name another folder in ECOS_DATA_DIR"
+            )
         self._context.resume(state, waiting_inbounds(history, state))
 
     async def adopt(self, policy: Policy | None) -> None:
@@ -211,6 +218,7 @@ class Replica:
             Texts(self._salt, standing, lambda bot, repo: bot_works_in(bot, repo, self.state)),
             lambda *_: None,
             encode=self._context.own.encode,
+            attributed=self._ports.attributed,
         )
 
     async def _propose(self, proposal: Proposal) -> None:

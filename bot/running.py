@@ -67,6 +67,7 @@ async def running(
         bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
         bot = Bot(settings, Opened(ledger, bus, clock), timeouts or Timeouts(), adapters)
+        stack.callback(bot.own_writes.close)
         group, supervisor, tasks = bot.group, bot.supervisor, list[Task]()
         if group is not None:
             mesh = group.mesh.run(stack.enter_context(group.listening))

@@ -14,6 +14,7 @@ from bot.orchestrator.inputs import command_answer, name_lookup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
 from bot.record.link import Provenance
+from bot.record.observed import STAND_IN
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import bot_works_in
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Claim, Holder, taken
@@ -92,9 +93,8 @@ class Caller:
         """Whether ``author`` is known to have triage rights. ecos writes issues only for those who do."""
         state = self.state
         if author.bot or not author.login:
-            return bool(state.app and author.id == state.app.user) or bot_works_in(
-                author, repo, state
-            )
+            own = author.id in (STAND_IN, state.app and state.app.user)
+            return own or bot_works_in(author, repo, state)
         try:
             return (await self.access.role(author, repo)).covers(Permission.TRIAGE)
         except Outage:

@@ -30,6 +30,11 @@ def sessions_in(folder: Path) -> Path:
     return folder / "sessions.db"
 
 
+def own_writes_in(folder: Path) -> Path:
+    """What ecos wrote with a user's token, and the key of its markers."""
+    return folder / "own-writes.sqlite"
+
+
 def tokens_in(folder: Path) -> Path:
     """The hashes of the tokens of readers and workers."""
     return folder / "tokens.json"
@@ -71,7 +76,8 @@ def ledger_to_read(folder: Path) -> Path:
 
 def private_files(folder: Path) -> list[Path]:
     """The files in ``folder`` that ecos keeps there, as far as they exist."""
-    databases = (f"{place(folder).name}*" for place in (ledger_in, events_in, bus_in, sessions_in))
+    places = (ledger_in, events_in, bus_in, sessions_in, own_writes_in)
+    databases = (f"{place(folder).name}*" for place in places)
     others = (place(folder) for place in (token_in, tokens_in, address_in, settings_in))
     homes = (folder, *sorted(local_group_in(folder).glob("members/*")))
     found = (path for name in databases for home in homes for path in sorted(home.glob(name)))

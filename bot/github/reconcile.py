@@ -93,7 +93,7 @@ async def reconcile(
         outcome, page = await _page(call, send, 1 if upto is None else PAGE_TRIES)
         if page is None:
             return None
-        upto = window.cut(_date(outcome)) if upto is None else upto
+        upto = window.cut(date_of(outcome)) if upto is None else upto
         for attempt in page:
             newest.setdefault(attempt.delivery, attempt)
             if attempt.status == IGNORED:
@@ -162,7 +162,7 @@ def read_redelivery(outcome: Outcome) -> bool:
     return answer.status == 202
 
 
-def _date(outcome: Outcome) -> Instant | None:
+def date_of(outcome: Outcome) -> Instant | None:
     """GitHub's time (RFC 9110 §6.6.1); None if the answer has no date."""
     text = outcome.headers.get("date", "") if isinstance(outcome, Answer) else ""
     try:

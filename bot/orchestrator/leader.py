@@ -41,7 +41,7 @@ from bot.record.payload import (
     TermStarted,
     Unparked,
 )
-from bot.state.imports import scanned
+from bot.state.imports import outgrown
 
 
 class _Onlooker:
@@ -83,7 +83,7 @@ class Leader:
     def begin(self, *, persistent: bool) -> None:
         """Start all pending work of the log; ``persistent``: restart the persistent coroutines as well.
 
-        On the folder of a scan, only the survey runs until the App's installations have replaced those of the scan.
+        On the folder of a scan or a token, only the survey runs until it has replaced their made-up installations.
         """
         context, around = self._context, self._around
         context.begin(persistent=persistent)
@@ -97,7 +97,7 @@ class Leader:
         kept = {type(work): work for work in self._features if work.persistent and not persistent}
         self._features = tuple(kept.get(type(work), work) for work in self._works())
         self._received, self._decided = self._hooks("received"), self._hooks("decided")
-        self._taking_over = scanned(context.state)
+        self._taking_over = self._is_outgrown()
         context.scheduler.start(self._surveying.run())
         context.scheduler.start(self._deciding.run())
         if self._taking_over:
@@ -129,7 +129,7 @@ class Leader:
                 self._acting.decided(payload)
                 if any(isinstance(fact, WritingAllowed) for fact in payload.facts):
                     self._sweep()
-                if self._taking_over and not scanned(self._context.state):
+                if self._taking_over and not self._is_outgrown():
                     self._taking_over = False
                     self._context.scheduler.soon(self._begin_again)
             case Unparked():
@@ -161,6 +161,9 @@ class Leader:
                 hook(news)
             except Exception as error:  # noqa: BLE001 whatever it is, the other features go on
                 park(self._context, error, f"{hook.__qualname__} ran")
+
+    def _is_outgrown(self) -> bool:
+        return bool(outgrown(self._context.state, as_user=self._context.as_user))
 
     def _begin_again(self) -> None:
         if self._context.fence is not None:

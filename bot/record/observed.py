@@ -52,6 +52,11 @@ class AppSeen:
     def scans(self) -> bool:
         return self.user == SCANNER
 
+    @property
+    def as_user(self) -> bool:
+        """Whether ecos writes in a person's name."""
+        return self.user == STAND_IN
+
 
 @kind("relation-seen")
 class RelationSeen(Detail):

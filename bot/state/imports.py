@@ -67,6 +67,15 @@ def is_scan(installation: InstallationId | None) -> bool:
     return installation is not None and installation < 0
 
 
+def is_made_up(installation: InstallationId) -> bool:
+    return not 0 <= installation < TOKENS
+
+
+def outgrown(state: State, *, as_user: bool) -> list[InstallationId]:
+    """The made-up installations that a server replaces: those of a scan and, with an App, those of a token."""
+    return sorted(filter(is_scan if as_user else is_made_up, state.installations))
+
+
 def scanned(state: State) -> bool:
     """Whether a scan filled this state, and no server has taken it over."""
     return any(map(is_scan, state.installations))

@@ -81,6 +81,7 @@ class WebhookEndpoint:
     """``propose`` returns once committed, or raises Outage; ``admits`` says whether the policy lists the owner.
 
     ``encode``: a replica passes one that remembers the payload, so that it need not decode its own entries.
+    ``attributed``: the payload with a bot as the author of what ecos wrote with a user's token.
     """
 
     hook: WebhookSettings
@@ -91,6 +92,7 @@ class WebhookEndpoint:
     memory: Memory = field(default_factory=lambda: Memory(MEMORY))
     lag: Lag | None = None
     encode: Callable[[Received, str, tuple[Text, ...]], Proposal] = codec.encode
+    attributed: Callable[[bytes], bytes] = lambda payload: payload
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         headers = dict(scope["headers"])
@@ -157,7 +159,7 @@ class WebhookEndpoint:
         if self.lag is not None and self.lag.starting:
             await self.lag.catch_up()
         try:
-            meaning = translate(event, delivery, body, self.texts)
+            meaning = translate(event, delivery, self.attributed(body), self.texts)
         except Malformed as mistake:
             _log.warning("malformed delivery", delivery=delivery, why=str(mistake))
             return Answer(400, "malformed", f"{mistake}\n")

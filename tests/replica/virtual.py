@@ -16,8 +16,12 @@ from typing import Self
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.github.limits import Limits as Allowance
+from bot.github.own.attribution import Attribution
+from bot.github.own.authorship import Authorship
+from bot.github.own.journal import SCHEMA, Journal
+from bot.github.own.port import Attributed, Sealing
 from bot.github.pacer import Pacer
-from bot.github.port import Call, NoAnswer, Outcome
+from bot.github.port import Call, GitHub, NoAnswer, Outcome
 from bot.github.user_token import AsUser
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.faults import chance, within
@@ -29,6 +33,7 @@ from bot.log.history import Change, Slot, Vote
 from bot.log.memory import Memory
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.log.tail import Tail
+from bot.messaging.database import Database
 from bot.orchestrator.inputs.name_lookup import owners
 from bot.orchestrator.runtime.library import Library
 from bot.orchestrator.runtime.limits import Limits
@@ -89,7 +94,7 @@ class VirtualReplica:
     """One replica, its log, and GitHub. ``harness.act(...)``, ``harness.flow()``, then look at both ends.
 
     ``words``: every text that was ever proposed, for who wants to know what was erased. ``ahead``: by how many ms the
-    replica's clock is ahead of GitHub's.
+    replica's clock is ahead of GitHub's. ``own_writes``: the journal's file, once a token was used.
     """
 
     def __init__(self, world: World, policy: Policy | None, course: Course, now: Instant) -> None:
@@ -99,6 +104,7 @@ class VirtualReplica:
         self.now = now
         self.ahead = 0
         self.history = Memory(ONCE_KINDS, codec.erased_by)
+        self.own_writes: Database | None = None
         self.words: dict[TextId, str] = {}
         self.told: dict[str, tuple[Message, ...]] = {}
         self.warnings: list[str] = []
@@ -227,15 +233,28 @@ class Life:
         with self._events.running():
             self._tail = Tail(harness.history)
             app = harness.world.store.app
-            github = AsUser(self, lambda: owners(self.replica.state)) if token else self
+            github, attribution = self._github()
             ports = Ports(self._clock, harness.history, self, github, self, harness.warnings.append)
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
+            ports = replace(ports, as_user=token is not None, attributed=attribution.webhook)
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
             self.replica.recover()
             self._endpoint = self.replica.endpoint(
                 WebhookSettings(app.id, (app.webhook_secret.encode(),))
             )
+
+    def _github(self) -> tuple[GitHub, Attribution]:
+        harness = self._river
+        github: GitHub = self
+        if harness.course.token and harness.own_writes is None:
+            harness.own_writes = Database(None, SCHEMA)
+        journal = harness.own_writes and Journal(harness.own_writes.run, harness.salt())
+        attribution = Attribution(Authorship(journal, lambda: self.replica.state))
+        if journal and harness.course.token:
+            sealing = Sealing(self, attribution, journal, self._clock)
+            github = AsUser(sealing, lambda: owners(self.replica.state))
+        return Attributed(github, attribution), attribution
 
     @property
     def busy(self) -> bool:

@@ -18,6 +18,8 @@ from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import given_token
 from bot.github.client import GithubkitClient
 from bot.github.limits import is_limit
+from bot.github.own.attribution import Attribution
+from bot.github.own.port import attributed
 from bot.github.port import Answer, Call, Outcome
 from bot.github.writes.check_run import CheckRun, Conclusion
 from bot.github.writes.task import Task
@@ -73,7 +75,7 @@ def check_command(
     token = given_token(environment.get("GITHUB_TOKEN", ""), "GITHUB_TOKEN")
     ref = _meant(pull, settings) if pull else pull_of(environment)
     with asking(GithubkitClient(settings.github_api_url, token)) as ask:
-        runs, notes = _checked(ref, level, settings, _retrying(ask))
+        runs, notes = _checked(ref, level, settings, _retrying(_attributing(ask)))
     if github or environment.get("GITHUB_ACTIONS") == "true":
         _tell_workflow(runs, notes, environment)
         lines = []
@@ -98,6 +100,11 @@ def _meant(words: str, settings: Settings) -> IssueRef:
     if mention is None or mention.owner is None or mention.repo is None:
         raise click.UsageError(f"{words!r} names no pull request: write 'OWNER/REPO#12' or its URL")
     return IssueRef(RepoName(mention.owner, mention.repo), mention.number)
+
+
+def _attributing(ask: Ask) -> Ask:
+    """What ecos wrote with a user's token is not that user's words."""
+    return lambda call: attributed(call, ask(call), Attribution())
 
 
 def _retrying(ask: Ask) -> Ask:

@@ -23,6 +23,8 @@ from bot.config.variables import texts_of
 from bot.errors import UserMistake
 from bot.github.app_auth import ANONYMOUS, Token
 from bot.github.client import GithubkitClient
+from bot.github.own.attribution import Attribution
+from bot.github.own.port import Attributed
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import when
 from bot.state.repo_settings import masters
@@ -78,7 +80,7 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
 async def _scan(settings: Settings, token: Token, source: str, targets: list[Target]) -> Session:
     api = settings.github_api_url
     async with GithubkitClient(api, token, timeout=TIMEOUT) as client:
-        session = Session(settings, ReadOnly(client, api, source))
+        session = Session(settings, ReadOnly(Attributed(client, Attribution()), api, source))
         with progress_bar() as (bar, task):
 
             def shown(label: str, done: int, total: int | None) -> None:

@@ -75,6 +75,8 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
         CommandsHandled(origin, tuple(sorted(digests)), now, not heard.incoming.edited)
     ]
     facts += [fact for one in answers for fact in one.facts]
+    if situation.observed.app.as_user and not right.covers(Permission.TRIAGE):
+        return Decision(tuple(facts))  # outsiders cannot make the user's account write
     old = correction.unreact(origin, now, situation.known) if heard.incoming.edited else ()
     face = (*old, *correction.react(origin, Reaction.CONFUSED if now else Reaction.ROCKET))
     if muted:  # a reaction notifies nobody

@@ -80,7 +80,7 @@ class Context:
         self.pages = pages
         self.limits = limits
         self.crews, self.session = ports.crews, ports.session
-        self.warn, self.library = ports.warn, ports.library
+        self.warn, self.library, self.as_user = ports.warn, ports.library, ports.as_user
         self.fence: Fence | None = None
         self.since = Instant(0)
         self.inbounds: dict[str, Inbound] = {}

@@ -35,6 +35,7 @@ class Ports:
 
     ``session`` reads a session with its document, and may raise Outage. Without it, only the log has notes.
     ``machine``: the machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept.
+    ``as_user``: ``github`` has a user's token. ``attributed`` does to a webhook what ``Attributed`` does to an answer.
     """
 
     now: Callable[[], Instant]
@@ -47,3 +48,5 @@ class Ports:
     session: SessionReader | None = None
     library: Library = Library()
     machine: Callable[[], Instant] | None = None
+    as_user: bool = False
+    attributed: Callable[[bytes], bytes] = lambda payload: payload

@@ -8,12 +8,14 @@ from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from typing import TypeVar
 
+from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import InstallationRead, NotOffered
 from bot.orchestrator.inputs.admission import of_the_ecosystem
+from bot.orchestrator.inputs.name_lookup import served
 from bot.record.inbound import (
     Actor,
     InstallationChange,
@@ -21,7 +23,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.state.imports import is_scan
+from bot.state.imports import is_made_up, is_scan, outgrown
 from bot.state.model import Repository, State
 from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, Visibility
 
@@ -152,8 +154,20 @@ def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
     )
 
 
-def after_scan(state: State) -> list[InstallationChanged]:
-    """Remove the made-up installations of a scan, with the repositories that the App did not take over.
+def await_app(found: Iterable[Found], state: State) -> None:
+    """Raise Outage while the App is missing for an owner that a token served: its claims and notes would be lost."""
+    installed = {one.installation.account.id for one in found if one.repositories}
+    for id_, account in sorted(state.installations.items()):
+        by_token = is_made_up(id_) and not is_scan(id_)
+        if by_token and account.id not in installed and account.login.casefold() in served(state):
+            raise Outage(
+                f"the App has no repository of {account.login}, which was served with a token: "
+                "install it there, or take that owner out of ecosystem.yml"
+            )
+
+
+def taken_over(state: State, *, as_user: bool) -> list[InstallationChanged]:
+    """Remove the made-up installations of a scan or a token, with the repositories that were not taken over.
 
     Public repositories that were only mentioned stay, since the App can read them too.
     """
@@ -173,7 +187,7 @@ def after_scan(state: State) -> list[InstallationChanged]:
             ),
         )
         for id_, account in sorted(state.installations.items())
-        if is_scan(id_)
+        if id_ in outgrown(state, as_user=as_user)
     ]
 
 

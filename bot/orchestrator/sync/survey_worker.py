@@ -14,7 +14,7 @@ from bot.github.reader import NotOffered
 from bot.orchestrator.inputs.admission import admitted
 from bot.orchestrator.inputs.incoming_text import has_left, source_of
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.sync.survey import Found, after_scan, news, survey
+from bot.orchestrator.sync.survey import Found, await_app, news, survey, taken_over
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
 from bot.state.model import State
@@ -59,6 +59,8 @@ class SurveyWorker:
             try:
                 complete = self._refusals < REFUSALS
                 found = await survey(lambda: context.state, context.send, complete=complete)
+                if not context.as_user:
+                    await_app(found, context.state)
             except Outage as outage:
                 self._refusals += isinstance(outage, NotOffered)
                 again, failures = context.put_off(SURVEY, str(outage), failures), failures + 1
@@ -159,7 +161,9 @@ class SurveyWorker:
         at = f"{SURVEY}:{context.term}:{context.now}"
         pieces = {f"{at}:{number}": one for number, one in enumerate(self._pieces(found))}
         await context.scheduler.together([self._piece(cause, one) for cause, one in pieces.items()])
-        for number, one in enumerate(after_scan(context.state), len(pieces)):
+        for number, one in enumerate(
+            taken_over(context.state, as_user=context.as_user), len(pieces)
+        ):
             await self._piece(f"{at}:{number}", one)
         self._deciding, context.surveyed = False, True
         if not self._wanted:

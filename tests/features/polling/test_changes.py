@@ -26,7 +26,7 @@ def _act(act: acts.Act) -> Step:
 
 def _last_comment(harness: ReplicaHarness) -> CommentId:
     store = harness.world.store
-    return max(c.id for c in store.comments.values() if c.author != store.app.user)
+    return max(c.id for c in store.comments.values() if "<!-- ecos:" not in c.body)
 
 
 STORIES: dict[str, list[Step]] = {
@@ -101,9 +101,10 @@ def _outcome(harness: ReplicaHarness) -> dict[str, object]:
     }
 
 
+@pytest.mark.parametrize("user", [None, "anna"])
 @pytest.mark.parametrize("story", STORIES)
-def test_each_step_ends_as_it_does_with_webhooks(story: str) -> None:
-    polled, hooked = PollingHarness(), ReplicaHarness().flow()
+def test_each_step_ends_as_it_does_with_webhooks(story: str, user: str | None) -> None:
+    polled, hooked = PollingHarness(user), ReplicaHarness().flow()
     for step in STORIES[story]:
         before = _outcome(polled)
         hooked.wait(polled.now - hooked.now)

@@ -1,0 +1,191 @@
+"""Puts a bot's account in place of the user's wherever GitHub's JSON shows something that ecos did.
+
+What is passed in is never changed. An object of an unexpected shape is left as it is, for its reader to refuse.
+"""
+
+import json
+from datetime import datetime
+from typing import Any, TypeVar
+
+import msgspec
+
+from bot.github.changes import IssueEvent, Json
+from bot.github.objects import Account, Id, Shape, instant
+from bot.github.own.authorship import Authorship, Deed, Text, Writer
+from bot.github.own.deeds import Deeds, edited, split
+from bot.github.own.seal import SIGN, seal_in
+from bot.github.thumbs import Reaction
+from bot.github.user_token import ACCOUNT
+from bot.record.observed import STAND_IN
+from bot.text.section import without_sections
+from bot.vocabulary import IssueRef, UserId
+
+T = TypeVar("T")
+ANOTHER = ACCOUNT | {"id": STAND_IN - 1}
+"""The made-up account of every other ecos that writes with a user's token."""
+_ENDS = ("parent_issue", "sub_issue", "blocked_issue", "blocking_issue")
+_HOLDERS = frozenset(
+    ("data", "nodes", "source", "issue", "comment", "changes", "new_issue", *_ENDS)
+)
+"""The fields of answers and webhooks in which there may be more to attribute."""
+
+
+class _Text(Shape):
+    """Only a comment has ``issue_url``."""
+
+    id: Id
+    created_at: datetime
+    user: Account
+    body: str | None = None
+    issue_url: str = ""
+    closed_at: datetime | None = None
+
+
+class _Edit(Shape, rename="camel"):
+    body: str
+    last_edited_at: datetime
+
+
+class Attribution:
+    """``user``: whose token is in use now, once that is known. Its methods raise Outage if the journal fails."""
+
+    def __init__(self, authorship: Authorship | None = None) -> None:
+        self.authorship = authorship or Authorship()
+        self.deeds = Deeds(self.authorship.repository)
+        self.user: UserId | None = None
+
+    def answer(self, path: str, body: Any) -> Any:
+        """The body of an answer to ``path``; the same object if ecos did nothing in it."""
+        if isinstance(body, list):
+            oldest_first = sorted(range(len(body)), key=lambda place: _id(body[place]))
+            entries = {place: self.answer(path, body[place]) for place in oldest_first}
+            same = all(entry is body[place] for place, entry in entries.items())
+            return body if same else [entries[place] for place in range(len(body))]
+        if not isinstance(body, dict):
+            return body
+        changes = self._changes(path, body)
+        for field in sorted(_HOLDERS.intersection(body)):
+            if (inner := self.answer(path, body[field])) is not body[field]:
+                changes[field] = inner
+        return body | changes if changes else body
+
+    def webhook(self, payload: bytes) -> bytes:
+        """An App gets the texts that were written with a token, too."""
+        if self.authorship.journal is None and SIGN.encode() not in payload:
+            return payload
+        try:
+            event = json.loads(payload)
+            attributed = self.answer("", event)
+        except (ValueError, RecursionError):
+            return payload
+        return payload if attributed is event else json.dumps(attributed).encode()
+
+    def _changes(self, path: str, shown: Json) -> Json:
+        if "editor" in shown:
+            return self._edit(shown)
+        if "event" in shown:
+            return self._event(shown)
+        if path.endswith("/reactions"):
+            return self._reaction(path, shown)
+        return self._text(shown) | self._closing(shown)
+
+    def _text(self, shown: Json) -> Json:
+        """A comment loses its seal, so it reads as an App's. An issue keeps it: ecos writes its body back."""
+        body = shown.get("body")
+        marked = isinstance(body, str) and SIGN in body
+        if not (marked or self._is_user(shown.get("user"))) or (text := text_in(shown)) is None:
+            return {}
+        match self.authorship.writer(text):
+            case Writer.PERSON:
+                return {}
+            case Writer.ANOTHER:
+                return {"user": ANOTHER}
+            case Writer.ECOS:
+                unsealed = {"body": text.seal.removed()} if text.seal and text.comment else {}
+                return {"user": self._account(), **unsealed}
+
+    def _closing(self, issue: Json) -> Json:
+        read = _read(issue, _Text) if self._is_user(issue.get("closed_by")) else None
+        if read is None or read.closed_at is None or (item := item_of(issue)) is None:
+            return {}
+        at = instant(read.closed_at)
+        deed = Deed(issue["closed_by"]["id"], self.deeds.at(item, "closed"), at, at)
+        return {"closed_by": self._account()} if self._did(deed) else {}
+
+    def _event(self, shown: Json) -> Json:
+        """For an assignment, GitHub may name the assignee as the actor. A closing is known by its time."""
+        field = "assigner" if shown.get("assigner") else "actor"
+        event = _read(shown, IssueEvent) if self._is_user(shown.get(field)) else None
+        if event is None or (item := item_of(shown.get("issue"))) is None:
+            return {}
+        at, what = instant(event.created_at), self.deeds.of_event(item, event)
+        deed = Deed(shown[field]["id"], what, at, at if event.event == "closed" else event.id)
+        return dict.fromkeys(("actor", field), self._account()) if self._did(deed) else {}
+
+    def _reaction(self, path: str, shown: Json) -> Json:
+        """Only those of the account in use: nobody can take back another's."""
+        reaction, where = _read(shown, Reaction), split(path)
+        if not (reaction and where and reaction.user and reaction.user.id == self.user):
+            return {}
+        what = self.deeds.reacted(*where, reaction.content)
+        deed = Deed(reaction.user.id, what, instant(reaction.created_at), reaction.id)
+        return {"user": self._account()} if self._did(deed) else {}
+
+    def _edit(self, node: Json) -> Json:
+        match node["editor"], _read(node, _Edit):
+            case {"databaseId": int(by)}, _Edit(body, last_edited_at):
+                at, me = instant(last_edited_at), self._account()
+                if self._did(Deed(UserId(by), edited(body), at, at)):
+                    login = me["login"].removesuffix("[bot]")
+                    return {"editor": {"__typename": "Bot", "login": login, "databaseId": me["id"]}}
+        return {}
+
+    def _did(self, deed: Deed) -> bool:
+        return self.authorship.writer(deed) is Writer.ECOS
+
+    def _is_user(self, account: object) -> bool:
+        return self.authorship.writes_as(_id(account))
+
+    def _account(self) -> Json:
+        """The App's, once it has taken over."""
+        app = self.authorship.state().app
+        if self.user is not None or app is None or app.scans:
+            return ACCOUNT
+        return ACCOUNT | {"id": app.user, "login": f"{app.slug}[bot]"}
+
+
+def text_in(shown: object) -> Text | None:
+    """A comment of a thread, or an issue. ecos writes no pull requests and no reviews."""
+    read, item = _read(shown, _Text), item_of(shown)
+    if read is None or item is None or not isinstance(shown, dict):
+        return None
+    if shown.get("pull_request") or "head" in shown:
+        return None
+    comment = bool(read.issue_url)
+    seal = seal_in((read.body if comment else without_sections(read.body)) or "")
+    return Text(read.user.id, item, read.id, comment, instant(read.created_at), seal)
+
+
+def item_of(shown: object) -> IssueRef | None:
+    """Where a comment or an issue is."""
+    match shown:
+        case {"issue_url": str(address)}:
+            where = split(address)
+        case {"repository_url": str(address), "number": int(number)}:
+            where = split(f"{address}/issues/{number}")
+        case _:
+            return None
+    digits = where[1].removeprefix("issues/") if where else ""
+    return IssueRef(where[0], int(digits)) if where and digits.isdecimal() else None
+
+
+def _read(shown: object, shape: type[T]) -> T | None:
+    try:
+        return msgspec.convert(shown, shape)
+    except (msgspec.ValidationError, UnicodeEncodeError):
+        return None
+
+
+def _id(shown: object) -> int:
+    id_ = shown.get("id") if isinstance(shown, dict) else None
+    return id_ if isinstance(id_, int) else 0
