@@ -82,7 +82,8 @@ class AsUser:
         outcome = await self._github.send(replace(call, path=path, query=(*query.items(),)))
         if not (isinstance(outcome, Answer) and isinstance(outcome.body, list)):
             return outcome
-        served = [repository for repository in outcome.body if self._home(repository) is owner]
+        # by id: the accounts may have been read again meanwhile
+        served = [r for r in outcome.body if (self._home(r) or {}).get("id") == owner["id"]]
         return replace(outcome, body={"repositories": served})
 
     async def _installation_of(self, repository: Call) -> Outcome:
