@@ -1,17 +1,23 @@
 """A replica that gets no webhooks, as an App or with a user's token."""
 
 from dataclasses import replace
+from typing import Self
 
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.store import Store
+from bot.log.history import Change
 from bot.log.memory import Memory
+from bot.messaging.database import Database
+from bot.orchestrator.inputs.incoming_text import source_of
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.record import codec
+from bot.record.listed import PageListed
+from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.replica import ONCE_KINDS
-from bot.vocabulary import Instant
+from bot.vocabulary import Index, Instant
 from tests.replica.harness import Place, ReplicaHarness, policy, seeded_store
 from tests.replica.virtual import RESTART, Course
 
@@ -34,7 +40,7 @@ class PollingHarness(ReplicaHarness):
         store = store or seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         store = replace(store, user_tokens=store.user_tokens.update(tokens))
-        super().__init__(_course(user, polling), plan, policy=policy, store=store)
+        ReplicaHarness.__init__(self, _course(user, polling), plan, policy=policy, store=store)
         self.catch_up()
 
     def restart(self, user: str | None, polling: Polling | None = Polling()) -> "PollingHarness":
@@ -43,20 +49,34 @@ class PollingHarness(ReplicaHarness):
         self.die()
         return self.catch_up()
 
-    def lose_ledger(self, *, journal: bool) -> None:
-        """It starts on an empty ledger; ``journal``: that of its own writes is lost too."""
+    def restore(self, upto: Index, journal: Database | None) -> "PollingHarness":
+        """It starts with the ledger as it was at entry ``upto``, and with this ``journal`` of its own writes."""
         self._life.end()
-        self.history = Memory(ONCE_KINDS, codec.erased_by)
-        self.own_writes = None if journal else self.own_writes
+        slots = self.history.slots(Index(0), upto) if upto else ()
+        vote, self.history = self.history.vote(), Memory(ONCE_KINDS, codec.erased_by)
+        self.history.write(Change(vote=vote, slots=slots, commit_to=upto))
+        self.own_writes = journal
         self.sleep(RESTART)
         self._live()
+        return self.catch_up()
+
+    def heard_from(self, login: str) -> list[str]:
+        """What the log says that this person did: the kinds of the events, and ``text`` for one that an import read."""
+        heard = []
+        for payload in self.payloads():
+            inbound = payload.inbound if isinstance(payload, Received) else None
+            if isinstance(inbound, PageListed):
+                heard += ["text" for t in inbound.texts if t.origin.comment and t.by.login == login]
+            elif inbound and (source := source_of(inbound)) and source.sender.login == login:
+                heard.append(type(inbound).__name__)
+        return heard
 
     def own_comments(self, where: Place) -> list[Comment]:
         """Those that came by the API, which only ecos uses: GitHub's journal knows, whatever ecos believes."""
         posted = {deed.id for deed in self.deeds() if deed.kind == "comment-created"}
         return [one for one in self.world.store.comments_on(self.id(where)) if one.id in posted]
 
-    def catch_up(self) -> "PollingHarness":
+    def catch_up(self) -> Self:
         self.wait(ROUND).flow()
         return self
 

@@ -1,0 +1,326 @@
+"""With Anna's token, all that ecos writes comes back as hers. Only what she did herself may count as hers."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.claims.tools.arguments import Context, Discovered
+from bot.features.drafts.facts import DraftApproved
+from bot.features.sessions.yjs.store import Store
+from bot.github.own.journal import SCHEMA
+from bot.github.port import Call
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import (
+    Fault,
+    FaultPlan,
+    LateWrite,
+    Rates,
+    Rule,
+    TimeoutAfter,
+    TimeoutBefore,
+)
+from bot.lab.sandbox.model.records import Comment
+from bot.messaging.database import Database
+from bot.orchestrator.runtime.limits import Limits
+from bot.record.inbound import OperatorSpoke
+from bot.record.observed import STAND_IN
+from bot.record.payload import Decided, Received
+from bot.state.feature_tables.claims import CLAIMS
+from bot.vocabulary import HOUR, CommentId, Duration, Index, Permission, RepoName
+from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.features.drafts.test_drafts import DOCS, section
+from tests.features.drafts.test_drafts import PLAN as PLAN_TEXT
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import place, policy
+
+WAZAA, FLUENCE = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "FLUENCE")
+PLAN, CHORE = "WAZAA#29", "WAZAA#31"
+LINKS = {(CHORE, "part-of", PLAN), (CHORE, "depends-on", "FLUENCE#20")}
+WORK = "/ecos link #29 as part-of\n/ecos link FLUENCE#20 as depends-on"
+"""It leads to a reply, two reactions, a roll-up, a label, a sub-issue and a dependency."""
+KINDS = {"comment-created", "reaction-added", "label-added", "sub-issue-added", "dependency-added"}
+
+
+class WithAgents(PollingHarness, AgentHarness):
+    def __init__(self) -> None:
+        self._edits = Store(None)
+        PollingHarness.__init__(self, "anna", policy=replace(policy(), agents=AGENTS))
+
+
+def busy(plan: FaultPlan = FaultPlan()) -> PollingHarness:
+    """Tom had ecos write one of each kind. Anna has done nothing."""
+    harness = PollingHarness("anna", plan)
+    harness.say("tom", CHORE, WORK)
+    return harness.catch_up().catch_up()
+
+
+def roll_up(harness: PollingHarness) -> Comment:
+    (comment,) = [one for one in harness.own_comments(PLAN) if "ecos:links" in one.body]
+    return comment
+
+
+def assert_written_once_and_not_by_anna(harness: PollingHarness) -> None:
+    assert harness.heard_from("anna") == []
+    assert harness.links(confirmed=False) == LINKS
+    assert (len(harness.said(CHORE)), len(harness.shown(PLAN))) == (1, 1)
+    assert harness.labels(CHORE) == ["blocked"]
+
+
+def test_nothing_that_ecos_writes_counts_as_the_users() -> None:
+    harness = busy()
+    assert {deed.kind for deed in harness.deeds() if deed.by == "anna"} >= KINDS
+    assert_written_once_and_not_by_anna(harness)
+
+    harness.say("tom", CHORE, "/ecos unlink #29\n/ecos unlink FLUENCE#20\n/ecos claim")
+    harness.catch_up().catch_up()
+    assert harness.id(CHORE) in CLAIMS.of(harness.state)
+    harness.say("tom", CHORE, "/ecos release")
+    harness.catch_up().catch_up()
+    assert not harness.world.store.issues[harness.id(CHORE)].assignees
+    assert (harness.heard_from("anna"), harness.labels(CHORE), harness.warnings) == ([], [], [])
+
+
+@pytest.mark.parametrize("ahead", [-HOUR, HOUR])
+def test_the_laptops_clock_does_not_matter(ahead: int) -> None:
+    harness = PollingHarness("anna")
+    harness.ahead = ahead
+    harness.catch_up()
+    harness.propose(Received(OperatorSpoke("me", "link WAZAA#31 FLUENCE#20 as depends-on")), "t")
+    harness.catch_up().catch_up()
+    assert harness.labels(CHORE) == ["blocked"]
+    assert harness.heard_from("anna") == []
+
+
+@pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(Duration(14_000))])
+def test_nor_does_a_write_without_an_answer(fault: Fault) -> None:
+    paths = ("comments$", "labels$", "sub_issues$", "blocked_by$")
+    rules = tuple(Rule(fault, path=path, times=2) for path in paths)
+    assert_written_once_and_not_by_anna(busy(FaultPlan(rules)).catch_up())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(4))
+def test_nor_under_all_faults(seed: int) -> None:
+    rates = Rates(server_error=0.05, timeout_before=0.05, timeout_after=0.3, late_write=0.3)
+    harness = busy(FaultPlan(rates=rates, seed=seed, stale_lists=Duration(5_000)))
+    assert_written_once_and_not_by_anna(harness.catch_up().catch_up())
+
+
+@pytest.mark.long
+def test_nor_after_a_crash_before_any_write_or_receipt() -> None:
+    effects = busy().effects
+    first = next(nth for nth, one in enumerate(effects) if isinstance(one, Call) and one.writes)
+    steps = [
+        nth
+        for nth, effect in enumerate(effects[first:], first)
+        if (effect.writes if isinstance(effect, Call) else getattr(effect, "kind", "") == "done")
+    ]
+    assert len(steps) > 12
+    for step in steps:
+        harness = PollingHarness("anna")
+        harness.course = replace(harness.course, crashes=frozenset({step}))
+        harness.say("tom", CHORE, WORK)
+        assert_written_once_and_not_by_anna(harness.catch_up().catch_up().catch_up())
+        assert harness.crashes == 1
+
+
+def test_the_users_label_counts_also_seconds_after_that_of_ecos() -> None:
+    harness = PollingHarness("anna")
+    harness.say("tom", CHORE, WORK)
+    while not harness.labels(CHORE):
+        harness.step()
+    harness.wait(2_000)
+    harness.act(acts.RemoveLabel("anna", WAZAA, 31, "blocked"))
+    harness.act(acts.AddLabel("anna", WAZAA, 31, "blocked"))
+    harness.catch_up()
+    assert harness.heard_from("anna") == ["ItemWritten"]
+    harness.act(acts.CloseIssue("anna", FLUENCE, 20))
+    assert harness.catch_up().labels(CHORE) == ["blocked"], "it is hers now"
+
+
+def test_what_the_user_takes_back_stays_so() -> None:
+    harness = busy()
+    harness.act(acts.RemoveLabel("anna", WAZAA, 31, "blocked"))
+    harness.act(acts.RemoveSubIssue("anna", WAZAA, 31, place(PLAN)))
+    harness.catch_up().catch_up()
+    assert {*harness.heard_from("anna")} == {"ItemWritten", "RelationChanged"}
+    assert harness.labels(CHORE) == []
+    assert harness.world.store.relations.parent_of(harness.id(CHORE)) is None
+
+
+def test_the_users_edit_of_the_roll_up_is_hers_and_is_replaced() -> None:
+    harness = busy()
+    before = harness.shown(PLAN)
+    harness.edit("anna", roll_up(harness).id, "Uses DevTools#162")
+    harness.catch_up().catch_up()
+    assert harness.heard_from("anna") == ["CommentWritten"]
+    assert (harness.shown(PLAN), harness.links(confirmed=False)) == (before, LINKS)
+
+
+@pytest.mark.parametrize("by", ["anna", "tom"])
+@pytest.mark.parametrize("where", [PLAN, "ECOYSTEM#236"])
+def test_a_copy_is_its_writers_and_is_left_alone(by: str, where: str) -> None:
+    harness = PollingHarness("anna")
+    harness.say("tom", CHORE, WORK)
+    while not harness.shown(PLAN):
+        harness.step()
+    harness.wait(1_000)
+    texts = [roll_up(harness).body, f"{roll_up(harness).body}\n\n/ecos link DevTools#162 as uses"]
+    texts.append(harness.own_comments(CHORE)[0].body)
+    copies = {harness.say(by, where, text): text for text in texts}
+    harness.catch_up()
+    assert (where, "uses", "DevTools#162") in harness.links()
+    assert harness.heard_from(by).count("CommentWritten") == len(copies) + (by == "tom")
+
+    harness.act(acts.DeleteComment("anna", roll_up(harness).id))
+    harness.say("anna", "Extension#1", "Part of WAZAA#29")
+    harness.catch_up().catch_up()
+    assert "Extension" in roll_up(harness).body
+    assert {one: harness.world.store.comments[one].body for one in copies} == copies
+
+
+def test_only_the_reactions_of_ecos_are_taken_back() -> None:
+    harness = PollingHarness("anna")
+    hers, its = (harness.say("anna", CHORE, f"/ecos {word}") for word in ("lnik", "hlep"))
+    harness.react("anna", hers, "confused")
+    harness.catch_up()
+    assert all(("anna", "confused") in harness.reacted(one) for one in (hers, its))
+    for comment in (hers, its):
+        harness.edit("anna", comment, "Never mind")
+    harness.catch_up()
+    assert [("anna", "confused") in harness.reacted(one) for one in (hers, its)] == [True, False]
+    assert harness.said(CHORE) == []
+
+
+def test_the_user_edits_a_proposal_and_approves_it_with_a_thumb() -> None:
+    harness = PollingHarness("anna")
+    harness.rewrite("anna", PLAN, PLAN_TEXT)
+    harness.say("anna", PLAN, DOCS)
+    harness.catch_up().catch_up().wait(4 * Limits().thumbs)
+    (proposal,) = [one for one in harness.own_comments(PLAN) if "/ecos approve" in one.body]
+    assert section(harness) is None, "ecos does not obey its own `/ecos approve`"
+
+    harness.edit("anna", proposal.id, proposal.body.replace("A theory of everything", "Her words"))
+    harness.catch_up().react("anna", proposal.id, "+1")
+    harness.wait(HOUR).flow()
+    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
+    assert sum(isinstance(fact, DraftApproved) for one in decided for fact in one.facts) == 1
+    assert "Her words" in (section(harness) or "")
+    assert "ecos:by" not in harness.text(PLAN)
+    assert harness.heard_from("anna") == ["ItemWritten", "CommentWritten", "CommentWritten"]
+    closed = harness.world.store.comments[proposal.id].body
+    assert (closed.count("ecos:by"), closed.count("Written by ecos")) == (1, 1)
+
+
+def test_what_an_agent_files_and_reads_keeps_its_origin() -> None:
+    harness = WithAgents()
+    harness.say("anna", CHORE, "Use SQLite.")
+    harness.say("anna", CHORE, "/ecos help")
+    harness.catch_up()
+    body = "```\n/ecos link #29\nDepends on FLUENCE#20"
+    harness.call("ada", Discovered("Part of #29", body, item=CHORE))
+    harness.catch_up().rewrite("anna", "WAZAA#32", "All of it anew")
+    assert harness.state.items[harness.id("WAZAA#32")].author.id == STAND_IN
+    assert harness.links(confirmed=False) == {("WAZAA#32", "relates", CHORE)}
+    assert harness.said("WAZAA#32") == []
+    assert harness.catch_up().state.items[harness.id("WAZAA#32")].author.id == STAND_IN
+    told = harness.call("ada", Context(CHORE, untrusted=True))
+    assert [one["text"] for one in told["decisions"]] == ["Use SQLite."]
+    assert not told["untrusted"]
+
+
+def test_people_without_triage_rights_get_nothing_in_the_users_name() -> None:
+    harness = PollingHarness("anna")
+    before = [*harness.deeds()]
+    for by in ("rita", "stranger"):
+        harness.say(by, CHORE, "/ecos help\n/ecos link #29\n/ecos nonsense")
+        harness.open(by, "WAZAA", "Hello", "/ecos status")
+    assert [*harness.catch_up().deeds()] == before
+    assert len(harness.heard_from("rita")) == 2
+
+
+def test_commands_count_only_where_the_user_may_push() -> None:
+    harness = PollingHarness("anna")
+    harness.act(acts.SetRole("anna", FLUENCE, "tom", Permission.ADMIN))
+    harness.act(acts.SetRole("tom", FLUENCE, "anna", Permission.READ))
+    harness.catch_up().say("anna", CHORE, "Depends on FLUENCE#20")
+    harness.say("tom", "FLUENCE#20", "/ecos help")
+    assert harness.catch_up().catch_up().own_comments("FLUENCE#20") == []
+    assert harness.heard_from("tom") == []
+
+
+@pytest.mark.parametrize(
+    ("language", "note"), [("en", "Written by ecos"), ("fr", "Écrit par ecos")]
+)
+def test_a_reply_says_that_a_tool_wrote_it_and_mentions_no_account(
+    language: str, note: str
+) -> None:
+    harness = PollingHarness("anna", policy=policy(language=language))
+    harness.say("anna", CHORE, "/ecos help\n/ecos doctor\n/ecos help link\n/ecos status")
+    (reply,) = harness.catch_up().own_comments(CHORE)
+    assert f"<sub>{note}" in reply.body
+    assert "@ecos" not in reply.body
+
+
+def test_the_key_is_neither_in_the_log_nor_on_github() -> None:
+    harness = busy()
+    assert harness.own_writes is not None
+    ((key,),) = harness.own_writes.run("SELECT key FROM secret")
+    public = repr((harness.payloads(), harness.words, harness.world.store.comments))
+    assert key.hex() not in public
+    assert repr(key)[2:-1] not in public
+
+
+@pytest.mark.parametrize("new_ids", [False, True])
+def test_comments_of_a_transferred_issue_stay_those_of_ecos(new_ids: bool) -> None:
+    harness = busy()
+    old = roll_up(harness)
+    harness.act(acts.TransferIssue("anna", WAZAA, 29, FLUENCE))
+    if new_ids:
+        store, moved = harness.world.store, harness.world.store.comments[old.id]
+        store, fresh = store.without_comment(moved).fresh()
+        harness.world.store = store.with_comment(replace(moved, id=CommentId(fresh)))
+    harness.catch_up().catch_up()
+    there = harness.world.store.comments_on(harness.id("FLUENCE#21"))
+    assert [one.body for one in there] == [one.body for one in harness.own_comments("FLUENCE#21")]
+    assert old.body not in [one.body for one in there]
+    assert not {"text", "CommentWritten"} & {*harness.heard_from("anna")}
+
+
+@pytest.mark.parametrize("journal", ["kept", "as old", "lost"])
+def test_after_a_backup_is_restored_nothing_is_written_twice(journal: str) -> None:
+    harness = PollingHarness("anna")
+    upto, kept = harness.state.applied, harness.own_writes
+    assert kept is not None
+    as_old = Database(None, SCHEMA)
+    as_old.run("INSERT INTO secret VALUES (?)", *kept.run("SELECT key FROM secret")[0])
+    as_old.run("INSERT INTO users VALUES (?, ?)", *kept.run("SELECT * FROM users")[0])
+    harness.say("tom", CHORE, WORK)
+    harness.catch_up().catch_up()
+    harness.restore(upto, {"kept": kept, "as old": as_old, "lost": None}[journal]).catch_up()
+    assert harness.links(confirmed=False) == LINKS
+    assert (len(harness.said(CHORE)), len(harness.shown(PLAN))) == (1, 1)
+    assert not {"text", "CommentWritten"} & {*harness.heard_from("anna")}
+
+
+def test_a_new_data_folder_goes_on_with_the_old_roll_up_and_leaves_its_copy() -> None:
+    harness = busy()
+    old = roll_up(harness)
+    copy = harness.say("anna", PLAN, old.body)
+    harness.wait(HOUR)
+    harness.restore(Index(0), None).say("tom", "ECOYSTEM#236", "Part of WAZAA#29")
+    harness.catch_up().catch_up()
+    assert roll_up(harness).id == old.id
+    assert "ECOYSTEM" in roll_up(harness).body
+    assert harness.world.store.comments[copy].body == old.body
+    assert {origin.comment for origin in harness.state.statements} & {
+        one.id for where in (PLAN, CHORE) for one in harness.own_comments(where)
+    } == set()
+
+
+def test_what_another_ecos_wrote_with_a_token_is_nobodys_words() -> None:
+    first = busy()
+    written = {one.id: one.body for one in first.world.store.comments.values()}
+    second = PollingHarness(store=first.world.store, policy=policy(master_issues=[]))
+    assert second.heard_from("anna") == []
+    assert {one.id: one.body for one in second.world.store.comments.values()} == written

@@ -1,0 +1,95 @@
+"""The data folder of a token goes on with an App, or with another token."""
+
+import pytest
+
+from bot.errors import Misconfigured
+from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import SLOW_POLLING, Polling
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.silence import silent_until
+from bot.state.imports import is_made_up
+from bot.vocabulary import HOUR, Permission
+from tests.features.polling.harness import PollingHarness
+from tests.features.polling.test_own_writes import (
+    CHORE,
+    FLUENCE,
+    LINKS,
+    PLAN,
+    WAZAA,
+    WORK,
+    WithAgents,
+    busy,
+    roll_up,
+)
+from tests.replica.harness import policy
+
+
+@pytest.mark.parametrize("polling", [Polling(), SLOW_POLLING], ids=["polling", "webhooks"])
+def test_an_app_keeps_everything_and_the_roll_up(polling: Polling) -> None:
+    harness = WithAgents()
+    harness.say("tom", CHORE, WORK)
+    harness.say("tom", "ECOYSTEM#236", "/ecos mute")
+    harness.call("ada", Claim("DevTools#162"))
+    harness.call("ada", Note("DevTools#162", "Half done"))
+    harness.call("ada", Discovered("A flaky test"))
+    harness.catch_up().catch_up()
+    old, links, written = roll_up(harness), harness.links(), len([*harness.deeds()])
+
+    harness.restart(None, polling).catch_up()
+    assert not any(map(is_made_up, harness.state.installations))
+    assert [*harness.deeds()][written:] == []
+    assert harness.links(confirmed=False) == links > LINKS
+    assert harness.id("DevTools#162") in CLAIMS.of(harness.state)
+    assert silent_until(harness.id("ECOYSTEM#236"), harness.state) > harness.now
+    assert harness.call("ada", Context("DevTools#162"))["notes"][0]["text"] == "Half done"
+    assert harness.call("ada", Context(CHORE))["decisions"][0]["by"] == "tom"
+    assert harness.heard_from("anna") == []
+
+    harness.edit("anna", old.id, f"{old.body}\n\nUses Extension#1")
+    harness.say("anna", "DevTools#163", "Hello")
+    harness.act(acts.CloseIssue("anna", FLUENCE, 20))
+    harness.catch_up().catch_up()
+    assert roll_up(harness).id == old.id
+    assert "ecos:by" not in roll_up(harness).body
+    assert harness.links(confirmed=False) == links
+    assert harness.state.items[harness.id("DevTools#163")].author.bot
+    assert (harness.labels(CHORE), harness.warnings) == ([], [])
+
+
+def test_an_app_keeps_an_adoption_by_command() -> None:
+    harness = PollingHarness("anna", policy=policy(adopted=[]))
+    harness.say("anna", PLAN, "/ecos adopt")
+    harness.catch_up().restart(None).say("tom", CHORE, WORK)
+    assert harness.catch_up().labels(CHORE) == ["blocked"]
+    assert len(harness.shown(PLAN)) == 1
+
+
+def test_an_app_that_is_not_installed_yet_waits_and_loses_nothing() -> None:
+    harness = busy()
+    harness.act(acts.Uninstall("anna", "gerivdb"))
+    harness.restart(None)
+    assert "the App has no repository of gerivdb" in harness.warnings[0]
+    assert harness.links() == LINKS
+    assert harness.restart("anna").links() == LINKS, "the token can go on"
+    harness.restart(None).act(acts.Install("anna", "gerivdb"))
+    harness.wait(HOUR).flow()
+    assert not any(map(is_made_up, harness.state.installations))
+    assert harness.links() == LINKS
+
+
+def test_a_token_is_refused_in_the_folder_of_an_app() -> None:
+    with pytest.raises(Misconfigured, match="data folder of an App"):
+        busy().restart(None).restart("anna")
+
+
+def test_the_token_of_another_account_goes_on_with_the_roll_up() -> None:
+    harness = busy()
+    old = roll_up(harness)
+    for repo in (WAZAA, FLUENCE):
+        harness.act(acts.SetRole("anna", repo, "rita", Permission.WRITE))
+    harness.restart("rita").act(acts.CloseIssue("tom", WAZAA, 31))
+    harness.catch_up().catch_up()
+    assert roll_up(harness).id == old.id
+    assert "1 of 1 done" in roll_up(harness).body
+    assert harness.heard_from("anna") == harness.heard_from("rita") == []
