@@ -12,7 +12,7 @@ from bot.state import keys
 from bot.state import table as window
 from bot.state.model import State
 from bot.state.table import Key, Table, Value, Window, part_of
-from bot.vocabulary import Index, IssueId
+from bot.vocabulary import Index, InstallationId, IssueId
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,6 +171,14 @@ def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
         rows = table.of(branch)
         if table.carried is not None and item in rows:
             table.put(branch, to, table.carried(rows[item], rows.get(to)), index)
+
+
+def hand_over(branch: State, old: InstallationId, new: InstallationId, index: Index) -> None:
+    """Give ``new`` the rows of ``old``, in the tables whose keys are installations."""
+    for table in FEATURE_TABLES.rows:
+        if table.key is InstallationId and old in table.of(branch):
+            table.put(branch, new, table.of(branch)[old], index)
+            table.discard(branch, old)
 
 
 def unless_newer(row: Value, newer: Value | None) -> Value:

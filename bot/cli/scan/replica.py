@@ -147,5 +147,6 @@ def _opened(folder: Path) -> Ledger:
 
 def _of_an_app(folder: Path) -> Misconfigured:
     return Misconfigured(
-        f"{folder} is the data folder of an App: name another folder in ECOS_DATA_DIR, or ask `ecos status`"
+        f"{folder} is the data folder of an App or of `ecos serve`: "
+        "name another folder in ECOS_DATA_DIR, or ask `ecos status`"
     )

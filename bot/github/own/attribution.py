@@ -18,7 +18,7 @@ from bot.github.thumbs import Reaction
 from bot.github.user_token import ACCOUNT
 from bot.record.observed import STAND_IN
 from bot.text.section import without_sections
-from bot.vocabulary import IssueRef, UserId
+from bot.vocabulary import Instant, IssueRef, UserId
 
 T = TypeVar("T")
 ANOTHER = ACCOUNT | {"id": STAND_IN - 1}
@@ -47,12 +47,16 @@ class _Edit(Shape, rename="camel"):
 
 
 class Attribution:
-    """``user``: whose token is in use now, once that is known. Its methods raise Outage if the journal fails."""
+    """Its methods raise Outage if the journal fails. ``user``: whose token is in use now, once that is known.
+
+    ``inherited``: the comments that an App has seen of those written with a token: the end of the path → their time.
+    """
 
     def __init__(self, authorship: Authorship | None = None) -> None:
         self.authorship = authorship or Authorship()
         self.deeds = Deeds(self.authorship.repository)
         self.user: UserId | None = None
+        self.inherited: dict[str, Instant] = {}
 
     def answer(self, path: str, body: Any) -> Any:
         """The body of an answer to ``path``; the same object if ecos did nothing in it."""
@@ -91,8 +95,11 @@ class Attribution:
 
     def _text(self, shown: Json) -> Json:
         """A comment loses its seal, so it reads as an App's. An issue keeps it: ecos writes its body back."""
-        body = shown.get("body")
-        marked = isinstance(body, str) and SIGN in body
+        match shown:
+            case {"body": str(body), "user": {"type": "User"}}:
+                marked = "<!-- ecos:" in body
+            case _:
+                marked = False
         if not (marked or self._is_user(shown.get("user"))) or (text := text_in(shown)) is None:
             return {}
         match self.authorship.writer(text):
@@ -101,6 +108,8 @@ class Attribution:
             case Writer.ANOTHER:
                 return {"user": ANOTHER}
             case Writer.ECOS:
+                if self.user is None and text.comment:
+                    self.inherited[text.places[-1]] = text.created
                 unsealed = {"body": text.seal.removed()} if text.seal and text.comment else {}
                 return {"user": self._account(), **unsealed}
 

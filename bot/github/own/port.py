@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from bot.errors import Outage
 from bot.github.own.attribution import Attribution, item_of, text_in
+from bot.github.own.authorship import Authorship
 from bot.github.own.deeds import split
 from bot.github.own.journal import Journal
 from bot.github.own.seal import sealed
@@ -26,13 +27,19 @@ _USER = Call(None, "GET", "/user")
 
 
 class Attributed:
-    """Implements ``GitHub``: its answers show a bot as the author of what ecos wrote with a token."""
+    """Implements ``GitHub``: its answers show a bot as the author of what ecos wrote with a token.
+
+    Such a comment keeps the user's name when an App edits it, so it gets a seal again.
+    """
 
     def __init__(self, github: GitHub, attribution: Attribution) -> None:
         self._github = github
         self._attribution = attribution
 
     async def send(self, call: Call) -> Outcome:
+        attribution, where = self._attribution, _text_place(call)
+        if where and (created := attribution.inherited.get(where[1])) is not None:
+            call = _sealed(call, attribution.authorship, created)
         outcome = await self._github.send(call)
         try:
             return attributed(call, outcome, self._attribution)
@@ -74,7 +81,7 @@ class Sealing:
         try:
             deeds = []
             if call.writes:
-                call = self._sealed(call)
+                call = _sealed(call, self._attribution.authorship, self._githubs_time())
                 deeds = self._begin(call)
             outcome, sent = await self._github.send(call), True
             self._hear(call, outcome)
@@ -82,17 +89,6 @@ class Sealing:
         except Outage as outage:
             return NoAnswer(str(outage), sent)
         return outcome
-
-    def _sealed(self, call: Call) -> Call:
-        """A roll-up says by itself that ecos keeps it."""
-        if (where := _text_place(call)) is None or call.body is None:
-            return call
-        state, text = self._attribution.authorship.state(), call.body["body"]
-        home = state.meant(where[0])
-        language = settings_for(state, home.snapshot if home else None).language
-        note = "" if marks_roll_up(marker_of(text)) else str(TEXTS[language].note())
-        body = sealed(text, note, self._journal.key, self._githubs_time(), where[1])
-        return replace(call, body={**call.body, "body": body})
 
     def _begin(self, call: Call) -> list[int]:
         now = self._githubs_time()
@@ -142,6 +138,18 @@ class Sealing:
         if self._heard is None or (date := date_of(self._heard[0])) is None:
             return now
         return Instant(date + max(0, now - self._heard[1]))
+
+
+def _sealed(call: Call, authorship: Authorship, at: Instant) -> Call:
+    """A roll-up gets no note: it says by itself that ecos keeps it."""
+    if (where := _text_place(call)) is None or call.body is None:
+        return call
+    state, text = authorship.state(), call.body["body"]
+    home = state.meant(where[0])
+    language = settings_for(state, home.snapshot if home else None).language
+    note = "" if marks_roll_up(marker_of(text)) else str(TEXTS[language].note())
+    key = authorship.journal.key if authorship.journal else b""
+    return replace(call, body={**call.body, "body": sealed(text, note, key, at, where[1])})
 
 
 def _text_place(call: Call) -> tuple[RepoName, str] | None:

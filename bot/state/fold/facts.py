@@ -72,6 +72,8 @@ def _observe_installation(
         former = tuple(name for name in names if name != fact.login.casefold())[-FORMER:]
     observed = Account(fact.account, fact.login, fact.suspended, fact.at, former)
     branch.installations = branch.installations.set(fact.installation, observed)
+    if not imports.is_made_up(fact.installation):
+        tables.hand_over(branch, imports.token_installation(fact.account), fact.installation, index)
     if not imports.is_scan(fact.installation):
         branch.first_owner = branch.first_owner or fact.login
     if known is not None and known.suspended and not fact.suspended:

@@ -38,7 +38,7 @@ PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LINKS = {(CHORE, "part-of", PLAN), (CHORE, "depends-on", "FLUENCE#20")}
 WORK = "/ecos link #29 as part-of\n/ecos link FLUENCE#20 as depends-on"
 """It leads to a reply, two reactions, a roll-up, a label, a sub-issue and a dependency."""
-KINDS = {"comment-created", "reaction-added", "label-added", "sub-issue-added", "dependency-added"}
+KINDS = {"comment-created", "reaction-created", "label-added", "sub-issue-added", "blocker-added"}
 
 
 class WithAgents(PollingHarness, AgentHarness):
@@ -82,13 +82,15 @@ def test_nothing_that_ecos_writes_counts_as_the_users() -> None:
 
 @pytest.mark.parametrize("ahead", [-HOUR, HOUR])
 def test_the_laptops_clock_does_not_matter(ahead: int) -> None:
-    harness = PollingHarness("anna")
+    harness = WithAgents()
     harness.ahead = ahead
-    harness.catch_up()
-    harness.propose(Received(OperatorSpoke("me", "link WAZAA#31 FLUENCE#20 as depends-on")), "t")
+    words = ("link", "WAZAA#31", "depends", "on", "FLUENCE#20")
+    harness.catch_up().propose(Received(OperatorSpoke("me", words)), "terminal")
     harness.catch_up().catch_up()
     assert harness.labels(CHORE) == ["blocked"]
-    assert harness.heard_from("anna") == []
+    github = harness.replica._ports.github
+    events = harness.run(github.send(Call(None, "GET", "/repos/gerivdb/WAZAA/issues/events")))
+    assert {event["actor"]["id"] for event in events.body} == {STAND_IN}
 
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(Duration(14_000))])
@@ -145,7 +147,7 @@ def test_what_the_user_takes_back_stays_so() -> None:
     harness.catch_up().catch_up()
     assert {*harness.heard_from("anna")} == {"ItemWritten", "RelationChanged"}
     assert harness.labels(CHORE) == []
-    assert harness.world.store.relations.parent_of(harness.id(CHORE)) is None
+    assert harness.id(CHORE) not in harness.world.store.relations.parents
 
 
 def test_the_users_edit_of_the_roll_up_is_hers_and_is_replaced() -> None:
@@ -322,5 +324,5 @@ def test_what_another_ecos_wrote_with_a_token_is_nobodys_words() -> None:
     first = busy()
     written = {one.id: one.body for one in first.world.store.comments.values()}
     second = PollingHarness(store=first.world.store, policy=policy(master_issues=[]))
-    assert second.heard_from("anna") == []
-    assert {one.id: one.body for one in second.world.store.comments.values()} == written
+    assert not {"text", "CommentWritten"} & {*second.heard_from("anna")}
+    assert {one: second.world.store.comments[one].body for one in written} == written

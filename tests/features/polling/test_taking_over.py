@@ -29,7 +29,7 @@ from tests.replica.harness import policy
 def test_an_app_keeps_everything_and_the_roll_up(polling: Polling) -> None:
     harness = WithAgents()
     harness.say("tom", CHORE, WORK)
-    harness.say("tom", "ECOYSTEM#236", "/ecos mute")
+    harness.say("anna", "ECOYSTEM#236", "/ecos mute")
     harness.call("ada", Claim("DevTools#162"))
     harness.call("ada", Note("DevTools#162", "Half done"))
     harness.call("ada", Discovered("A flaky test"))
@@ -44,17 +44,29 @@ def test_an_app_keeps_everything_and_the_roll_up(polling: Polling) -> None:
     assert silent_until(harness.id("ECOYSTEM#236"), harness.state) > harness.now
     assert harness.call("ada", Context("DevTools#162"))["notes"][0]["text"] == "Half done"
     assert harness.call("ada", Context(CHORE))["decisions"][0]["by"] == "tom"
-    assert harness.heard_from("anna") == []
+    assert harness.heard_from("anna") == ["CommentWritten"], "only her `/ecos mute`"
 
     harness.edit("anna", old.id, f"{old.body}\n\nUses Extension#1")
     harness.say("anna", "DevTools#163", "Hello")
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
     harness.catch_up().catch_up()
     assert roll_up(harness).id == old.id
-    assert "ecos:by" not in roll_up(harness).body
+    assert "Extension" not in roll_up(harness).body
     assert harness.links(confirmed=False) == links
     assert harness.state.items[harness.id("DevTools#163")].author.bot
     assert (harness.labels(CHORE), harness.warnings) == ([], [])
+
+
+def test_an_app_with_only_the_ledger_keeps_the_roll_up_and_its_seal() -> None:
+    harness = busy()
+    old, harness.own_writes = roll_up(harness), None
+    harness.restart(None)
+    for where in ("ECOYSTEM#236", "DevTools#162"):
+        harness.say("anna", where, "Part of WAZAA#29")
+        harness.catch_up().catch_up()
+        assert (roll_up(harness).id, where[:8] in roll_up(harness).body) == (old.id, True)
+    reader = PollingHarness(store=harness.world.store, policy=policy(master_issues=[]))
+    assert old.id not in {origin.comment for origin in reader.state.statements}
 
 
 def test_an_app_keeps_an_adoption_by_command() -> None:

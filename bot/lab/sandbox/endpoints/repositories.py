@@ -7,13 +7,23 @@ from bot.lab.sandbox.model.records import Repository, User
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.rights import association, role_of
 from bot.lab.sandbox.paging import paged
+from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import full_repository, repository
 from bot.lab.sandbox.shapes.user import collaborator, full_organization, public_user, simple_user
 from bot.vocabulary import Permission, Visibility
 
 
 def show_repository(call: Call) -> Outcome:
-    return Outcome(200, full_repository(call.store, call.repo))
+    return Outcome(200, full_repository(call.store, call.repo) | _rights(call, call.repo))
+
+
+def _rights(call: Call, repo: Repository) -> Json:
+    """A person is told what they may do there."""
+    if not isinstance(call.caller, AsUser):
+        return {}
+    user = call.store.users[call.caller.user]
+    shown = collaborator(call.store, user, role_of(call.store, user, repo))
+    return {"permissions": shown["user"]["permissions"]}
 
 
 def show_user(call: Call) -> Outcome:
@@ -88,7 +98,7 @@ def _listed(call: Call, found: list[Repository], default: str) -> Outcome:
     else:
         found.sort(key=lambda one: (one.created_at, one.id))
     shown = found if direction == "asc" else found[::-1]
-    return paged(call, shown, lambda one: repository(store, one))
+    return paged(call, shown, lambda one: repository(store, one) | _rights(call, one))
 
 
 def list_collaborators(call: Call) -> Outcome:

@@ -1,0 +1,105 @@
+"""What ``ecos serve`` wrote with Anna's token, as other processes read it: a scan, ``ecos check``, and an App."""
+
+import asyncio
+import json
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.config.folder import own_writes_in, private_files
+from bot.config.settings import read_settings
+from bot.config.user_token import user_auth
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import Polling
+from bot.running import Running, running
+from bot.state.imports import is_made_up
+from bot.system.clock import wall_clock
+from bot.vocabulary import CommentId, Duration, RepoName
+from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
+from tests.end_to_end.process import ecos
+from tests.lab.sandbox.client import person
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+API = RepoName("octo", "api")
+QUICK = replace(LONG_TIMEOUTS, polling=Polling(active=Duration(200), quiet=Duration(200)))
+STORY = """
+name: own
+ecosystem:
+  app: ecos
+  owners: {octo: {}}
+  users: {anna: {}}
+  repositories:
+    octo/api:
+      visibility: public
+      roles: {anna: admin}
+      issues:
+        - {number: 1, by: anna, title: Plan}
+        - {number: 2, by: anna, title: Change, pull: true}
+        - {numbers: 3-4, by: anna, title: Work}
+acts:
+  - {at: 2025-03-02T09:00:00Z, by: anna, comment: "api#1", body: hello}
+expect: []
+"""
+
+
+async def until(replica: Running, holds: Callable[[], object]) -> None:
+    while not holds():
+        if replica.ended:
+            await replica.broken()
+        await asyncio.sleep(0.02)
+
+
+def written(life: Life, marker: str) -> list[str]:
+    return [one.body for one in life.world.store.comments.values() if marker in one.body]
+
+
+def say(life: Life, number: int, text: str) -> CommentId:
+    effect = life.world.act(acts.Comment("anna", API, number, text), wall_clock())
+    life.box.touched()
+    return CommentId(effect.id)
+
+
+async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
+    policy = tmp_path / "ecosystem.yml"
+    policy.write_text("{owners: [octo], adopted: [octo], master_issues: [octo/api#1]}")
+    async with sandbox(tmp_path, story=STORY) as life:
+        person(life.world, "anna")
+        life.environment["ECOS_ECOSYSTEM"] = str(policy)
+        hers = {"GITHUB_TOKEN": "ghp_anna", "ECOS_GITHUB_API_URL": life.box.api_url}
+        unset = {"ECOS_APP_ID": "", "ECOS_PRIVATE_KEY": "", "ECOS_POLL": "yes"}
+        settings = read_settings(life.environment | unset)
+        settings = replace(settings, user=user_auth(settings.github_host, hers))
+        async with running(settings, QUICK) as replica:
+            await settled_without_webhooks(replica)
+            command = say(life, 2, "/ecos link #1 as implements\n/ecos link #3 as depends-on")
+            await until(
+                replica, lambda: written(life, "ecos:links") and written(life, "ecos:reply")
+            )
+            await settled_without_webhooks(replica)
+        assert own_writes_in(settings.data_dir) in private_files(settings.data_dir)
+
+        life.world.act(acts.DeleteComment("anna", command), wall_clock())  # `check` would run it
+        elsewhere = hers | {"ECOS_DATA_DIR": str(tmp_path / "scan")}
+        _, scanned, _ = await ecos(elsewhere, "scan", "octo", "--json")
+        assert json.loads(scanned)["links"] == []
+        _, checked, _ = await ecos(elsewhere, "check", "octo/api#2", "--level", "gate", "--json")
+        assert json.loads(checked)["passed"], checked
+
+        async with lived_in(life) as replica:
+            await until(replica, lambda: not any(map(is_made_up, replica.bot.state.installations)))
+            say(life, 4, "Part of #1")
+            await until(
+                replica, lambda: any("api/issues/4" in one for one in written(life, "ecos:links"))
+            )
+            await settled(life, replica)
+        assert len(written(life, "ecos:links")) == 1
+
+
+async def settled_without_webhooks(replica: Running) -> None:
+    def is_quiet() -> bool:
+        state = replica.bot.state
+        return bool(state.items) and not (state.imports or state.waiting or state.outbox)
+
+    await until(replica, is_quiet)
