@@ -46,15 +46,15 @@ expect:
   - {kind: no-native, from: "docs#4", to: "docs#3", relation: sub-issue, because: it has another parent now}
   - {kind: no-native, from: chapter, to: "attic#1", relation: blocked-by, because: it was taken back}
   - {kind: no-native, from: chapter, to: "docs#4", relation: sub-issue, because: that is the wrong way round}
-  - {kind: comment, on: "docs#3", count: 2}
+  - {kind: comment, on: "docs#3", count: 2, needs: app}
   - {kind: comment, on: "docs#3", contains: "docs#7"}
   - {kind: pinned, on: "docs#3"}
   - {kind: no-pinned, on: "docs#4", because: a reply is not pinned}
   - {kind: no-comment, on: "attic#1"}
-  - {kind: reply, to: question, contains: unlink}
+  - {kind: reply, to: question, contains: unlink, needs: app}
   - {kind: reply, to: slip, contains: help}
   - {kind: no-reply, to: rumour}
-  - {kind: reaction, to: question, content: rocket}
+  - {kind: reaction, to: question, content: rocket, needs: app}
   - {kind: reaction, to: slip, content: confused}
   - {kind: no-reaction, to: said}
   - {kind: no-reaction, to: question, content: confused}

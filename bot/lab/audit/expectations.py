@@ -107,7 +107,7 @@ def _edits(one: Expectation, evidence: Evidence) -> str | None:
 
 def _reply(one: Expectation, evidence: Evidence) -> str | None:
     """Check that an act got exactly one reply. The replies to all versions of an edited text count together."""
-    shown, wanted = list(_replies(_target(one, evidence), evidence)), one.fields.get("contains")
+    shown, wanted = list(replies_to(_target(one, evidence), evidence)), one.fields.get("contains")
     if one.negative:
         return f"it was answered {_read(shown)}" if shown else None
     if len(shown) != 1:
@@ -246,7 +246,7 @@ def _same(hung_on: tuple[Place, int | None], target: Place | int) -> bool:
     return comment == target if isinstance(target, int) else (place, None) == (target, comment)
 
 
-def _replies(target: Place | int, evidence: Evidence) -> Iterator[Comment]:
+def replies_to(target: Place | int, evidence: Evidence) -> Iterator[Comment]:
     """The App's replies to the text at ``target`` that still exist."""
     book = evidence.book
     ours = {

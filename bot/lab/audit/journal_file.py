@@ -20,6 +20,8 @@ Native = tuple[str, Place, Place]
 _RELATIONS = {"sub-issue": "sub-issue", "blocker": "blocked-by"}
 _ESCAPE = re.compile(r"\\([!-/:-@\[-`{-~])")
 _MARKER = re.compile(r"<!-- ecos:(reply|links v1) ([0-9a-f]+) -->")
+_SEAL = re.compile(r"\n\n(?:<sub>[^\n]*</sub> )?<!-- ecos:by [0-9a-f ]+ -->$")
+"""What ecos adds to a text that it posts with a user's token."""
 
 
 @dataclass(slots=True)
@@ -139,16 +141,16 @@ class Journal:
     def _bodies(self, effect: Json, at: int, *, ours: bool) -> None:
         if effect["kind"] in ("issue-opened", "issue-edited"):
             place = (effect["repo"], effect["number"])
-            self.bodies.setdefault(place, []).append(Body(at, effect["content"], ours))
+            self.bodies.setdefault(place, []).append(Body(at, _SEAL.sub("", effect["content"]), ours))
 
     def _changed(self, effect: Json, *, by_bot: bool) -> None:
         kind, number = effect["kind"], effect["id"]
         place = (effect["repo"], effect["number"])
         match kind:
             case "comment-created" if by_bot:
-                self.comments[number] = Comment(number, place, [effect["content"]])
+                self.comments[number] = Comment(number, place, [_SEAL.sub("", effect["content"])])
             case "comment-edited" if number in self.comments:
-                self.comments[number].texts.append(effect["content"])
+                self.comments[number].texts.append(_SEAL.sub("", effect["content"]))
             case "check-created" | "check-updated" if by_bot:
                 output = effect["check"]["output"]
                 texts = [output["title"], output["summary"], output["text"]]

@@ -59,6 +59,8 @@ class _View:
     def target(self, target: Target) -> str:
         place, comment = target
         on = f", {self.comments.get(comment, 'a comment')}" if comment else ""
+        if comment and (own := self.evidence.journal.comments.get(comment)):
+            on = f", the comment of ecos that says {_text(own)!r}"
         return f"{self.item(place)}{on}"
 
     def gone(self, place: Place) -> bool:
@@ -66,15 +68,14 @@ class _View:
 
 
 def _comment_names(journal: Path, bot: str) -> Iterator[tuple[int, str]]:
-    """The n-th comment of an author on an item is the same one in every run."""
+    """The n-th comment of a person on an item is the same one in every run."""
     count = Counter[tuple[str, int, int]]()
     for line in read_lines(journal):
         effect = line.get("effect")
-        if effect and effect["kind"] == "comment-created":
-            author = "ecos" if is_ours(line, bot) else effect["by"]
-            key = (author, effect["repo"], effect["number"])
+        if effect and effect["kind"] == "comment-created" and not is_ours(line, bot):
+            key = (effect["by"], effect["repo"], effect["number"])
             count[key] += 1
-            yield effect["id"], f"comment {count[key]} of {author}"
+            yield effect["id"], f"comment {count[key]} of {effect['by']}"
 
 
 def _links(view: _View) -> Iterator[str]:

@@ -15,7 +15,6 @@ from bot.record.fact import PlanEntry
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import Message
-from bot.record.observed import STAND_IN
 from bot.record.session import SessionId
 from bot.state.cycles import Onward, onward
 from bot.state.feature_tables.plans import ENTRIES
@@ -88,7 +87,7 @@ class Audience:
     @property
     def reads_statuses(self) -> bool:
         """Whether checks are commit statuses, since ecos writes with a user's token."""
-        return self.state.app is not None and self.state.app.user == STAND_IN
+        return self.state.app is not None and self.state.app.as_user
 
     def readable(self, item: IssueId) -> bool:
         return self.may_name(item.repo)

@@ -771,7 +771,7 @@ expect:
   - {kind: no-link, from: "Agents#10", to: "Agents#14", because: he had no role then}
   - {kind: no-link, from: "Agents#10", to: "Agents#15", because: a stranger said so}
   - {kind: no-link, from: "Agents#10", to: "Agents#16", because: a stranger asked for it}
-  - {kind: reaction, to: stranger, content: confused}
+  - {kind: reaction, to: stranger, content: confused, needs: app}
   - {kind: no-link, from: "Agents#10", to: "Agents#17", because: a bot said so}
   - {kind: no-reply, to: robot, because: nobody answers bots}
   - {kind: no-reaction, to: robot}
@@ -786,14 +786,14 @@ expect:
   - {kind: no-comment, on: lint}
 
   # ---------------------------------------------------------------- commands
-  - {kind: reply, to: help, contains: unlink}
-  - {kind: reaction, to: help, content: rocket}
-  - {kind: reply, to: status, contains: "ECOYSTEM#236"}
+  - {kind: reply, to: help, contains: unlink, needs: app}
+  - {kind: reaction, to: help, content: rocket, needs: app}
+  - {kind: reply, to: status, contains: "ECOYSTEM#236", needs: app}
   - {kind: reaction, to: link, content: rocket}
   - {kind: reaction, to: unlink, content: rocket}
   - {kind: no-link, from: "ECOYSTEM#236", to: "Sessions#5", because: taken back}
   - {kind: link, from: "ECOYSTEM#236", to: "Extension#1", relation: uses, because: a French word in a command}
-  - {kind: reaction, to: refused, content: confused}
+  - {kind: reaction, to: refused, content: confused, needs: app}
   - {kind: no-link, from: "ECOYSTEM#236", to: "Sessions#6"}
   - {kind: reply, to: slip, contains: help}
   - {kind: reaction, to: slip, content: confused}
@@ -806,9 +806,9 @@ expect:
   - {kind: no-reply, to: in-a-sentence}
   - {kind: no-reaction, to: in-a-sentence}
   - {kind: no-reply, to: french, because: plain prose is no command}
-  - {kind: reaction, to: afterthought, content: rocket}
-  - {kind: link, from: "Docs#9", to: "Docs#10", relation: part-of}
-  - {kind: reply, to: last-status, contains: "KIVA#50"}
+  - {kind: reaction, to: afterthought, content: rocket, needs: webhooks}
+  - {kind: link, from: "Docs#9", to: "Docs#10", relation: part-of, needs: webhooks}
+  - {kind: reply, to: last-status, contains: "KIVA#50", needs: app}
 
   # ---------------------------------------------------------------- what not everybody may read
   - {kind: link, from: workpiece, to: "Vault#7", relation: depends-on, because: they trust each other}
@@ -819,18 +819,18 @@ expect:
   - {kind: link, from: "Foundry#1", to: "KIVA#30", relation: uses}
   - {kind: no-link, from: "Extension#1", to: "Vault#7", because: public may not name private}
   - {kind: no-link, from: "Extension#1", to: "Intranet#2", because: public may not name internal}
-  - {kind: reply, to: curious, contains: Dashboard#4}
+  - {kind: reply, to: curious, contains: Dashboard#4, needs: app}
   - {kind: link, from: inside, to: plan, relation: part-of}
   - {kind: no-link, from: inside, to: "Foundry#2", because: internal may not name private}
-  - {kind: reply, to: nosy}
+  - {kind: reply, to: nosy, needs: app}
   - {kind: reply, to: probing, contains: no such issue}
   - {kind: no-link, from: plan, to: "Foundry#1"}
-  - {kind: link, from: "Bridge#1", to: "KIVA#31", relation: depends-on, because: both owners are the ecosystem}
+  - {kind: link, from: "Bridge#1", to: "KIVA#31", relation: depends-on, because: both owners are the ecosystem, needs: app}
   - {kind: no-link, from: "KIVA#32", to: "Bridge#2", because: he has no right there}
   - {kind: link, from: "KIVA#32", to: "Bridge#3", relation: uses}
-  - {kind: no-reply, to: uninstalled}
-  - {kind: no-reaction, to: uninstalled}
-  - {kind: no-link, from: "Scratch#1", to: "KIVA#33"}
+  - {kind: no-reply, to: uninstalled, needs: app}
+  - {kind: no-reaction, to: uninstalled, needs: app}
+  - {kind: no-link, from: "Scratch#1", to: "KIVA#33", needs: app}
   - {kind: no-comment, on: workpiece}
   - {kind: no-comment, on: inside}
   - {kind: no-comment, on: "Vault#8"}
@@ -879,8 +879,8 @@ expect:
   - {kind: reply, to: adopt, contains: From now on I keep roll-ups}
 
   # ---------------------------------------------------------------- sections
-  - {kind: reply, to: uninvited, contains: needs triage rights}
-  - {kind: reaction, to: uninvited, content: confused}
+  - {kind: reply, to: uninvited, contains: needs triage rights, needs: app}
+  - {kind: reaction, to: uninvited, content: confused, needs: app}
   - {kind: reply, to: not-his-to-keep, contains: needs maintain rights}
   - {kind: reply, to: asked, contains: will be posted as a proposal in}
   - {kind: comment, on: plan, contains: Drafted by ecos, count: 1, because: a refresh is not proposed again}
@@ -893,7 +893,7 @@ expect:
   - {kind: no-section, on: plan, contains: What the house thinks}
   - {kind: no-section, on: plan, contains: A wish, because: nobody with the right said that it is part of it}
   - {kind: reply, to: not-his-to-judge, contains: needs write rights}
-  - {kind: reply, to: drafts, contains: awaits 👍}
+  - {kind: reply, to: drafts, contains: awaits 👍, needs: app}
   - {kind: reply, to: rejected, contains: was discarded}
   - {kind: comment, on: "ECOYSTEM#236", contains: "A rehearsal of all agents", count: 2, because: "the proposal names it, and the roll-up"}
   - {kind: no-section, on: "ECOYSTEM#236", because: it was rejected}
@@ -914,13 +914,16 @@ expect:
   - {kind: no-text, contains: Perhaps the disk is full, because: plain notes are not proposed}
 
   # ---------------------------------------------------------------- a release in three repositories
-  - {kind: check, on: faster, name: ecos / dependencies, is: success, contains: "Protocols#400", because: what it waited for was merged}
+  - {kind: check, on: faster, name: ecos / dependencies, is: success, contains: "Protocols#400", because: what it waited for was merged, needs: app}
   - {kind: mergeable, on: faster}
-  - {kind: check, on: greeting, name: ecos / dependencies, is: neutral, contains: "Did you mean `Sessions#7`?", because: this repository only observes}
+  - {kind: check, on: greeting, name: ecos / dependencies, is: neutral, contains: "Did you mean `Sessions#7`?", because: this repository only observes, needs: app}
   - {kind: check, on: goodbye, name: ecos / dependencies, is: failure, contains: "Sessions#8", because: it was reopened}
   - {kind: check, on: hen, name: ecos / dependencies, is: failure, contains: "Cycle"}
   - {kind: check, on: egg, name: ecos / dependencies, is: failure, contains: "Cycle"}
   - {kind: no-mergeable, on: hen}
   - {kind: reply, to: no-waiver, contains: needs write rights}
-  - {kind: check, on: hurried, name: ecos / dependencies, is: success, contains: "the old format is still read", because: somebody with the right to merge waived it}
+  - {kind: check, on: hurried, name: ecos / dependencies, is: success, contains: "the old format is still read", because: somebody with the right to merge waived it, needs: app}
+  - {kind: check, on: faster, is: success, contains: All that it depends on is done, because: a commit status says that much too}
+  - {kind: check, on: greeting, is: neutral, contains: "Waits for Sessions#400"}
+  - {kind: check, on: hurried, is: success, contains: waived by paul}
   - {kind: no-check, on: pipeline, name: ecos / dependencies, because: it depends on nothing}

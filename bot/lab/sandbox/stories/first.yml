@@ -315,12 +315,12 @@ expect:
   - {kind: reaction, to: help, content: rocket}
   - {kind: reaction, to: link, content: rocket}
   - {kind: reaction, to: unlink, content: rocket}
-  - {kind: reply, to: status, contains: "ECOYSTEM#236"}
+  - {kind: reply, to: status, contains: "ECOYSTEM#236", needs: app}
   - {kind: reply, to: slip, contains: help}
   - {kind: reaction, to: slip, content: confused}
-  - {kind: reaction, to: stranger, content: confused}
-  - {kind: reply, to: afterthought, contains: "DevTools#162"}
-  - {kind: reply, to: curious}
+  - {kind: reaction, to: stranger, content: confused, needs: app}
+  - {kind: reply, to: afterthought, contains: "DevTools#162", needs: webhooks}
+  - {kind: reply, to: curious, needs: app}
 
   # What gets no answer.
   - {kind: no-reply, to: plan, because: the command stands in a code block}

@@ -1,0 +1,173 @@
+"""``ecos demo --poll``: the stories end as they do with webhooks, except for what ``UNEQUAL`` lists."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from bot.cli.lab.stories import story_path
+from bot.lab.audit.auditor import gather
+from bot.lab.audit.evidence import Evidence
+from bot.lab.audit.expectations import replies_to
+from bot.lab.audit.projection import Projection, project
+from bot.lab.demo.cast import Cast
+from bot.lab.demo.demo_report import reckon, scene_of
+from bot.lab.demo.polling import PollAs
+from bot.lab.demo.run import Variant, demo_run, journal_of, ledger_of
+from bot.lab.demo.scenes import as_written
+from bot.lab.sandbox.stage import NamedComment
+from bot.lab.sandbox.stories.story import load_story
+from tests.end_to_end.demo.test_demo import DRAFTED, SMALL, demo, report
+
+POLLED = SMALL.with_name("polled.yml")
+FIRST, ECOSYSTEM, SHOWCASE = map(story_path, ("first", "ecosystem", "showcase"))
+TOKEN, APP = PollAs.TOKEN, PollAs.APP
+
+
+@dataclass(frozen=True)
+class Unequal:
+    """``unanswered``: the acts, by story, that get neither a reply nor a reaction. ``about``: other sentences that differ."""
+
+    why: str
+    ways: tuple[PollAs, ...]
+    unanswered: dict[Path, tuple[str, ...]]
+    about: str = "(?!)"
+
+
+UNEQUAL = (
+    Unequal(
+        "A command that an edit adds does not run",
+        (TOKEN, APP),
+        {FIRST: ("afterthought",), ECOSYSTEM: ("afterthought",)},
+        r"(link|native) gerivdb/Docs#9 \S+ gerivdb/Docs#10",
+    ),
+    Unequal(
+        "People without triage rights get no answer in the user's name",
+        (TOKEN,),
+        {
+            POLLED: ("question",),
+            SMALL: ("question",),
+            FIRST: ("status", "stranger", "curious", "status-again"),
+            ECOSYSTEM: (
+                *("stranger", "help", "status", "refused", "curious", "nosy"),
+                *("uninvited", "drafts", "last-status"),
+            ),
+        },
+    ),
+    Unequal(
+        "A token reaches the repositories where its user may write, whatever App is installed",
+        (TOKEN,),
+        {},
+        r"(item|link) partner/Bridge#|[^:]*gerivdb/Scratch#",
+    ),
+    Unequal(
+        "A commit status has the verdict of a check run, and one line of its text",
+        (TOKEN,),
+        {},
+        "(check|status) ",
+    ),
+)
+"""No story here has what polling cannot see at all: buttons, re-runs and merge queues."""
+
+
+def _unanswer(evidence: Evidence, label: str) -> None:
+    """Take the reply to an act, and the reactions to it, out of the evidence."""
+    named, journal = evidence.scene.names[label], evidence.journal
+    assert isinstance(named, NamedComment)
+    for reply in [*replies_to(named.id, evidence)]:
+        reply.gone = True
+    reactions = [key for key in journal.reactions if key[0][1] == named.id]
+    assert reactions, f"{label} is not answered with webhooks either"
+    for key in reactions:
+        del journal.reactions[key]
+
+
+async def played(path: Path, folder: Path, poll: PollAs | None, unanswered: list[str]) -> Projection:
+    story = load_story(path)
+    folder.mkdir()
+    async with demo_run(story, folder, 0, Variant(poll=poll)) as stage:
+        await stage.rest()
+        cast = Cast(stage)
+        for scene in as_written(story):
+            for act in scene:
+                await cast.perform(act)
+            await stage.rest()
+        audited = reckon(stage, story, folder, ())
+        assert (audited.failures, audited.holds) == ((), True)
+        evidence = gather(journal_of(folder), ledger_of(folder), scene_of(stage))
+        for label in unanswered:
+            _unanswer(evidence, label)
+        return project(evidence, journal_of(folder))
+
+
+def _cases() -> Iterator[object]:
+    yield pytest.param(POLLED, TOKEN, id="polled-token")
+    for story in (SMALL, DRAFTED, FIRST, SHOWCASE, ECOSYSTEM):
+        for way in PollAs:
+            yield pytest.param(story, way, id=f"{story.stem}-{way}", marks=pytest.mark.long)
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(("story", "way"), [*_cases()])
+async def test_a_story_ends_as_with_webhooks(story: Path, way: PollAs, tmp_path: Path) -> None:
+    unequal = [row for row in UNEQUAL if way in row.ways]
+    unanswered = [label for row in unequal for label in row.unanswered.get(story, ())]
+
+    hooked = await played(story, tmp_path / "hooked", None, unanswered)
+    polled = await played(story, tmp_path / "polled", way, [])
+
+    def unlisted(sentences: Projection) -> list[str]:
+        return [s for s in sorted(sentences) if not any(re.match(row.about, s) for row in unequal)]
+
+    assert (unlisted(hooked - polled), unlisted(polled - hooked)) == ([], [])
+    kinds = Counter(sentence.split()[0] for sentence in polled)
+    assert kinds["link"] and kinds["comment"]
+    assert story != POLLED or (kinds["label"], kinds["verdict"], kinds["check"]) == (1, 1, 0)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("story", "way", "seed"),
+    [(SMALL, TOKEN, 1), (SMALL, APP, 2), (POLLED, TOKEN, 3), (DRAFTED, TOKEN, 4), (FIRST, TOKEN, 5)],
+    ids=lambda value: getattr(value, "stem", None),
+)
+def test_under_chaos_it_ends_as_without(story: Path, way: PollAs, seed: int) -> None:
+    ended = demo("--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed), "--poll", way)
+
+    result = report(ended)
+    assert (result["failures"], result["kills"], result["equal"]) == ([], 20, True)
+    assert ended.returncode == 0, ended.stderr
+
+
+@pytest.mark.long
+def test_agents_and_people_empty_a_plan() -> None:
+    ended = demo("--once", "--json", "--port", "0", "--story", "agents", "--poll")
+
+    assert (report(ended)["failures"], report(ended)["polled_as"]) == ([], "marie")
+    assert "Nothing was done twice" in ended.stderr
+
+
+STRUCK = {
+    "drop-comment": "and was never written",
+    "double-comment": "shows 2 times",
+    "lose-delivery": "comment-created by anna on octo/docs#3 is not in the ledger",
+    "wrong-link": "which does not name it",
+}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("sabotage", STRUCK)
+def test_the_audit_finds_sabotage(sabotage: str) -> None:
+    ended = demo("--once", "--json", "--port", "0", "--story", SMALL, "--poll", "--sabotage", sabotage)
+
+    failures = report(ended)["failures"]
+    assert any(STRUCK[sabotage] in failure for failure in failures), failures
+    assert ended.returncode == 1
+
+
+def test_a_group_is_refused() -> None:
+    ended = demo("--replicas", "3", "--poll", "--once")
+    assert (ended.returncode, "--poll works with one replica" in ended.stderr) == (2, True)
