@@ -40,4 +40,4 @@ expect:
   - {kind: no-section, on: book, contains: attic}
   - {kind: no-section, on: "docs#3"}
   - {kind: no-text, contains: A chapter on rivers}
-  - {kind: reply, to: drafts, contains: is kept up to date for anna}
+  - {kind: reply, to: drafts, contains: is kept up to date for anna, needs: app}

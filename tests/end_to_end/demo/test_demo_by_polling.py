@@ -50,6 +50,7 @@ UNEQUAL = (
         {
             POLLED: ("question",),
             SMALL: ("question",),
+            DRAFTED: ("drafts",),
             FIRST: ("status", "stranger", "curious", "status-again"),
             ECOSYSTEM: (
                 *("stranger", "help", "status", "refused", "curious", "nosy"),
