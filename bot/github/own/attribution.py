@@ -7,10 +7,9 @@ import json
 from datetime import datetime
 from typing import Any, TypeVar
 
-import msgspec
-
+from bot.errors import Outage
 from bot.github.changes import IssueEvent, Json
-from bot.github.objects import Account, Id, Shape, instant
+from bot.github.objects import Account, Id, Shape, instant, parse
 from bot.github.own.authorship import Authorship, Deed, Text, Writer
 from bot.github.own.deeds import Deeds, edited, split
 from bot.github.own.seal import SIGN, seal_in
@@ -41,7 +40,12 @@ class _Text(Shape):
     closed_at: datetime | None = None
 
 
+class _Editor(Shape, rename="camel"):
+    database_id: UserId
+
+
 class _Edit(Shape, rename="camel"):
+    editor: _Editor
     body: str
     last_edited_at: datetime
 
@@ -75,7 +79,8 @@ class Attribution:
 
     def webhook(self, payload: bytes) -> bytes:
         """An App gets the texts that were written with a token, too."""
-        if self.authorship.journal is None and SIGN.encode() not in payload:
+        journal = self.authorship.journal
+        if not (journal and journal.users) and SIGN.encode() not in payload:
             return payload
         try:
             event = json.loads(payload)
@@ -141,13 +146,14 @@ class Attribution:
         return {"user": self._account()} if self._did(deed) else {}
 
     def _edit(self, node: Json) -> Json:
-        match node["editor"], _read(node, _Edit):
-            case {"databaseId": int(by)}, _Edit(body, last_edited_at):
-                at, me = instant(last_edited_at), self._account()
-                if self._did(Deed(UserId(by), edited(body), at, at)):
-                    login = me["login"].removesuffix("[bot]")
-                    return {"editor": {"__typename": "Bot", "login": login, "databaseId": me["id"]}}
-        return {}
+        edit = _read(node, _Edit)
+        if edit is None:
+            return {}
+        at, me = instant(edit.last_edited_at), self._account()
+        if not self._did(Deed(edit.editor.database_id, edited(edit.body), at, at)):
+            return {}
+        login = me["login"].removesuffix("[bot]")
+        return {"editor": {"__typename": "Bot", "login": login, "databaseId": me["id"]}}
 
     def _did(self, deed: Deed) -> bool:
         return self.authorship.writer(deed) is Writer.ECOS
@@ -190,8 +196,8 @@ def item_of(shown: object) -> IssueRef | None:
 
 def _read(shown: object, shape: type[T]) -> T | None:
     try:
-        return msgspec.convert(shown, shape)
-    except (msgspec.ValidationError, UnicodeEncodeError):
+        return parse(shown, shape, "an author")
+    except Outage:
         return None
 
 

@@ -100,8 +100,9 @@ class Authorship:
             return True
         state = self.state()
         home = state.meant(text.item.repo) if text.comment else None
-        item = home and IssueId(home.snapshot.id, text.item.number)
-        return item is not None and own_comment(item, state) == text.id
+        if home is None:
+            return False
+        return own_comment(IssueId(home.snapshot.id, text.item.number), state) == text.id
 
     def _proves(self, text: Text, holder: Posted | None) -> bool:
         """Whether the seal shows that a text with an unknown id is ecos's."""

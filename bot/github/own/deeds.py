@@ -52,6 +52,8 @@ class Deeds:
                 deeds.append(self.reacted(repo, place, body["content"]))
             case [_, number, *rest] if number.isdecimal():
                 deeds += self._at_item(IssueRef(repo, int(number)), call.method, rest, body)
+            case _:
+                pass
         return deeds
 
     def of_event(self, item: IssueRef, event: IssueEvent) -> str:

@@ -110,6 +110,8 @@ class Sealing:
             case Answer(status=200, body={"id": int(id_), "number": _}):
                 if (item := item_of(outcome.body)) is not None:
                     self._attribution.deeds.issues[id_] = item
+            case _:
+                pass
 
     def _end(self, call: Call, outcome: Outcome, deeds: list[int]) -> None:
         """A reaction that is there already gets the status 200, and stays whose it was."""

@@ -11,8 +11,9 @@ import pytest
 from bot.config.folder import own_writes_in, private_files
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
+from bot.github.own.seal import sealed
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Polling
+from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.running import Running, running
 from bot.state.imports import is_made_up
 from bot.system.clock import wall_clock
@@ -23,7 +24,8 @@ from tests.lab.sandbox.client import person
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 API = RepoName("octo", "api")
-QUICK = replace(LONG_TIMEOUTS, polling=Polling(active=Duration(200), quiet=Duration(200)))
+SOON = Duration(200)
+QUICK = replace(LONG_TIMEOUTS, polling=Polling(active=SOON, quiet=SOON), loop=Limits(roll_up_gap=SOON))
 STORY = """
 name: own
 ecosystem:
@@ -81,13 +83,14 @@ async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
         assert own_writes_in(settings.data_dir) in private_files(settings.data_dir)
 
         life.world.act(acts.DeleteComment("anna", command), wall_clock())  # `check` would run it
+        say(life, 2, sealed("Depends on #3", "", b"another key", wall_clock(), "issues/2/comments"))
         elsewhere = hers | {"ECOS_DATA_DIR": str(tmp_path / "scan")}
         _, scanned, _ = await ecos(elsewhere, "scan", "octo", "--json")
         assert json.loads(scanned)["links"] == []
         _, checked, _ = await ecos(elsewhere, "check", "octo/api#2", "--level", "gate", "--json")
         assert json.loads(checked)["passed"], checked
 
-        async with lived_in(life) as replica:
+        async with lived_in(life, QUICK) as replica:
             await until(replica, lambda: not any(map(is_made_up, replica.bot.state.installations)))
             say(life, 4, "Part of #1")
             await until(
