@@ -237,8 +237,10 @@ class Bot:
     def _client(self, now: Callable[[], Instant]) -> GitHub:
         """An App reads the journal too, if a token wrote from this folder before."""
         path, as_user = own_writes_in(self.settings.data_dir), self.settings.user is not None
-        self.own_writes = Database(path, SCHEMA, ADVICE)
-        journal = Journal(self.own_writes.run, os.urandom(32)) if as_user or path.exists() else None
+        self._own_writes = Database(path, SCHEMA, ADVICE)
+        journal = (
+            Journal(self._own_writes.run, os.urandom(32)) if as_user or path.exists() else None
+        )
         self._attribution = Attribution(Authorship(journal, lambda: self.state))
         if journal is None or not as_user:
             return self.github
@@ -301,6 +303,11 @@ class Bot:
         self.messaging.folded(before, after, payload)
         self.claims.folded(before, after, payload)
         self.sessions.folded(before, after, payload)
+
+    def close_files(self) -> None:
+        """Those beside the ledger that it opened itself."""
+        self.sessions.documents.store.close()
+        self._own_writes.close()
 
     def recover(self) -> None:
         """Restore the state and the waiting causes from the ledger."""

@@ -67,7 +67,7 @@ async def running(
         bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
         bot = Bot(settings, Opened(ledger, bus, clock), timeouts or Timeouts(), adapters)
-        stack.callback(bot.own_writes.close)
+        stack.callback(bot.close_files)
         group, supervisor, tasks = bot.group, bot.supervisor, list[Task]()
         if group is not None:
             mesh = group.mesh.run(stack.enter_context(group.listening))
@@ -83,7 +83,6 @@ async def running(
         stack.push_async_callback(bot.planner.close)
         if group is None:
             await bot.claim()
-        stack.callback(bot.sessions.documents.store.close)
         bot.messaging.start(bot.performers, settings.local_queues, sessions=bot.sessions)
         stack.push_async_callback(bot.messaging.close)
         killed = _follow(stack, bot)

@@ -25,7 +25,9 @@ from tests.lab.sandbox.client import person
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 API = RepoName("octo", "api")
 SOON = Duration(200)
-QUICK = replace(LONG_TIMEOUTS, polling=Polling(active=SOON, quiet=SOON), loop=Limits(roll_up_gap=SOON))
+QUICK = replace(
+    LONG_TIMEOUTS, polling=Polling(active=SOON, quiet=SOON), loop=Limits(roll_up_gap=SOON)
+)
 STORY = """
 name: own
 ecosystem:
