@@ -116,21 +116,10 @@ def read_settings(
     """
     text = texts_of(environment)
     number, ecosystem = text["ECOS_APP_ID"], text["ECOS_ECOSYSTEM"]
-    key_variable = KEY if text[KEY] else KEY_PATH
     faults, keyless = Faults(), pbft is not None and not pbft.executes
 
     poll = faults.of(yes_or_no, "ECOS_POLL", text["ECOS_POLL"])
     as_user = poll and not (number or text[KEY] or text[KEY_PATH])
-
-    def private_key() -> str:
-        if as_user:
-            return ""
-        if keyless:
-            return _no_key(text[KEY] or text[KEY_PATH], key_variable)
-        key = _private_key(text[KEY], text[KEY_PATH])
-        if check_key:
-            check_key(key, key_variable)
-        return key
 
     settings = Settings(
         app_id=faults.of(_app_id, number) if number or (complete and not as_user) else 0,
@@ -147,12 +136,12 @@ def read_settings(
     if complete:
         settings = replace(
             settings,
-            private_key=faults.of(private_key),
+            private_key="" if as_user else faults.of(_key, text, check_key, keyless),
             webhook_secrets=() if poll else faults.of(_secrets, environment),
             host=faults.of(host_address, "ECOS_HOST", text["ECOS_HOST"]),
             port=faults.of(whole_number, "ECOS_PORT", text["ECOS_PORT"], 0, 65_535),
             crews=None if keyless else faults.of(read_crew_settings, text, environment),
-            key_variable=key_variable,
+            key_variable=KEY if text[KEY] else KEY_PATH,
             redis_url=faults.of(redis_url, text["ECOS_REDIS_URL"]),
             local_queues=faults.of(local_queues, text["ECOS_LOCAL_QUEUES"]),
             mcp=faults.of(read_mcp, text),
@@ -178,6 +167,16 @@ def misspelt(environment: Mapping[str, str]) -> Iterator[tuple[str, str]]:
             yield name, f"is no setting, so it is not read: do you mean {near}?"
 
 
+def _key(text: Mapping[str, str], check: Callable[[str, str], object] | None, keyless: bool) -> str:
+    variable = KEY if text[KEY] else KEY_PATH
+    if keyless:
+        return _no_key(text[variable], variable)
+    key = _private_key(text[KEY], text[KEY_PATH])
+    if check:
+        check(key, variable)
+    return key
+
+
 def _private_key(text: str, path: str) -> str:
     if text and path:
         raise Misconfigured(f"{KEY} is set, and so is {KEY_PATH}: keep one")
@@ -199,8 +198,8 @@ def _no_key(given: str, variable: str) -> str:
 def _app_id(text: str) -> int:
     if not text:
         raise Misconfigured(
-            "ECOS_APP_ID is not set: give the number of the GitHub App; `ecos setup` makes one. "
-            "With your own token in its place, run `ecos serve --poll`"
+            "ECOS_APP_ID is not set: give the number of the GitHub App; `ecos setup` makes one; "
+            "`ecos serve --poll` needs none"
         )
     return whole_number("ECOS_APP_ID", text, 1, LARGEST_ID)
 

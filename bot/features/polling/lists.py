@@ -2,6 +2,7 @@
 
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
+from hashlib import sha256
 from typing import Generic, TypeVar
 
 from bot.frozen import dataclass, field
@@ -42,7 +43,7 @@ class ListReader(Generic[T]):
         self.asked = self.refused_until = Instant(0)
         self._time = time
         self._etag = ""
-        self._seen: set[int] = set()
+        self._seen: set[bytes] = set()
 
     async def read(self, send: Send, call: Call, pace: Polling, now: Instant) -> Changed[T]:
         """Raises Outage."""
@@ -59,7 +60,7 @@ class ListReader(Generic[T]):
             entries = entries + page
         until = now - pace.wait if pace.beside_webhooks else FOREVER
         recent = [entry for entry in reversed(entries) if self._time(entry.read) >= self.since]
-        ripe = {hash(repr(e.read)): e for e in recent if self._time(e.read) <= until}
+        ripe = {_version(e): e for e in recent if self._time(e.read) <= until}
 
         def keep() -> None:
             waiting = any(self._time(entry.read) > until for entry in recent)
@@ -74,3 +75,7 @@ class ListReader(Generic[T]):
         """Note that there is nothing more to read ``now``."""
         self.asked = now
         self.complete = Instant(max(self.complete, now - pace.wait - pace.overlap))
+
+
+def _version(entry: Listed[T]) -> bytes:
+    return sha256(repr(entry.read).encode()).digest()

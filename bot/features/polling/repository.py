@@ -38,17 +38,17 @@ FOLLOWED = 6
 
 @dataclass(frozen=True, slots=True)
 class _Shown:
-    """What an item's entry says of its other lists. ``marks``: a hash of what changes with an issue event."""
+    """What an item's entry says of its other lists. ``marks``: what changes with an issue event."""
 
     at: Instant
     comments: int
-    marks: int
+    marks: str
 
     @classmethod
     def of(cls, item: ChangedItem) -> "_Shown":
         relations = item.parent_issue_url, item.sub_issues_summary, item.issue_dependencies_summary
-        marks = item.state, item.closed_at, item.labels, item.assignees, relations
-        return cls(_updated(item), item.comments, hash(repr(marks)))
+        marks = item.state, item.closed_at, item.marks(), relations
+        return cls(_updated(item), item.comments, repr(marks))
 
 
 class RepositoryPoll:
@@ -219,7 +219,7 @@ class RepositoryPoll:
             if number not in page and shown.at > oldest and number not in changed.all:
                 await comparing.gone(work, number)
         for number, thread in changed.all.items():
-            before = self._page.get(number, _Shown(FOREVER, 0, 0))
+            before = self._page.get(number, _Shown(FOREVER, 0, ""))
             count = before.comments + sum(
                 comment.kind is CommentKind.COMMENT and comment.created_at > before.at
                 for comment in thread.comments
