@@ -118,10 +118,10 @@ class RepositoryPoll:
             context.standing,
             lambda bot, repo: bot_works_in(bot, repo, context.state),
         )
-        for place, hook in enumerate(hooks):
+        for hook in hooks:
             if _is_logged(work, hook.name):
                 continue
-            cause = _cause(work, hook.name or f"change/{context.state.applied}/{place}")
+            cause = _cause(work, hook.name or f"change/{work.around.salt().hex()}")
             around = webhooks.envelope(work.home.snapshot, work.access, self.default_branch)
             try:
                 payload = json.dumps(around | hook.payload).encode()
