@@ -36,7 +36,7 @@ from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, TextId
 from bot.webhooks.endpoint import Lag, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import Waiting, WorkMeters
-from bot.webhooks.translate import Texts
+from bot.webhooks.translate import Texts, Translated
 from bot.webhooks.translate.table import handles
 
 NOTICEABLE = Duration(5_000)
@@ -199,10 +199,11 @@ class Replica:
     def _endpoint(
         self, hook: WebhookSettings, standing: Callable[[Place, str], TextId | None]
     ) -> WebhookEndpoint:
-        def admits(inbound: Inbound) -> bool:
+        def admits(webhook: Translated) -> bool:
+            inbound = webhook.inbound
             if isinstance(inbound, GOING):
                 self._context.leaving.add(cause_of(hook.app_id, inbound.source.delivery))
-            return admitted(inbound, self.state)
+            return admitted(inbound, self.state, webhook.repository)
 
         return WebhookEndpoint(
             hook,

@@ -45,6 +45,8 @@ def fault(error: yaml.YAMLError, text: str) -> tuple[int, str]:
         return here, "there is a tab where YAML needs spaces"
     if letter and letter in "`@%":
         return here, f"{letter} begins a value: quote the value, or remove what is not YAML"
+    if "alias" in f"{error.context} {error.problem}":
+        return here, f'{error.problem}: if this is a pattern, quote it, as in "*-old"'
     first = _unclosed(text, mark.index)
     if first is not None:
         for nth, row in enumerate(rows[first : mark.line + 1], start=first + 1):

@@ -3,20 +3,25 @@
 Unknown and duplicate keys are refused: if a ``trust`` were silently ignored, that would be noticed too late.
 """
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 from pathlib import Path
 
 from bot.config.agents import agents_in, profiles_in
 from bot.config.document import Entry, Mistakes, read_document
-from bot.config.file_keys import FileKeys
+from bot.config.file_keys import FileKeys, known_key
 from bot.config.values import quoted
 from bot.errors import Misconfigured
 from bot.record import codec
-from bot.record.policy import FileKind, Policy
+from bot.record.policy import FileKind, Policy, Selection
+from bot.state.selection import Candidate, selects
 from bot.vocabulary import Language, RepoName
 
 _GROUPS = "[[gerivdb/Vault, gerivdb/WAZAA]]"
+_PATTERN = re.compile(r"(?:[\w*?-]{1,39}/)?[\w.*?-]{1,100}", re.ASCII)
+_TOPIC = re.compile(r"[a-z0-9][a-z0-9-]{0,49}")
+_SELECT = ("names", "topics", "exclude", "forks", "archived")
 NAMED = 5
 """Master issues that a warning names."""
 
@@ -49,6 +54,7 @@ def policy_in(document: Entry) -> Policy:
         close_issues=bool(keys.flag("close_issues")),
         agents=agents,
         profiles=profiles_in(keys, agents),
+        selection=_selection(keys),
     )
     if keys.mistakes:
         raise Mistakes(keys.mistakes)
@@ -63,6 +69,10 @@ def doubts(policy: Policy) -> Iterator[str]:
     for ref in policy.masters if owners else ():
         if ref.repo.owner.casefold() not in owners:
             yield f"master issue {ref} belongs to none of its owners: list {ref.repo.owner} there, too"
+    topics = policy.selection.topics if policy.selection else ()
+    for ref in policy.masters:
+        if not selects(policy.selection, Candidate(ref.repo, topics=topics)):
+            yield f"`select` leaves out the repository of master issue {ref}: change one of them"
     for agent in policy.agents if owners else ():
         for repo in agent.repositories:
             if repo.owner.casefold() not in owners:
@@ -94,6 +104,7 @@ def losses(before: Policy, after: Policy) -> Iterator[str]:
 _LATER_KEYS = (
     *(b'"profiles":[]', b'"propose_updates":true'),
     *(b'"hold_labels":null', b'"notify_when_free":false', b'"close_issues":false'),
+    b'"selection":null',
 )
 """With their defaults they are left out of the hash, so that older files keep theirs."""
 
@@ -104,6 +115,60 @@ def policy_hash(policy: Policy) -> str:
     for unused in _LATER_KEYS:
         written = written.replace(b"," + unused, b"")
     return sha256(written).hexdigest()
+
+
+def pattern_of(text: str) -> str:
+    """A pattern for names of repositories. Raises Misconfigured."""
+    if not _PATTERN.fullmatch(text):
+        raise Misconfigured(
+            f'{quoted(text)} is no pattern: write name or owner/name, with * and ? as wildcards, such as "api-*"'
+        )
+    return text.lower()
+
+
+def topic_of(text: str) -> str:
+    """Raises Misconfigured."""
+    if not _TOPIC.fullmatch(text.lower()):
+        raise Misconfigured(
+            f"{quoted(text)} is no topic: on GitHub, one has letters, digits and hyphens, at most 50"
+        )
+    return text.lower()
+
+
+def _selection(keys: FileKeys) -> Selection | None:
+    written = keys.table["select"]
+    if written.value is None:
+        return None
+    parts = {key: Entry(None, written.source, key) for key in _SELECT}
+    with keys.caught():
+        for key, value in written.named('{names: ["api-*"], topics: [backend]}'):
+            with keys.caught():
+                parts[known_key(key, value, _SELECT)] = value
+
+    def flag(key: str) -> bool:
+        with keys.caught():
+            if parts[key].value is not None:
+                return parts[key].flag()
+        return False
+
+    return Selection(
+        tuple(_words(keys, parts["names"], pattern_of, '["api-*", acme/web]')),
+        tuple(_words(keys, parts["topics"], topic_of, "[backend]")),
+        tuple(_words(keys, parts["exclude"], pattern_of, '["*-old"]')),
+        forks=flag("forks"),
+        archived=flag("archived"),
+    )
+
+
+def _words(keys: FileKeys, rows: Entry, read: Callable[[str], str], such_as: str) -> Iterator[str]:
+    with keys.caught():
+        for row in rows.rows(such_as):
+            with keys.caught():
+                text = row.text()
+                try:
+                    yield read(text)
+                except Misconfigured as error:
+                    raise row.mistake(str(error)) from None
 
 
 def _group(group: Entry, keys: FileKeys) -> tuple[RepoName, ...]:

@@ -106,7 +106,6 @@ class EndedRun(Shape):
 class PushedRepository(Repository):
     default_branch: str = ""
     pushed_at: datetime | None = None
-    topics: tuple[str, ...] = ()
 
 
 class _Editor(Shape, rename="camel"):

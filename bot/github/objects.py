@@ -14,6 +14,7 @@ from bot.frozen import dataclass
 from bot.record.comment import LARGEST
 from bot.record.listed import Relatives
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot
+from bot.state.selection import Candidate
 from bot.text.section import without_sections
 from bot.text.skills import marks_from
 from bot.vocabulary import (
@@ -97,6 +98,12 @@ class Repository(Shape):
     private: bool | None = None
     visibility: str | None = None
     archived: bool | None = None
+    fork: bool | None = None
+    topics: tuple[str, ...] | None = None
+
+    def candidate(self) -> Candidate:
+        name = RepoName(self.owner.login, self.name)
+        return Candidate(name, bool(self.fork), bool(self.archived), self.topics or ())
 
     def snapshot(self, enterprise: Named | None = None) -> RepositorySnapshot:
         """Only a webhook names the ``enterprise``."""

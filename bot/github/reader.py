@@ -31,6 +31,8 @@ from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.github.sunset import ENDED, ended
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.listed import Relatives
+from bot.record.policy import Selection
+from bot.state.selection import selects
 from bot.vocabulary import (
     ROLES,
     InstallationId,
@@ -175,6 +177,12 @@ def read_repository(outcome: Outcome) -> RepositorySnapshot | None:
     return None if repository is None else repository.snapshot()
 
 
+def read_selected(outcome: Outcome, selection: Selection) -> bool:
+    """Whether GitHub shows a repository that ``selection`` has."""
+    repository = if_present(outcome, Repository, "a repository")
+    return repository is not None and selects(selection, repository.candidate())
+
+
 def app_call() -> Call:
     """https://docs.github.com/rest/apps/apps#get-the-authenticated-app."""
     return Call(None, "GET", "/app")
@@ -213,10 +221,12 @@ def installation_repositories_call(installation: InstallationId) -> Call:
     return Call(installation, "GET", "/installation/repositories", _PAGE)
 
 
-def read_repositories(outcome: Outcome) -> tuple[RepositorySnapshot, ...]:
-    """One page; see :func:`next_page`."""
+def read_repositories(
+    outcome: Outcome, selection: Selection | None = None
+) -> tuple[RepositorySnapshot, ...]:
+    """Those of one page that ``selection`` has; see :func:`next_page`."""
     page = parsed(outcome, _Repositories, "repositories")
-    return tuple(repository.snapshot() for repository in page.repositories)
+    return tuple(r.snapshot() for r in page.repositories if selects(selection, r.candidate()))
 
 
 def repository_installation_call(name: RepoName) -> Call:

@@ -67,6 +67,17 @@ class Profile:
 
 
 @dataclass(frozen=True, slots=True)
+class Selection:
+    """The key ``select``. ``names`` and ``exclude`` are patterns with ``*`` and ``?``. All are in lower case."""
+
+    names: tuple[str, ...] = ()
+    topics: tuple[str, ...] = ()
+    exclude: tuple[str, ...] = ()
+    forks: bool = False
+    archived: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class Policy:
     """Owners and aliases are compared without case. Empty ``owners``: the owner of the first installation.
 
@@ -88,6 +99,7 @@ class Policy:
     hold_labels: tuple[str, ...] | None = None
     notify_when_free: bool = False
     close_issues: bool = False
+    selection: Selection | None = None
 
 
 class FileKind(StrEnum):

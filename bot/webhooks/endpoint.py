@@ -16,14 +16,13 @@ from starlette.types import Receive, Scope, Send
 from bot.errors import Outage
 from bot.record import codec
 from bot.record.entry import ENTRY_LIMIT, Proposal
-from bot.record.inbound import Inbound
 from bot.record.payload import Received, cause_of
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
 from bot.webhooks.client_limits import RETRY_AFTER, Quota
 from bot.webhooks.request_body import Disconnected, Memory, Refused, read_body
 from bot.webhooks.signature import claimed, verified
-from bot.webhooks.translate import Ignored, Malformed, Texts, translate
+from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, translate
 
 BODY_LIMIT = 25 * 1000 * 1000
 """GitHub sends no payload over 25 MB. https://docs.github.com/webhooks/webhook-events-and-payloads"""
@@ -78,14 +77,14 @@ class Lag(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class WebhookEndpoint:
-    """``propose`` returns once committed, or raises Outage; ``admits`` says whether the policy lists the owner.
+    """``propose`` returns once committed, or raises Outage; ``admits`` says whether the policy has the repository.
 
     ``encode``: a replica passes one that remembers the payload, so that it need not decode its own entries.
     """
 
     hook: WebhookSettings
     propose: Callable[[Proposal], Awaitable[object]]
-    admits: Callable[[Inbound], bool]
+    admits: Callable[[Translated], bool]
     texts: Texts
     count: Callable[[str, str], None]
     memory: Memory = field(default_factory=lambda: Memory(MEMORY))
@@ -163,9 +162,9 @@ class WebhookEndpoint:
             return Answer(400, "malformed", f"{mistake}\n")
         if isinstance(meaning, Ignored):
             return NOT_OURS
-        if self.lag is not None and not self.admits(meaning.inbound):
+        if self.lag is not None and not self.admits(meaning):
             await self.lag.catch_up()  # its owner may have been added a moment ago
-        if not self.admits(meaning.inbound):
+        if not self.admits(meaning):
             return NOT_LISTED
         key = cause_of(self.hook.app_id, delivery)
         proposal = self.encode(Received(meaning.inbound), key, meaning.texts)

@@ -12,13 +12,12 @@ from bot.api.health import Check, Health
 from bot.api.operator import Operator
 from bot.api.routes import Router, routes
 from bot.record.entry import Proposal
-from bot.record.inbound import Inbound
 from bot.vocabulary import DAY, Duration
 from bot.webhooks.client_limits import Quota
 from bot.webhooks.endpoint import BODY_LIMIT, MEMORY, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import Meters
 from bot.webhooks.request_body import Memory
-from bot.webhooks.translate import Texts
+from bot.webhooks.translate import Texts, Translated
 from tests.webhooks.deliveries import OLD_SECRET, SECRET
 
 TOKEN = "a token nobody may see"
@@ -75,7 +74,7 @@ class EndpointHarness:
             Memory(self.memory),
         )
 
-    def admits(self, inbound: Inbound) -> bool:
+    def admits(self, webhook: Translated) -> bool:
         return self.listed
 
     def front(self) -> Router:

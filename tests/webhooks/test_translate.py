@@ -277,7 +277,9 @@ def test_an_empty_body_is_none(body: str | None) -> None:
 def test_a_deleted_issue_leaves_no_text() -> None:
     translated = meaning("issues", payload("deleted", issue=ISSUE))
 
-    assert translated == Translated(ItemDeleted(SOURCE, IssueId(RepoId(100), 29)), ())
+    assert isinstance(translated, Translated)
+    assert translated.inbound == ItemDeleted(SOURCE, IssueId(RepoId(100), 29))
+    assert translated.texts == ()
 
 
 def test_a_transferred_issue_is_followed_to_its_new_home() -> None:

@@ -115,7 +115,7 @@ def _rehearse(environment: Environment, options: Options, delivery: DeliveryId, 
     with opened_or_empty(environment) as found, _asking(settings) as ask:
         rehearsal = _rehearsal(found, settings, ask)
         cause = cause_of(settings.app_id, delivery)
-        notes = list(_notes(found, rehearsal.state, cause, meaning.inbound))
+        notes = list(_notes(found, rehearsal.state, cause, meaning))
         if not isinstance(ask, OfflineGitHub):
             rehearsal.survey(meaning.inbound)
         decided = rehearsal.decide(cause, meaning.inbound, meaning.texts)
@@ -173,11 +173,13 @@ def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
     return DryRun(state, found.history.text, ask, wall_clock(), settings.github_host, app)
 
 
-def _notes(found: Opened, state: State, cause: str, inbound: Inbound) -> Iterator[str]:
+def _notes(found: Opened, state: State, cause: str, meaning: Translated) -> Iterator[str]:
     if found.history.by_key(cause):
         yield "This delivery is in the log already: nothing would happen."
-    if not admitted(inbound, state):
+    if not admitted(meaning.inbound, state):
         yield "Its owner is not in the policy: ecos would answer 204, and nothing would happen."
+    elif not admitted(meaning.inbound, state, meaning.repository):
+        yield "The policy does not select its repository: ecos would answer 204, and nothing would happen."
 
 
 def _document(decided: Decided, audience: Audience, notes: list[str], ask: Ask) -> dict[str, Any]:

@@ -125,7 +125,7 @@ class Review:
             return ALTERED
         if not isinstance(sent, Translated):
             return ALTERED
-        if not self._endpoint.admits(sent.inbound):
+        if not self._endpoint.admits(sent):
             return "the policy does not list the owner of this webhook"
         expected = codec.encode(Received(sent.inbound), proposal.key, sent.texts)
         return None if proposal == expected else ALTERED

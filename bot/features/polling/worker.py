@@ -30,6 +30,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
 from bot.state.imports import SCANS
 from bot.state.pending import is_ahead
+from bot.state.selection import selection_for, selects
 from bot.vocabulary import HOUR, Duration, Instant, RepoId
 
 BEGAN, MARK = f"{PREFIX}began", f"{PREFIX}complete"
@@ -124,10 +125,12 @@ class Poller(FeatureWorker):
         for installation in installations:
             call = reader.installation_repositories_call(installation.id)
             try:
-                listed |= {r.id: r for r in await listing.whole(self.send, call, _repositories)}
+                reached = await listing.whole(self.send, call, _repositories)
             except NotOffered:
                 continue  # the survey reports that
-        summary = installations, {repo: (r.snapshot(), r.topics) for repo, r in listed.items()}
+            selection = selection_for(context.state.policy, installation.id)
+            listed |= {r.id: r for r in reached if selects(selection, r.candidate())}
+        summary = installations, {repo: r.snapshot() for repo, r in listed.items()}
         if self._listing not in (None, summary) or (self._listing is None and self._lacks(listed)):
             context.survey_wanted()
         self._listing, paused = summary, not self._may_ask()
@@ -158,7 +161,8 @@ class Poller(FeatureWorker):
 
     def _lacks(self, listed: Iterable[RepoId]) -> bool:
         """Whether the survey at the start failed, or is out of date."""
-        return self._context.surveyed and {*listed} != {*self._context.state.repositories}
+        known = self._context.state.repositories.items()
+        return self._context.surveyed and {*listed} != {r for r, home in known if home.installation}
 
     def _lose(self, outage: Outage) -> None:
         if not self._context.unreachable:

@@ -290,6 +290,13 @@ class ArchiveRepository:
 
 
 @dataclass(frozen=True, slots=True)
+class SetTopics:
+    by: str
+    repo: RepoName
+    topics: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
 class UnarchiveRepository:
     by: str
     repo: RepoName
@@ -408,7 +415,7 @@ ItemAct = (
 )  # fmt: skip
 RepositoryAct = (
     OpenIssue | OpenPull | RenameRepository | ChangeVisibility | ArchiveRepository
-    | UnarchiveRepository | TransferRepository | DeleteRepository | SetRole
+    | UnarchiveRepository | TransferRepository | DeleteRepository | SetRole | SetTopics
 )  # fmt: skip
 RelationAct = AddSubIssue | RemoveSubIssue | Block | Unblock
 CommentAct = EditComment | DeleteComment | PinComment | UnpinComment

@@ -46,6 +46,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.TransferRepository: Permission.ADMIN,
     acts.DeleteRepository: Permission.ADMIN,
     acts.SetRole: Permission.ADMIN,
+    acts.SetTopics: Permission.MAINTAIN,
 }
 OWN = (
     acts.EditIssue, acts.EditComment, acts.DeleteComment, acts.CloseIssue, acts.ReopenIssue,

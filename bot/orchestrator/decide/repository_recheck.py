@@ -1,27 +1,50 @@
 """Asks GitHub when a webhook and the state disagree about its repository, since either may be the older one."""
 
+from collections.abc import Awaitable, Callable
+
 from bot.errors import Outage
 from bot.github import reader
+from bot.github.port import Call, Outcome
 from bot.orchestrator.inputs.incoming_text import has_left, is_imported
 from bot.orchestrator.inputs.needs import Asking, ask
 from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
+from bot.record.policy import Policy
 from bot.state.model import Repository, State
+from bot.state.selection import selection_for
+from bot.vocabulary import InstallationId, RepoName
 
 
 async def await_return(asking: Asking, inbound: Inbound, state: State) -> None:
     """For a webhook from a removed repository: if the repository is back, raise Outage until a survey records it."""
     assert isinstance(inbound, Webhook), "nothing else comes from a repository that left"
     home, installation = inbound.source.repository, inbound.source.installation
-    if home is None or installation not in state.installations:
+    if home is None or installation is None or installation not in state.installations:
         return
     namesake = state.named(home.name)
     if namesake is not None and namesake.snapshot.id != home.id:
         return
-    (outcome,) = await ask(asking, (reader.repository_installation_call(home.name),))
-    found = reader.read_installation(outcome)
-    if found is not None and found.id == installation:
+
+    async def send(call: Call) -> Outcome:
+        return (await ask(asking, (call,)))[0]
+
+    if await is_served(send, installation, home.name, state.policy):
         raise Outage(f"{home.name} has returned to the App, and ecos has not listed it yet")
+
+
+async def is_served(
+    send: Callable[[Call], Awaitable[Outcome]],
+    installation: InstallationId,
+    name: RepoName,
+    policy: Policy,
+) -> bool:
+    """Ask GitHub whether ``installation`` reaches the repository, and ``policy`` selects it. Raises Outage."""
+    found = reader.read_installation(await send(reader.repository_installation_call(name)))
+    if found is None or found.id != installation:
+        return False
+    if (selection := selection_for(policy, installation)) is None:
+        return True
+    return reader.read_selected(await send(reader.repository_call(installation, name)), selection)
 
 
 async def visibility(asking: Asking, inbound: Inbound, state: State) -> VisibilitySeen | None:

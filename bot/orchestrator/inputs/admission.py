@@ -1,17 +1,61 @@
-"""Which webhooks are handled: those of the policy's owners or, without a policy, of the first installation's owner."""
+"""Which webhooks are handled: those of the policy's owners or, without a policy, of the first installation's owner.
+
+If the policy selects repositories, only webhooks from those are handled.
+"""
 
 from collections.abc import Iterable
 
 from bot.github.reader import InstallationRead
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import source_of
-from bot.record.inbound import Actor, Inbound, InstallationChanged
+from bot.record.inbound import (
+    Actor,
+    Inbound,
+    InstallationChanged,
+    RepositoryChange,
+    RepositoryChanged,
+)
 from bot.state.model import State
-from bot.vocabulary import InstallationId
+from bot.state.selection import Candidate, selects
+from bot.vocabulary import DeliveryId, InstallationId
+
+SURVEYED = DeliveryId("survey")
+"""In place of a delivery, for what a survey found."""
 
 
-def admitted(inbound: Inbound, state: State) -> bool:
-    """Whether the event's owner belongs to the ecosystem. While no owner is known, any owner is admitted."""
+def admitted(inbound: Inbound, state: State, shown: Candidate | None = None) -> bool:
+    """Whether the event belongs to the ecosystem. ``shown``: its repository, as its webhook describes it."""
+    return _is_of_an_owner(inbound, state) and (
+        shown is None or selects(state.policy.selection, shown) or _is_followed(inbound, state)
+    )
+
+
+def awaits_survey(inbound: Inbound, state: State) -> bool:
+    """Whether ``inbound`` adds repositories that may not be selected: it has only their names."""
+    return (
+        state.policy.selection is not None
+        and isinstance(inbound, InstallationChanged)
+        and bool(inbound.added)
+        and inbound.source.delivery != SURVEYED
+    )
+
+
+def reselects(inbound: Inbound, state: State) -> bool:
+    """Whether a survey may select other repositories after ``inbound``."""
+    changed = state.policy.selection is not None and isinstance(inbound, RepositoryChanged)
+    return changed or awaits_survey(inbound, state)
+
+
+def _is_followed(inbound: Inbound, state: State) -> bool:
+    """Whether the repository of ``inbound`` is deleted, or still served: only a survey removes it."""
+    source = source_of(inbound)
+    known = state.repositories.get(source.repository.id) if source and source.repository else None
+    deleted = isinstance(inbound, RepositoryChanged) and inbound.change is RepositoryChange.DELETED
+    return deleted or (known is not None and known.installation is not None)
+
+
+def _is_of_an_owner(inbound: Inbound, state: State) -> bool:
+    """While no owner is known, any owner is admitted."""
     listed, source = name_lookup.served(state), source_of(inbound)
     if source is not None and _is_known(source.installation, listed, state):
         return True

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from bot.frozen import replace
+from bot.orchestrator.inputs.admission import awaits_survey
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.incoming_text import is_imported, is_late, item_of, source_of
 from bot.orchestrator.inputs.situation import Situation
@@ -244,7 +245,7 @@ def _installation(changed: InstallationChanged, situation: Situation) -> Iterato
         yield InstallationRemoved(changed.installation)
     else:
         yield from _account(changed, situation)
-        for repository in changed.added:
+        for repository in () if awaits_survey(changed, situation.known) else changed.added:
             yield from _repository(repository, changed.installation, situation)
     for repo in changed.removed:
         home = situation.known.repositories.get(repo)

@@ -6,6 +6,7 @@ that is missing from a list therefore counts as removed only after GitHub confir
 
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
+from functools import partial
 from typing import TypeVar
 
 from bot.frozen import dataclass
@@ -13,7 +14,8 @@ from bot.github import reader
 from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import InstallationRead, NotOffered
-from bot.orchestrator.inputs.admission import of_the_ecosystem
+from bot.orchestrator.decide.repository_recheck import is_served
+from bot.orchestrator.inputs.admission import SURVEYED, of_the_ecosystem
 from bot.record.inbound import (
     Actor,
     InstallationChange,
@@ -21,9 +23,11 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
+from bot.record.policy import Policy
 from bot.state.imports import is_scan
 from bot.state.model import Repository, State
-from bot.vocabulary import DeliveryId, InstallationId, RepoId, RepoName, Visibility
+from bot.state.selection import selection_for
+from bot.vocabulary import InstallationId, RepoId, Visibility
 
 CHUNK = 200
 """Repositories of one entry, so that it stays far below the limit of an entry."""
@@ -55,7 +59,7 @@ async def survey(
     installations = await _pages(send, reader.installations_call(), reader.read_installations)
     listed: list[Found] = []
     for installation in of_the_ecosystem(installations or (), state()):
-        held = await _listed(send, installation, complete)
+        held = await _listed(send, installation, state().policy, complete)
         listed.append(await _without_stale(send, held, state()))
     everywhere = {one.id: one for found in listed for one in found.repositories}
     for place, found in enumerate(listed):
@@ -65,13 +69,19 @@ async def survey(
     return tuple(listed)
 
 
-async def _listed(send: Send, installation: InstallationRead, complete: bool) -> Found:
-    """An installation with its repositories. One that gives no token counts as suspended, whatever the list says."""
+async def _listed(
+    send: Send, installation: InstallationRead, policy: Policy, complete: bool
+) -> Found:
+    """An installation with the repositories that ``policy`` selects.
+
+    One that gives no token counts as suspended, whatever the list says.
+    """
     if installation.suspended:
         return Found(installation, ())
     call = reader.installation_repositories_call(installation.id)
+    read = partial(reader.read_repositories, selection=selection_for(policy, installation.id))
     try:
-        repositories = await _pages(send, call, reader.read_repositories)
+        repositories = await _pages(send, call, read)
     except NotOffered as refusal:
         if complete:
             raise
@@ -86,7 +96,8 @@ async def _without_stale(send: Send, found: Found, state: State) -> Found:
     kept = [
         one
         for one in found.repositories
-        if one.id not in state.left or await _reaches(send, found.installation.id, one.name)
+        if one.id not in state.left
+        or await is_served(send, found.installation.id, one.name, state.policy)
     ]
     return replace(found, repositories=tuple(kept))
 
@@ -111,7 +122,7 @@ async def _gone(
     listed: dict[RepoId, RepositorySnapshot],
     state: State,
 ) -> tuple[RepoId, ...]:
-    """The unlisted repositories to which ``installation`` has no access, as GitHub confirms."""
+    """The unlisted repositories that ``installation`` does not serve any more, as GitHub confirms."""
     taken = {one.name.folded() for one in listed.values()}
     gone = []
     for repo, known in sorted(state.repositories.items()):
@@ -119,15 +130,9 @@ async def _gone(
             continue
         name = known.snapshot.name
         # a name that another repository has today leads there, so it cannot be used to ask
-        if name.folded() in taken or not await _reaches(send, installation.id, name):
+        if name.folded() in taken or not await is_served(send, installation.id, name, state.policy):
             gone.append(repo)
     return tuple(gone)
-
-
-async def _reaches(send: Send, installation: InstallationId, name: RepoName) -> bool:
-    outcome = await send(reader.repository_installation_call(name))
-    found = reader.read_installation(outcome)
-    return found is not None and found.id == installation
 
 
 def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
@@ -164,7 +169,7 @@ def after_scan(state: State) -> list[InstallationChanged]:
 
     return [
         InstallationChanged(
-            Source(DeliveryId("survey"), id_, None, NOBODY),
+            Source(SURVEYED, id_, None, NOBODY),
             id_,
             Actor(account.id, account.login),
             InstallationChange.DELETED,
@@ -199,7 +204,7 @@ def _changed(
     added: tuple[RepositorySnapshot, ...],
     removed: tuple[RepoId, ...],
 ) -> InstallationChanged:
-    source = Source(DeliveryId("survey"), installation.id, None, NOBODY)
+    source = Source(SURVEYED, installation.id, None, NOBODY)
     change = InstallationChange.REPOSITORIES
     return InstallationChanged(
         source,

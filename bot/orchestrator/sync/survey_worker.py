@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 
 from bot.errors import Outage
 from bot.github.reader import NotOffered
-from bot.orchestrator.inputs.admission import admitted
+from bot.orchestrator.inputs.admission import admitted, reselects
 from bot.orchestrator.inputs.incoming_text import has_left, source_of
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.survey import Found, after_scan, news, survey
@@ -100,13 +100,15 @@ class SurveyWorker:
         """Request a survey if an installation was suspended or unsuspended, since no webhooks came meanwhile.
 
         Also if its account was renamed: then all its repositories have other names. And for a webhook from a
-        repository that left: it may have returned.
+        repository that left: it may have returned. And if the policy may select other repositories now.
         """
         suspended = (
             isinstance(inbound, InstallationChanged)
             and inbound.change is InstallationChange.CHANGED
         )
-        if suspended or self._renamed(inbound) or has_left(inbound, self._context.state):
+        state = self._context.state
+        moved = has_left(inbound, state) or reselects(inbound, state)
+        if suspended or moved or self._renamed(inbound):
             self._want()
 
     def refused(self, installation: InstallationId) -> None:

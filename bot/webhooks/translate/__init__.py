@@ -6,10 +6,11 @@ Pure: no clock, no random numbers. It never raises anything but ``Malformed``, w
 from bot.frozen import dataclass
 from bot.record.inbound import Inbound
 from bot.record.text import Text
+from bot.state.selection import Candidate
 from bot.vocabulary import DeliveryId
 from bot.webhooks.translate.decoding import read, read_action
 from bot.webhooks.translate.nouns import TextCollector, Texts
-from bot.webhooks.translate.shapes import Malformed
+from bot.webhooks.translate.shapes import InRepository, Malformed
 from bot.webhooks.translate.table import EVENTS, row
 
 __all__ = ["EVENTS", "Ignored", "Malformed", "Texts", "Translated", "translate"]
@@ -17,10 +18,11 @@ __all__ = ["EVENTS", "Ignored", "Malformed", "Texts", "Translated", "translate"]
 
 @dataclass(frozen=True, slots=True)
 class Translated:
-    """``texts`` are the new ones that ``inbound`` refers to, in order."""
+    """``texts`` are the new ones that ``inbound`` refers to, in order. ``repository``: that of the event, if any."""
 
     inbound: Inbound
     texts: tuple[Text, ...]
+    repository: Candidate | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,4 +54,5 @@ def translate(event: str, delivery: DeliveryId, body: bytes, ids: Texts) -> Tran
     inbound = translator(collector, payload)
     if inbound is None:
         return _NO_CONTENT
-    return Translated(inbound, tuple(collector.texts))
+    repository = payload.repository.candidate() if isinstance(payload, InRepository) else None
+    return Translated(inbound, tuple(collector.texts), repository)

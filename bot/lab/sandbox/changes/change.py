@@ -20,6 +20,7 @@ EffectKind = Literal[
     "queued", "unqueued", "workflow-ended", "check-required", "check-not-required",
     "check-created", "check-updated", "check-rerequested", "checks-rerequested", "check-pressed",
     "repository-renamed", "repository-visibility", "repository-archived",
+    "repository-topics",
     "repository-unarchived", "repository-transferred", "repository-deleted", "role-set",
     "installed", "uninstalled", "installation-changed", "suspended", "unsuspended",
     "account-renamed",

@@ -41,6 +41,15 @@ def change_visibility(store: Store, by: By, repo: Repository, to: Visibility) ->
     return Change(store, effect, about(store, after, ("repository", action), by.user, {}))
 
 
+def set_topics(store: Store, by: By, repo: Repository, topics: tuple[str, ...]) -> Change:
+    after = replace(repo, topics=topics)
+    store = store.with_repository(after)
+    changes = {"changes": {"topics": {"from": list(repo.topics)}}}
+    happenings = about(store, after, ("repository", "edited"), by.user, changes)
+    effect = _effect(store, "repository-topics", after, ", ".join(topics), by)
+    return Change(store, effect, happenings)
+
+
 def archive(store: Store, by: By, repo: Repository) -> Change:
     return _archived(store, by, repo, ("archived", "repository-archived"))
 

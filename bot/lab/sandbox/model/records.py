@@ -56,6 +56,8 @@ class Repository:
     visibility: Visibility
     created_at: Instant
     archived: bool = False
+    fork: bool = False
+    topics: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

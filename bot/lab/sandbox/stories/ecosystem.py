@@ -49,6 +49,9 @@ class SeedRepository:
     roles: Mapping[str, Permission]
     items: tuple[SeedItem, ...]
     installed: bool
+    fork: bool = False
+    archived: bool = False
+    topics: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +109,7 @@ def _user(login: str, one: Table) -> SeedUser:
 
 
 def _repository(name: str, one: Table) -> SeedRepository:
-    one.allow(("visibility",), ("roles", "issues", "installed"))
+    one.allow(("visibility",), ("roles", "issues", "installed", "fork", "archived", "topics"))
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
         raise one.entry.mistake(f"{name} is not owner/name")
@@ -117,6 +120,9 @@ def _repository(name: str, one: Table) -> SeedRepository:
         {login: ROLES[role.one_of(ROLES)] for login, role in roles},
         tuple(item for table in one.tables("issues") for item in _items(table)),
         one.flag("installed", default=True),
+        fork=one.flag("fork", default=False),
+        archived=one.flag("archived", default=False),
+        topics=tuple(row.text() for row in one["topics"].rows("[backend]")),
     )
 
 
