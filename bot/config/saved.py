@@ -91,7 +91,7 @@ def saved_text(settings: Mapping[str, str]) -> str:
 
 
 def renewed_text(folder: Path, settings: Mapping[str, str]) -> str:
-    """The text of the settings file of ``folder`` with ``settings`` for another App. All other lines stay."""
+    """The text of the settings file of ``folder`` with ``settings``, and without a key in it. All other lines stay."""
     replaced = {KEY, "ECOS_DATA_DIR", *settings}
     kept = "\n".join(row for row in _rows(folder) if _name(row) not in replaced)
     return (f"{kept.rstrip()}\n" if kept.strip() else _HEAD) + _written(settings)

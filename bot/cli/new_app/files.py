@@ -7,25 +7,31 @@ from pathlib import Path
 
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.config.folder import key_in, make_folder, settings_in
-from bot.config.saved import renewed_text, saved_text
+from bot.config.saved import read_saved, renewed_text
 from bot.errors import Misconfigured
 from bot.system.private_files import OWNER_ONLY
 
 
 def present(folder: Path) -> list[Path]:
-    """The files that :func:`write` would make and that exist. Raises Misconfigured if it could write none."""
+    """The files of an earlier App. Raises Misconfigured if it could write none."""
     make_folder(folder)
     if not os.access(folder, os.W_OK | os.X_OK):
         raise Misconfigured(
             f"ECOS_DATA_DIR: this user may not write into {folder}: name another folder"
         )
-    return [file for file in (key_in(folder), settings_in(folder)) if os.path.lexists(file)]
+    key = [key_in(folder)] if os.path.lexists(key_in(folder)) else []
+    return [*key, settings_in(folder)] if _app_in(folder) else key
+
+
+def _app_in(folder: Path) -> str:
+    """The number of the App in the settings file. `ecos init` writes a file without one."""
+    return read_saved(folder).get("ECOS_APP_ID", "")
 
 
 def write(folder: Path, made: RegisteredApp, more: Mapping[str, str], *, replace: bool) -> None:
-    """Write the key and the settings. ``more`` are further settings.
+    """Write the key and the settings. ``more`` are further settings; all others in the file stay.
 
-    No file changes before the contents of both are on disk. Raises OSError, also if a file with other contents exists
+    No file changes before the contents of both are on disk. Raises OSError, also if a file of another App exists
     and may not be replaced; the same call can then be tried again.
     """
     settings = {
@@ -36,10 +42,14 @@ def write(folder: Path, made: RegisteredApp, more: Mapping[str, str], *, replace
     }
     if made.client_secret:
         settings |= {"ECOS_CLIENT_ID": made.client_id, "ECOS_CLIENT_SECRET": made.client_secret}
-    text = renewed_text(folder, settings) if replace else saved_text(settings)
-    texts = {key_in(folder): made.key, settings_in(folder): text}
-    for path, text in texts.items():
-        if not replace and path.exists() and path.read_bytes() != text.encode():
+    key = key_in(folder)
+    texts = {key: made.key, settings_in(folder): renewed_text(folder, settings)}
+    foreign = {
+        key: key.exists() and key.read_bytes() != made.key.encode(),
+        settings_in(folder): _app_in(folder) not in ("", str(made.number)),
+    }
+    for path in texts:
+        if not replace and foreign[path]:
             raise FileExistsError(EEXIST, os.strerror(EEXIST), str(path))
     fresh = {path: path.with_name(f"{path.name}.new") for path in texts}
     try:

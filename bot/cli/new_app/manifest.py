@@ -17,11 +17,16 @@ from bot.errors import Misconfigured
 LONGEST_NAME = 34
 """Of an App; GitHub refuses longer ones."""
 HOOK = "/webhooks"
+NO_HOOK = "https://example.com/webhooks"
+"""GitHub wants an address for a webhook that is off, too. Nobody can own this one."""
 
 
 @dataclass(frozen=True, slots=True)
 class NewApp:
-    """``api`` and ``pages``: GitHub's two addresses. ``org`` is empty for the App of a person."""
+    """``api`` and ``pages``: GitHub's two addresses. ``org`` is empty for the App of a person.
+
+    ``hook`` is empty if its webhook is off.
+    """
 
     api: str
     pages: str
@@ -94,7 +99,7 @@ class NewApp:
             "public": self.public,
             "redirect_url": back,
             "callback_urls": [self.dashboard + CALLBACK],
-            "hook_attributes": {"url": self.hook, "active": True},
+            "hook_attributes": {"url": self.hook or NO_HOOK, "active": bool(self.hook)},
         }
 
 

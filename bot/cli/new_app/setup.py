@@ -24,7 +24,7 @@ from bot.cli.new_app.account import Account, account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.manifest import LONGEST_NAME, NewApp, api_at, hook_at, why_public
 from bot.cli.new_app.site import Site
-from bot.cli.output.formatting import show, show_result, wants_json
+from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import Terminal, json_option
 from bot.config import dashboard
 from bot.config.folder import key_in, settings_in
@@ -35,7 +35,16 @@ from bot.errors import Misconfigured, Outage, UserMistake
 
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
-OF_THE_APP = ("ECOS_APP_ID", KEY, KEY_PATH, "ECOS_WEBHOOK_SECRET", "ECOS_GITHUB_API_URL", *CLIENT)
+POLL = "ECOS_POLL"
+OF_THE_APP = (
+    "ECOS_APP_ID",
+    KEY,
+    KEY_PATH,
+    "ECOS_WEBHOOK_SECRET",
+    "ECOS_GITHUB_API_URL",
+    POLL,
+    *CLIENT,
+)
 _RULESET = (
     "To hold back pull requests, require ecos's check in a ruleset (docs/checks.md). "
     "On GitHub's free plan, private repositories cannot require checks"
@@ -56,7 +65,10 @@ class Options:
 
 
 @click.command("setup")
-@click.option("--url", help="Where the internet reaches ecos: https://ecos.example.org")
+@click.option(
+    "--url",
+    help="Where the internet reaches ecos: https://ecos.example.org. Without it, ecos polls.",
+)
 @click.option(
     "--dashboard", metavar="URL", help="Turn on the dashboard, for browsers at this address."
 )
@@ -81,7 +93,8 @@ class Options:
 def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     """Make a GitHub App for ecos in the browser, and write its key and the settings.
 
-    They go to the data folder (ECOS_DATA_DIR), where `ecos serve` finds them.
+    They go to the data folder (ECOS_DATA_DIR), where `ecos serve` finds them. Without --url the App's webhook is off,
+    and ecos asks GitHub for changes, so it needs no public address. The settings of `ecos init` stay.
     """
     options, environment = Options(**chosen), terminal.settings()
     if options.github:
@@ -101,6 +114,8 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
             f"The App will be public, since {why}: a private one can be installed only on its owner's account. "
             "ecos ignores accounts that ecosystem.yml does not list.\n"
         )
+    if not new.hook:
+        show("Without --url the App's webhook is off, and ecos asks GitHub for changes.\n")
     made = asyncio.run(_register(new, options, settings, environment, turned_on))
     _tell_next(made, new, settings, terminal.environment)
 
@@ -115,7 +130,7 @@ def _planned(options: Options, settings: Settings) -> NewApp:
     return NewApp(
         settings.github_api_url,
         settings.github_url,
-        hook_at(options.url or _ask_url(), settings.github_url),
+        hook_at(options.url, settings.github_url) if options.url is not None else "",
         options.org,
         options.name or f"ecos-{owner}"[:LONGEST_NAME].rstrip("-"),
         options.public or bool(why_public(owners, options.org)),
@@ -144,15 +159,6 @@ def _dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, d
     url = dashboard.public_url("--dashboard", options.dashboard)
     direct = url.startswith("http:") and urlsplit(url).port
     return url, {dashboard.URL: url, dashboard.PORT: str(direct or port)}
-
-
-def _ask_url() -> str:
-    if not sys.stdin.isatty():
-        raise click.UsageError("--url is missing: the address at which the internet reaches ecos")
-    answer: str = click.prompt(
-        "Where will the internet reach ecos (https://ecos.example.org)", err=wants_json()
-    )
-    return answer.strip()
 
 
 async def _register(
@@ -189,7 +195,8 @@ def _further(new: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
     policy = Path(text).absolute()
     policy = policy.relative_to(folder) if policy.is_relative_to(folder) else policy
     named = {"ECOS_ECOSYSTEM": str(policy)} if text else {}
-    return {"ECOS_GITHUB_API_URL": new.api, **named}
+    polls = {POLL: "no" if new.hook else "yes"} if not new.hook or environment.get(POLL) else {}
+    return {"ECOS_GITHUB_API_URL": new.api, **named, **polls}
 
 
 def _keep(folder: Path, more: Mapping[str, str], made: RegisteredApp, *, replace: bool) -> None:
@@ -291,12 +298,15 @@ def _tell_next(
             "Write an ecosystem.yml with your owners and master issues (docs/running.md), and add the line "
             f"ECOS_ECOSYSTEM=/its/path to {settings_in(folder)}"
         )
-    if not made.webhook_secret:
+    if new.hook and not made.webhook_secret:
         steps.append(f"Set a webhook secret on {made.page}, and in {settings_in(folder)}")
     kept = f"ECOS_DATA_DIR={folder} " if exported.get("ECOS_DATA_DIR") else ""
+    serve, doctor = (f"{kept}ecos {command}" for command in ("serve", "doctor"))
+    start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
+    proxy = f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all"
     steps += [
-        f"Start ecos: {kept}ecos serve",
-        f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all: {kept}ecos doctor",
+        f"{start}: {serve}{'' if new.hook else ' --poll'}",
+        f"{proxy if new.hook else 'Check all'}: {doctor}",
         _RULESET,
     ]
     show(

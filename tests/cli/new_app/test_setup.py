@@ -148,7 +148,7 @@ def test_what_is_in_the_way_is_told(tmp_path: Path, capsys: pytest.CaptureFixtur
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
         assert f"port {port} (Address already in use)" in told(*URL, "--port", str(port))
-    assert "--url is missing" in told()
+    assert "--url is ''" in told("--url", "")
     assert "--url is 'ecos.example'" in told("--url", "ecos.example")
     assert "--name has 35 characters: GitHub takes 34" in told(*URL, "--name", "a" * 35)
     assert "--github is 'here'" in told(*URL, "--github", "here")

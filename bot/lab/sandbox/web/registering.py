@@ -86,10 +86,11 @@ def _create(world: World, view: pages.View, form: Mapping[str, str]) -> Response
         )
         fields = {"account": form.get("account", ""), "state": form.get("state", "")}
         return _confirming(wrong, manifest, fields, 422)
-    hook = manifest.get("hook_attributes", {}).get("url")
+    hook = manifest["hook_attributes"]
     made = App(
         0, slug, owner.id, UserId(0), "", "", manifest.get("default_permissions", {}),
-        tuple(manifest.get("default_events", ())), view.now, hook,
+        tuple(manifest.get("default_events", ())), view.now,
+        hook["url"] if hook.get("active", True) else None,
         tuple(manifest.get("callback_urls", ())),
     )  # fmt: skip
     number = len(world.journal) + len(world.store.registered)
