@@ -38,6 +38,7 @@ EVERYDAY = "Everyday commands"
 GROUPS: dict[str, tuple[Entry, ...]] = {
     EVERYDAY: (
         Entry("scan", "Find plans in repositories", "acme", "scan.command"),
+        Entry("init", "Set up ecos with your token", "--owner acme", "init.command"),
         Entry("status", "Show all plans, or one", "api#12", "plans"),
         Entry("brief", "Say what needs a person", "--since 7d", "plans"),
         Entry("ready", "List what can start", "api#12", TOOL),
@@ -96,7 +97,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("reject", "Discard a draft", "1f0c7a2e", COMMENT),
     ),
     "Running the bot": (
-        Entry("setup", "Make the GitHub App", "--url https://ecos.example.org", "new_app"),
+        Entry("setup", "Make the GitHub App", "--org acme", "new_app"),
         Entry("adopt", "Let ecos write roll-ups, labels and checks", "", COMMENT),
         Entry("leave", "Remove what ecos put on GitHub", "", "admin"),
         Entry("config", "Check a configuration file", "check ecosystem.yml", "admin"),

@@ -93,14 +93,21 @@ class AsUser:
         return _MISSING if owner is None else Answer(200, body=_installation(owner))
 
     def _home(self, repository: object) -> Json | None:
-        """The owner of a repository that is served. Without the right to push, GitHub tells nobody's rights."""
+        """The owner of a repository that is served."""
         match repository:
-            case {"permissions": {"push": False}}:
-                return None
-            case {"owner": {"id": int(owner)}}:
+            case {"owner": {"id": int(owner)}} if not is_read_only(repository):
                 return self._accounts.get(token_installation(UserId(owner)))
             case _:
                 return None
+
+
+def is_read_only(repository: object) -> bool:
+    """Such a repository is not served: without the right to push, GitHub tells nobody's rights."""
+    match repository:
+        case {"permissions": {"push": False}}:
+            return True
+        case _:
+            return False
 
 
 def _object(outcome: Outcome) -> Json | None:

@@ -27,7 +27,7 @@ from bot.orchestrator.say.log_text import when
 from bot.orchestrator.scan_view import scan_view
 from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.record import codec
-from bot.record.observed import AppSeen
+from bot.record.observed import SCANNER, STAND_IN, AppSeen
 from bot.record.payload import Decided
 from bot.state.imports import scanned
 from bot.state.model import State
@@ -102,12 +102,21 @@ def pbft_member(environment: Mapping[str, str]) -> str | None:
 
 def is_scanned(environment: Mapping[str, str]) -> bool:
     """Whether a scan filled the data folder, and no server has gone on with it."""
+    return _last_writer(environment) == SCANNER
+
+
+def is_served_as_user(environment: Mapping[str, str]) -> bool:
+    """Whether the last server on the data folder had a user's token."""
+    return _last_writer(environment) == STAND_IN
+
+
+def _last_writer(environment: Mapping[str, str]) -> UserId | None:
     if not _exists(ledger_to_read(data_dir(environment))):
-        return False
+        return None
     with opened_ledger(environment) as history:
         newest = history.newest("decided")
     decided = codec.decode(newest.entry) if newest else None
-    return isinstance(decided, Decided) and decided.observed.app.scans
+    return decided.observed.app.user if isinstance(decided, Decided) else None
 
 
 @contextmanager

@@ -6,7 +6,7 @@ from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
 from bot.cli.index import FIRST_STEPS
-from bot.config.folder import address_in, ledger_to_read, local_group_in, token_in
+from bot.config.folder import address_in, ledger_to_read, local_group_in, settings_in, token_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 
@@ -38,8 +38,8 @@ def _advice(folder: Path) -> str:
         return f"start it with `ecos {command} --group {name}.yml`"
     if ledger_to_read(folder).exists():
         with suppress(Misconfigured):
-            if is_scanned({"ECOS_DATA_DIR": str(folder)}):
-                return "a scan only reads. Edit the issue on GitHub and scan again, or make an App with `ecos setup`"
+            if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not settings_in(folder).exists():
+                return "a scan only reads. Edit the issue on GitHub and scan again, or set up a bot with `ecos init`"
         return "start it with `ecos serve`"
     return f"start it with `ecos serve`. Without an App, {FIRST_STEPS}"
 

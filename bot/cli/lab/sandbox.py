@@ -10,6 +10,7 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 import click
@@ -45,6 +46,7 @@ class Options:
     data: Path
     webhook: str | None
     secret: str | None
+    app: bool = True
 
     @property
     def dashboard(self) -> int:
@@ -62,19 +64,21 @@ class Options:
 )
 @click.option("--webhook", metavar="URL", help="Send webhooks there.")
 @click.option("--secret-file", metavar="FILE", help="Sign them with the secret in this file.")
-def sandbox_command(
-    port: int, story: str, data: str, webhook: str | None, secret_file: str | None
-) -> None:
+@click.option("--no-app", is_flag=True, help="Install no App, to try `ecos init` with a token.")
+def sandbox_command(story: str, data: str, **given: Any) -> None:
     """Run a simulated GitHub, to try other tools or ecos with.
 
     It has the accounts and repositories of a story, an App, and tokens of people with different rights. What is
     written to it is lost when it ends.
     """
-    if webhook is not None:
-        http_address("--webhook", webhook, "http://127.0.0.1:8000/webhooks")
+    options = Options(
+        given["port"], Path(data), given["webhook"], given["secret_file"], not given["no_app"]
+    )
+    if options.webhook is not None:
+        http_address("--webhook", options.webhook, "http://127.0.0.1:8000/webhooks")
     path = story_path(story)
     try:
-        parsed, options = read_story(path), Options(port, Path(data), webhook, secret_file)
+        parsed = read_story(path)
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
             runner.run(_serve(parsed, options))
     except UserMistake as mistake:
@@ -132,7 +136,8 @@ def _store(story: Story, options: Options) -> Store:
     store = seed(replace(story, starts=wall_clock()), Identity(files.APP_ID, public, secret))
     tokens = files.tokens(options.data, (user.login for user in story.ecosystem.users))
     people = {text: store.logins[login.casefold()] for text, login in tokens.items()}
-    return replace(store, user_tokens=Map(people))
+    installations = store.installations if options.app else Map()
+    return replace(store, user_tokens=Map(people), installations=installations)
 
 
 def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
@@ -140,6 +145,26 @@ def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
     repo = store.repositories[min(store.repositories)]
     yield f"API       {box.api_url}"
     yield f"Pages     {box.url}"
+    if options.app:
+        yield from _of_the_app(store, options)
+    yield f"Tokens    {options.data}, with these roles in {store.full_name(repo)}:"
+    people = _people(store, repo)
+    for role, user in people:
+        yield f"          {files.token_in(options.data, user.login).name:<16} {role.name.lower()}"
+    if options.app and ledger_in(options.data).exists():
+        yield f"Delete {ledger_in(options.data)}* before `ecos serve`: it is about an earlier start."
+    if options.app and (group := local_group_in(options.data)).exists():
+        yield f"Delete {group} before `ecos orchestrate`: it is about an earlier start."
+    if people:
+        token = files.token_in(options.data, people[0][1].login).absolute()
+        yield from _examples(box, repo, token)
+        if not options.app:
+            yield f"\nIn an empty folder, with ECOS_GITHUB_API_URL={box.api_url} and GH_TOKEN from {token}:"
+            yield f"ecos init --owner {store.users[repo.owner].login}"
+    yield "\nCtrl-C ends it. What was written to it is lost then."
+
+
+def _of_the_app(store: Store, options: Options) -> Iterator[str]:
     where = f"at http://127.0.0.1:{options.dashboard}" if options.dashboard else "on a free port"
     yield f"Dashboard {where}, with ECOS_DATA_DIR={shlex.quote(str(options.data))} ecos serve"
     yield "Papers    stand-ins for arXiv and Crossref, with a few papers"
@@ -148,17 +173,6 @@ def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
         yield f"          installation {one.id} on {store.users[one.account].login}"
     hook = f"to {options.webhook}" if options.webhook else "to nowhere (--webhook URL)"
     yield f"Webhooks  {hook}, secret: {options.secret or files.secret_in(options.data)}"
-    yield f"Tokens    {options.data}, with these roles in {store.full_name(repo)}:"
-    people = _people(store, repo)
-    for role, user in people:
-        yield f"          {files.token_in(options.data, user.login).name:<16} {role.name.lower()}"
-    if ledger_in(options.data).exists():
-        yield f"Delete {ledger_in(options.data)}* before `ecos serve`: it is about an earlier start."
-    if (group := local_group_in(options.data)).exists():
-        yield f"Delete {group} before `ecos orchestrate`: it is about an earlier start."
-    if people:
-        yield from _examples(box, repo, files.token_in(options.data, people[0][1].login).absolute())
-    yield "\nCtrl-C ends it. What was written to it is lost then."
 
 
 def _people(store: Store, repo: Repository) -> list[tuple[Permission, User]]:

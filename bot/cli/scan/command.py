@@ -3,36 +3,38 @@
 import asyncio
 from collections.abc import Sequence
 from contextlib import suppress
+from pathlib import Path
 
 import click
 
-from bot.cli.client.ledger import Opened, opened
+from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import counted, show, show_result, wants_json
-from bot.cli.scan.github import RateLimited, ReadOnly
-from bot.cli.scan.replica import check_folder
+from bot.cli.scan.github import RateLimited
 from bot.cli.scan.report import Data, Report
-from bot.cli.scan.screen import NEXT, UNKNOWN, progress_bar, show_note, show_roll_up, show_screen
+from bot.cli.scan.running import Reader, problem_of, scan_environment
+from bot.cli.scan.screen import (
+    NEXT,
+    NOT_SAVED,
+    UNKNOWN,
+    show_note,
+    show_roll_up,
+    show_screen,
+)
 from bot.cli.scan.session import Session
-from bot.cli.scan.targets import Target, of_checkout, target_of
+from bot.cli.scan.targets import of_checkout, target_of
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT
-from bot.config.settings import Settings, read_settings
-from bot.config.user_token import token_for
+from bot.config.settings import read_settings
 from bot.config.values import whole_number
 from bot.config.variables import texts_of
 from bot.errors import UserMistake
-from bot.github.app_auth import ANONYMOUS, Token
-from bot.github.client import GithubkitClient
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import when
 from bot.state.repo_settings import masters
+from bot.state.selection import selects
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import IssueId
-
-TIMEOUT = 30.0
-"""Seconds for one request: a page of 100 comments may take GitHub ten."""
 
 
 @click.command("scan")
@@ -49,45 +51,23 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     Afterwards `ecos status`, `ready`, `brief`, `graph` and `plan` answer from the data folder. The next scan reads only
     what changed. docs/try.md#scan-your-repositories has more.
     """
-    # Never the settings file: it must not say where the token goes.
-    environment = terminal.environment
+    environment = scan_environment(terminal)
     settings = read_settings(environment, complete=False)
     port = whole_number(PORT, texts_of(environment)[PORT] or "0", 0, 65_535) if web else 0
-    host = settings.github_host
+    host, selection = settings.github_host, settings.policy.selection if settings.policy else None
     wanted = [target_of(one, host) for one in targets] or [of_checkout(host)]
-    check_folder(settings.data_dir)
-    token, source = token_for(host, environment)
-    terminal.redaction.add([token.value] if token else [])
-    try:
-        with asyncio.Runner(loop_factory=new_event_loop) as runner:
-            session = runner.run(_scan(settings, token or ANONYMOUS, source, wanted))
-    except KeyboardInterrupt:
-        show("Stopped. The next scan goes on from here.", err=True)
-        raise click.Abort from None
-    problem = _problem(session)
-    if problem and not (session.state.items and _worth_showing(session)):
-        raise UserMistake(problem)
-    with opened(environment, quiet=True) as found:
-        _show(session, found)
-        if problem:
+    reader = Reader.of(terminal, settings)
+    with reader.folder() as folder:
+        session = reader.scan(folder, wanted, lambda found: selects(selection, found.candidate))
+        problem = problem_of(session)
+        if problem and not (session.state.items and _worth_showing(session)):
             raise UserMistake(problem)
-        if web:
-            _open(found, port, session.plans)
-
-
-async def _scan(settings: Settings, token: Token, source: str, targets: list[Target]) -> Session:
-    api = settings.github_api_url
-    async with GithubkitClient(api, token, timeout=TIMEOUT) as client:
-        session = Session(settings, ReadOnly(client, api, source))
-        with progress_bar() as (bar, task):
-
-            def shown(label: str, done: int, total: int | None) -> None:
-                if session.github.resume > wall_clock():
-                    label += f"; GitHub asks to wait until {when(session.github.resume)[11:19]} UTC"
-                bar.update(task, description=label, completed=done, total=total)
-
-            await session.run(targets, shown)
-    return session
+        with reader.opened(folder) as found:
+            _show(session, found, settings.data_dir)
+            if problem:
+                raise UserMistake(problem)
+            if web:
+                _open(found, port, session.plans)
 
 
 def _worth_showing(session: Session) -> bool:
@@ -97,25 +77,7 @@ def _worth_showing(session: Session) -> bool:
     )
 
 
-def _problem(session: Session) -> str | None:
-    """Why the scan is not complete, in one line."""
-    state = session.state
-    if session.failure is not None:
-        done = sum(one not in state.imports for one in session.repos)
-        of = f", {done} of {len(session.repos)} repositories complete" if session.repos else ""
-        read = f"{counted(len(state.items), 'item')}{of}"
-        return f"{session.failure}. Read so far: {read}; the next scan goes on from there."
-    if not session.refused:
-        return None
-    repo, what = min(session.refused.items())
-    more = f" and {len(session.refused) - 1} more" if len(session.refused) > 1 else ""
-    return (
-        f"GitHub does not show the {what} of {state.repositories[repo].snapshot.name}{more}: the token needs "
-        "the permissions Issues and Pull requests (read), or as a classic one the scope `repo`."
-    )
-
-
-def _show(session: Session, found: Opened) -> None:
+def _show(session: Session, found: Opened, folder: Path) -> None:
     audience = Audience(found.state, found.history.text, found.pages, now=wall_clock())
     report = Report(audience, session.repos or found.state.repositories)
     data = report.summary()
@@ -131,7 +93,8 @@ def _show(session: Session, found: Opened) -> None:
     for note in _notes(data, session):
         show_note(note, err=as_json)
     if not as_json:
-        show_note(NEXT.format(session.settings.data_dir), err=False)
+        saved = session.settings.data_dir == folder
+        show_note((NEXT if saved else NOT_SAVED).format(folder), err=False)
 
 
 def _notes(data: Data, session: Session) -> list[str]:

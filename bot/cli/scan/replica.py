@@ -17,6 +17,7 @@ from bot.config.folder import (
 )
 from bot.config.programs import refuse_tracked
 from bot.config.salts import salt
+from bot.config.saved import read_saved
 from bot.errors import Misconfigured
 from bot.github.limits import Limits as Allowance
 from bot.github.pacer import Pacer
@@ -91,7 +92,8 @@ class _Ending:
 def check_folder(folder: Path) -> None:
     """Raise Misconfigured unless a scan may use ``folder``, as far as its files show."""
     refuse_tracked(folder)
-    if any(place(folder).exists() for place in (settings_in, key_in, local_group_in)):
+    has_app = any(place(folder).exists() for place in (key_in, local_group_in))
+    if has_app or read_saved(folder).get("ECOS_APP_ID"):
         raise _of_an_app(folder)
 
 
@@ -140,7 +142,8 @@ def _opened(folder: Path) -> Ledger:
     make_folder(folder)
     refuse_emptied(folder)
     if not (ignored := folder / ".gitignore").exists():
-        own = f"/.gitignore\n/{ledger_in(folder).name}*\n/replica.id\n"  # other files stay visible
+        names = (ignored.name, f"{ledger_in(folder).name}*", "replica.id", settings_in(folder).name)
+        own = "".join(f"/{name}\n" for name in names)  # other files stay visible
         write_private(ignored, own if any(folder.iterdir()) else "*\n")
     return Ledger(ledger_in(folder), ONCE_KINDS, erases=codec.erased_by)
 

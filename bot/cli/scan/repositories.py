@@ -12,7 +12,9 @@ from bot.errors import UserMistake
 from bot.github import reader
 from bot.github.objects import Repository, instant, parse
 from bot.github.port import Answer, Call
+from bot.github.user_token import is_read_only
 from bot.record.snapshots import RepositorySnapshot
+from bot.state.selection import Candidate
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoName
 
 NEARBY_PAGES = 3
@@ -24,19 +26,23 @@ _PAGE = (("per_page", "100"),)
 class _Repository(Repository):
     html_url: str | None = None
     pushed_at: datetime | None = None
-    fork: bool | None = None
     has_issues: object = None
     open_issues_count: object = None
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """``host``: of its pages. ``unused``: a fork in which nobody can have written issues."""
+    """``host``: of its pages. ``unused``: a fork in which nobody can have written issues.
+
+    ``read_only``: GitHub says that the token may not push there.
+    """
 
     snapshot: RepositorySnapshot
     host: str
     pushed_at: Instant
     unused: bool
+    candidate: Candidate
+    read_only: bool
 
 
 class Repositories:
@@ -84,7 +90,7 @@ class Repositories:
         outcome = await send(call)
         if outcome.status == 404:
             call = Call(_ANY, "GET", f"/users/{name}/repos", _PAGE)
-            if await self._login() == owner.casefold():
+            if (await self.login() or "").casefold() == owner.casefold():
                 call = Call(_ANY, "GET", "/user/repos", (("affiliation", "owner"), *_PAGE))
             outcome = await send(call)
         found: list[Found] = []
@@ -96,11 +102,11 @@ class Repositories:
             outcome = await send(onward)
         return found
 
-    async def _login(self) -> str | None:
+    async def login(self) -> str | None:
         """The token of a workflow has no account."""
         outcome = await self._github.send(Call(_ANY, "GET", "/user")) if self.has_token else None
         user = reader.read_user(outcome) if outcome and outcome.status == 200 else None
-        return user.login.casefold() if user else None
+        return user.login if user else None
 
     def _shown(self, answer: Answer, what: str) -> object:
         if answer.status == 200:
@@ -131,4 +137,6 @@ def _found(body: object) -> Found:
         urlsplit(repository.html_url or "").netloc,
         instant(repository.pushed_at) if repository.pushed_at else FOREVER,
         bool(repository.fork) and closed,
+        repository.candidate(),
+        is_read_only(body),
     )

@@ -26,6 +26,7 @@ UNKNOWN = (
     "scan. A bot or an agent would not act on them."
 )
 NEXT = "Saved in {}. Next: `ecos ready`, `ecos brief`, `ecos status 'REPO#N'`, or scan with --web."
+NOT_SAVED = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `ready` and `brief` answer from there."
 
 
 @contextmanager

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from itertools import filterfalse
 
 from bot.cli.scan.github import Interrupted, ReadOnly
 from bot.cli.scan.plans import PlanReader
@@ -25,13 +26,16 @@ Shown = Callable[[str, int, int | None], None]
 
 @dataclass(slots=True)
 class Session:
-    """``repos``: those that are read whole. ``plans``: the issues among the targets.
+    """``wanted``: which repositories of an owner to read. ``left_out``: the others.
 
+    ``repos``: those that are read whole. ``plans``: the issues among the targets.
     ``failure``: why it ended early. ``refused``: lists that GitHub does not show.
     """
 
     settings: Settings
     github: ReadOnly
+    wanted: Callable[[Found], bool]
+    left_out: list[Found] = field(default_factory=list)
     state: State = field(default_factory=State)
     repos: list[RepoId] = field(default_factory=list)
     plans: list[IssueId] = field(default_factory=list)
@@ -47,6 +51,8 @@ class Session:
                 raise UserMistake(
                     f"GitHub shows no repositories of {target}: check the name and the token"
                 )
+            if target.repo is None:
+                found[target] = self._selected(target, found[target])
         host = found[targets[0]][0].host or self.settings.github_host
         async with scanning(self.settings.data_dir, self.github, host) as (
             context,
@@ -73,6 +79,21 @@ class Session:
                 await asyncio.gather(reading, return_exceptions=True)
                 self.state, self.refused = context.state, scanner.refused
 
+    def _selected(self, owner: Target, listed: list[Found]) -> list[Found]:
+        """Raises UserMistake if none is."""
+        self.left_out += filterfalse(self.wanted, listed)
+        if selected := [*filter(self.wanted, listed)]:
+            return selected
+        if all(repository.read_only for repository in listed):
+            raise UserMistake(
+                f"No repository of {owner} is selected, and the token may push to none: "
+                f"`ecos scan {owner}/REPO` reads one without writing"
+            )
+        raise UserMistake(
+            f"No repository of {owner} is selected: check the names and topics, "
+            "and that they are no forks or archived (docs/reference/configuration.md#select-repositories)"
+        )
+
     async def _read(self, scanner: Scanner, found: dict[Target, list[Found]]) -> None:
         policy = self.settings.policy
         if policy is not None and policy_hash(policy) != scanner.state.policy_hash:
@@ -81,9 +102,9 @@ class Session:
             )
         await scanner.catch_up()
         owners = [target.owner for target in found if target.repo is None]
-        await scanner.install(
-            [one for some in found.values() for one in some], await scanner.gone(owners)
-        )
+        listed = [one for some in found.values() for one in some]
+        left_out = {one.snapshot.id for one in self.left_out} - {one.snapshot.id for one in listed}
+        await scanner.install(listed, [*await scanner.gone(owners), *sorted(left_out)])
         whole = (one for target, some in found.items() if not target.number for one in some)
         self.repos = [*dict.fromkeys(one.snapshot.id for one in whole)]
         for item in [*upstream.followed(scanner.state)]:

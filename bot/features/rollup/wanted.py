@@ -39,7 +39,7 @@ Render = Callable[[Instant | None], str | None]
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     """``task`` with its text and its pin; ``anew`` if the comment named something that is hidden today."""
     own = audience.state.own.get((action.item, action.aspect))
-    render = _renderer(action.item, audience)
+    render = renderer(action.item, audience)
     text = (_as_before(action.item, audience.state, render) or render(None)) if render else None
     named = {*task.names, *(own.names if own else ())}
     ended = own.details.get(PinEnded) if own else None
@@ -54,7 +54,7 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     state = audience.state
-    if item not in audience.work.masters or (render := _renderer(item, audience)) is None:
+    if item not in audience.work.masters or (render := renderer(item, audience)) is None:
         return None
     if (item, ROLL_UP) in state.own:
         return None if _as_before(item, state, render) else SweepDue((item,))
@@ -100,7 +100,7 @@ def _pins(item: IssueId, state: State) -> bool:
     return is_issue and adoption.adopted(item.repo, state)
 
 
-def _renderer(item: IssueId, audience: Audience) -> Render | None:
+def renderer(item: IssueId, audience: Audience) -> Render | None:
     """Where ecos only observes, one master issue shows its roll-up with the proposal, and all others nothing."""
     state = audience.state
     if adoption.adopted(item.repo, state):

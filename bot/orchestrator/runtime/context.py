@@ -42,7 +42,7 @@ from bot.record.text import Place, Text
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import is_ahead
-from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, Term, TextId
+from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
 GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """Changes after which texts may be erased."""
@@ -89,6 +89,8 @@ class Context:
         self.stopping = False
         self.delays = Delays()
         self.surveyed = self.upgrading = False
+        self.unknown_rights: set[RepoId] = set()
+        """The repositories with texts of a scan that must be decided again before ecos writes."""
         self.notices = Notices(ports.warn)
         self.shut_out: Callable[[InstallationId], None] = lambda _: None
         self.survey_wanted: Callable[[], None] = lambda: None

@@ -4,7 +4,7 @@ Pure. It counts and names only what may be read both here and in the place where
 nothing hidden. Each feature adds one line on what it would keep there.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from functools import cache
 
 from bot.frozen import dataclass
@@ -13,7 +13,7 @@ from bot.orchestrator.say.wording import TEXTS
 from bot.record.link import Link
 from bot.registry import Registry
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import InstallationId, IssueId, RepoId
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,20 +35,26 @@ PREVIEWS = Registry[Preview]()
 
 def proposal(item: IssueId, audience: Audience) -> str:
     """The text at ``item``, below its roll-up."""
-    reach = _reach(item, audience)
-    kept = (preview(reach) for preview in PREVIEWS.rows)
-    return str(TEXTS[audience.language].proposal(previews=[line for line in kept if line]))
+    lines = previews({audience.state.repositories[item.repo].installation}, audience)
+    return str(TEXTS[audience.language].proposal(previews=lines))
 
 
-def _reach(item: IssueId, audience: Audience) -> Reach:
+def previews(
+    installations: Collection[InstallationId | None], audience: Audience
+) -> list[Markdown]:
+    """What ecos would keep in the repositories of ``installations``."""
+    reach = _reach(installations, audience)
+    return [line for preview in PREVIEWS.rows if (line := preview(reach))]
+
+
+def _reach(installations: Collection[InstallationId | None], audience: Audience) -> Reach:
     state = audience.state
-    installation = state.repositories[item.repo].installation
 
     @cache
     def there(repo: RepoId) -> Audience | None:
         """The readers of ``repo``, if adoption affects it and it may be named here."""
         known = state.repositories.get(repo)
-        if known is None or known.installation != installation:
+        if known is None or known.installation not in installations:
             return None
         readable = audience.readable(IssueId(repo, 0))
         return Audience(state, audience.words, audience.pages, known.snapshot) if readable else None

@@ -1,0 +1,1 @@
+"""``ecos init``: scans an owner's repositories, writes a policy for them, and says how to start."""

@@ -1,0 +1,248 @@
+"""The command ``ecos init``. It writes nothing on GitHub, and no file before its last question is answered."""
+
+import sys
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any, TypeVar
+
+import click
+
+from bot.cli.client.ledger import opened_or_empty
+from bot.cli.init import files
+from bot.cli.init.files import Answers
+from bot.cli.init.masters import ALL, NONE, Plans
+from bot.cli.init.preview import Preview, preview
+from bot.cli.output.formatting import counted, show, show_result, wants_json
+from bot.cli.scan.repositories import Found
+from bot.cli.scan.running import Reader, problem_of, scan_environment
+from bot.cli.scan.session import Session
+from bot.cli.scan.targets import Target, target_of
+from bot.cli.terminal import Terminal, json_option
+from bot.config.folder import settings_in
+from bot.config.policy import losses, pattern_of, read_policy, topic_of
+from bot.config.settings import read_settings
+from bot.config.user_token import SIGN_IN
+from bot.errors import Misconfigured, UserMistake
+from bot.orchestrator.inputs import name_lookup
+from bot.record.policy import Selection
+from bot.state.selection import selects
+from bot.vocabulary import IssueRef
+
+POLICY = "ECOS_ECOSYSTEM"
+START = "ecos serve --poll"
+Answer = TypeVar("Answer")
+
+
+@dataclass(frozen=True, slots=True)
+class Options:
+    owner: tuple[str, ...]
+    master: tuple[str, ...]
+    adopt: bool | None
+    name: tuple[str, ...]
+    topic: tuple[str, ...]
+    exclude: tuple[str, ...]
+    forks: bool
+    archived: bool
+    file: Path | None
+    replace: bool
+    yes: bool
+
+    @property
+    def asks(self) -> bool:
+        return not (self.yes or (self.owner and self.master and self.adopt is not None))
+
+    def selection(self) -> Selection:
+        """Raises Misconfigured."""
+        return Selection(
+            tuple(map(pattern_of, self.name)),
+            tuple(map(topic_of, self.topic)),
+            tuple(map(pattern_of, self.exclude)),
+            self.forks,
+            self.archived,
+        )
+
+
+@click.command("init")
+@click.option("--owner", multiple=True, metavar="NAME", help="Serve this user or organization.")
+@click.option("--master", multiple=True, metavar="ITEM", help="A master issue; or all, or none.")
+@click.option(
+    "--adopt/--no-adopt",
+    default=None,
+    help="Let ecos keep all roll-ups, sub-issues, dependencies and checks. --yes alone does not.",
+)
+@click.option("--name", multiple=True, metavar="PATTERN", help="Select repositories: 'api-*'.")
+@click.option("--topic", multiple=True, metavar="TOPIC", help="Select those with this topic.")
+@click.option("--exclude", multiple=True, metavar="PATTERN", help="Leave these out.")
+@click.option("--forks", is_flag=True, help="Select forks too.")
+@click.option("--archived", is_flag=True, help="Select archived repositories too.")
+@click.option(
+    "--file", type=click.Path(path_type=Path), help=f"Write the policy there, not to {files.NAME}."
+)
+@click.option("--replace", is_flag=True, help="Replace that file if it exists.")
+@click.option("--yes", is_flag=True, help="Ask nothing, and take what ecos proposes.")
+@json_option()
+@click.pass_obj
+def init_command(terminal: Terminal, /, **chosen: Any) -> None:
+    """Scan your repositories, write ecosystem.yml for them, and show what ecos would write on GitHub.
+
+    It asks for the owner, the master issues, and whether ecos may write by itself. Options that take a name may be
+    repeated. The token comes from GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored. Nothing is written on
+    GitHub before you run `ecos serve --poll`.
+    """
+    options, environment = Options(**chosen), scan_environment(terminal)
+    selection, file = options.selection(), _file(options, terminal, environment)
+    reader = Reader.of(terminal, read_settings({**environment, POLICY: ""}, complete=False))
+    login = _login(reader, options)
+    targets = _owners(options, reader, login)
+
+    def wanted(repository: Found) -> bool:
+        return not repository.read_only and selects(selection, repository.candidate)
+
+    with reader.folder() as folder:
+        session = reader.scan(folder, targets, wanted)
+        if problem := problem_of(session):
+            raise UserMistake(f"{problem} {file} is not written yet: run `ecos init` again.")
+        with reader.opened(folder) as ledger:
+            plans = Plans(ledger, session.repos)
+            show("\n".join(_scanned(session, plans)))
+            answers = Answers(_logins(session), selection, _masters(options, plans))
+            writes = preview(session, ledger, answers)
+    show("\n".join(("", *writes.lines(login), "")))
+    asks = options.adopt is None and not options.yes
+    adopt = click.confirm("Adopt ecos now?", err=wants_json()) if asks else options.adopt
+    answers = replace(answers, adopted=bool(adopt))
+    warnings = _losses(file, answers)
+    files.write(file, answers, reader.settings)
+    paths = {"file": file, "settings_file": settings_in(reader.settings.data_dir)}
+    result = _result(answers, session, plans, writes) | paths | {"warnings": warnings}
+    show_result(result, _next(answers, file, terminal.environment, warnings))
+
+
+def _file(options: Options, terminal: Terminal, environment: Mapping[str, str]) -> Path:
+    """Where the policy goes. Raises Misconfigured if it may not, or the server would read another."""
+    named = environment.get(POLICY, "").strip()
+    file = options.file or Path(Path(named).name if _is_near(named) else named or files.NAME)
+    exported = terminal.environment.get(POLICY, "").strip()
+    if exported and Path(exported).resolve() != file.resolve():
+        raise Misconfigured(f"{POLICY} names another file than --file, and comes first: unset it")
+    files.check_place(file, replace=options.replace)
+    return file
+
+
+def _is_near(path: str) -> bool:
+    """Whether it names a file in the current folder."""
+    return bool(path) and Path(path).parent.resolve() == Path.cwd().resolve()
+
+
+def _login(reader: Reader, options: Options) -> str:
+    """In whose name ecos will write. Raises Misconfigured if `ecos init` cannot go on."""
+    if reader.settings.app_id:
+        raise Misconfigured("ECOS_APP_ID is set, and `ecos init` is for your own token: unset it")
+    if not reader.source:
+        raise Misconfigured(f"ecos needs your token for {reader.settings.github_host}: {SIGN_IN}")
+    if options.asks and not (sys.stdin and sys.stdin.isatty()):
+        raise Misconfigured(
+            "There is no terminal to ask on: add --yes to take what ecos proposes, "
+            "and --owner or --master to choose"
+        )
+    if (login := reader.login()) is None:
+        raise Misconfigured(f"The token from {reader.source} is no user's: {SIGN_IN} to yours")
+    return login
+
+
+def _owners(options: Options, reader: Reader, login: str) -> list[Target]:
+    """Proposes those of an earlier scan or server, else the user."""
+
+    def targets(words: Iterable[str]) -> list[Target]:
+        named = [target_of(word, reader.settings.github_host) for word in words]
+        if not named or any(target.repo for target in named):
+            raise Misconfigured("Name a user or an organization; --name selects repositories")
+        return [*{target.owner.casefold(): target for target in named}.values()]
+
+    if options.owner:
+        return targets(options.owner)
+    with opened_or_empty({"ECOS_DATA_DIR": str(reader.settings.data_dir)}) as ledger:
+        state = ledger.state
+    logins = {account.login.casefold(): account.login for account in state.installations.values()}
+    proposed = [logins.get(owner, owner) for owner in sorted(name_lookup.owners(state))] or [login]
+    if options.yes:
+        return targets(proposed)
+    question = "Whose repositories should ecos serve?"
+    return _ask(question, " ".join(proposed), lambda text: targets(text.replace(",", " ").split()))
+
+
+def _logins(session: Session) -> tuple[str, ...]:
+    """The owners as GitHub spells them."""
+    names = (session.state.repositories[repo].snapshot.name for repo in session.repos)
+    return tuple(dict.fromkeys(name.owner for name in names))
+
+
+def _masters(options: Options, plans: Plans) -> tuple[IssueRef, ...]:
+    if options.master or options.yes:
+        return plans.named(options.master or [plan["item"] for plan in plans.proposed])
+    places = " ".join(map(str, range(1, len(plans.proposed) + 1)))
+    forms = f"rows of the list, REPO#12, {ALL} or {NONE}" if plans.listed else f"REPO#12 or {NONE}"
+    return _ask(f"\nWhich issues should get a roll-up ({forms})?", places or NONE, plans.answered)
+
+
+def _ask(question: str, proposed: str, read: Callable[[str], Answer]) -> Answer:
+    """Asks again after a mistake."""
+    while True:
+        try:
+            return read(click.prompt(question, proposed, prompt_suffix=" ", err=wants_json()))
+        except (UserMistake, Misconfigured) as mistake:
+            show(f"{mistake}.")
+
+
+def _scanned(session: Session, plans: Plans) -> Iterator[str]:
+    count, repos = len(session.repos), {*session.repos}
+    items = sum(item.repo in repos for item in session.state.items)
+    yield f"Read {items:,} issues and pull requests in {count} repositor{'y' if count == 1 else 'ies'}."
+    reasons = Counter(map(_why_left_out, session.left_out))
+    if reasons:
+        yield f"Left out: {', '.join(f'{number} {why}' for why, number in sorted(reasons.items()))}."
+    yield f"\n{counted(len(plans.listed), 'open plan')}{':' if plans.listed else '.'}"
+    yield from plans.lines()
+
+
+def _why_left_out(repository: Found) -> str:
+    if repository.candidate.archived:
+        return "archived"
+    if repository.candidate.fork:
+        return "forked"
+    return "without your right to push" if repository.read_only else "not selected"
+
+
+def _losses(file: Path, answers: Answers) -> list[str]:
+    """What ecos takes back on GitHub, since the file that is replaced asked for it."""
+    with suppress(Misconfigured):
+        return [*losses(read_policy(file), answers.policy())]
+    return []
+
+
+def _result(answers: Answers, session: Session, plans: Plans, writes: Preview) -> dict[str, Any]:
+    names = (session.state.repositories[repo].snapshot.name for repo in session.repos)
+    return {
+        "owners": answers.owners,
+        "repositories": sorted(map(str, names)),
+        "left_out": sorted(str(repository.snapshot.name) for repository in session.left_out),
+        "plans": plans.listed,
+        "master_issues": answers.masters,
+        "adopted": answers.adopted,
+        "preview": writes,
+        "next": [START],
+    }
+
+
+def _next(
+    answers: Answers, file: Path, exported: Mapping[str, str], warnings: list[str]
+) -> Iterator[str]:
+    yield f"Wrote {file}. Nothing is on GitHub yet."
+    yield from (f"At the next start, {warning}." for warning in warnings)
+    where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
+    yield f"Start ecos {where}: `{START}`"
+    if not answers.adopted:
+        yield "To adopt it later, run `ecos adopt` while it runs."

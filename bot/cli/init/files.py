@@ -1,0 +1,121 @@
+"""Writes ``ecosystem.yml``, and names it in the settings file: a file in the current folder counts only from there."""
+
+import os
+import sys
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+
+from bot.config.document import parse_document
+from bot.config.folder import make_folder, settings_in
+from bot.config.policy import policy_in
+from bot.config.saved import renewed_text
+from bot.config.settings import Settings
+from bot.config.variables import GITHUB_API
+from bot.errors import Misconfigured
+from bot.record.policy import Policy, Selection
+from bot.system.private_files import write_private
+from bot.vocabulary import IssueRef
+
+NAME = "ecosystem.yml"
+_TEMPLATE = """\
+# yaml-language-server: $schema=https://raw.githubusercontent.com/gerivdb/ecos/main/docs/ecosystem.schema.json
+# ecos reads this file at each start. All keys: https://github.com/gerivdb/ecos/blob/main/docs/reference/configuration.md
+owners: {owners}
+
+# Which of their repositories ecos serves. Without names and topics: all.
+select:
+{selection}
+
+# The issues that get a roll-up.
+master_issues:{masters}
+
+# Whether ecos keeps roll-ups, sub-issues, dependencies and checks up to date.
+# Without this, it posts only the roll-up of the first master issue, and answers commands.
+{adopted}
+
+checks: observe           # gate holds back a pull request until what it depends on is done
+close_issues: false       # true closes what a merged pull request fixes in words that GitHub misses
+notify_when_free: false   # true comments on an issue when nothing blocks it any more
+propose_updates: false    # true proposes an update when a linked master issue changes
+# blocked_label: blocked  # puts this label on blocked items
+language: en              # of the texts on GitHub; or fr
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Answers:
+    """What the user chose."""
+
+    owners: tuple[str, ...]
+    selection: Selection
+    masters: tuple[IssueRef, ...] = ()
+    adopted: bool = False
+
+    def text(self) -> str:
+        owners = _list(self.owners)
+        return _TEMPLATE.format(
+            owners=owners,
+            selection="\n".join(f"  {line}" for line in _selection(self.selection)),
+            masters="".join(f"\n  - {master}" for master in self.masters) or " []",
+            adopted=f"{'' if self.adopted else '# '}adopted: {owners}",
+        )
+
+    def policy(self) -> Policy:
+        """As a server will read it."""
+        return policy_in(parse_document(self.text(), NAME))
+
+
+def _selection(selection: Selection) -> Iterator[str]:
+    lists = (
+        ("names", selection.names, "api-*"),
+        ("topics", selection.topics, "backend"),
+        ("exclude", selection.exclude, "*-old"),
+    )
+    for key, words, example in lists:
+        yield f"{key}: {_list(words)}" if words else f"# {key}: {_list([example])}"
+    yield f"forks: {str(selection.forks).lower()}"
+    yield f"archived: {str(selection.archived).lower()}"
+
+
+def _list(words: Sequence[str]) -> str:
+    return yaml.safe_dump([*words], default_flow_style=True, width=sys.maxsize).strip()
+
+
+def check_place(file: Path, *, replace: bool) -> None:
+    """Raise Misconfigured unless the policy may be written to ``file``."""
+    if os.path.isdir(file):  # noqa: PTH112 unlike Path's, it raises nothing
+        raise Misconfigured(f"{file} is a folder: name a file with --file, such as {file / NAME}")
+    if os.path.lexists(file) and not replace:
+        raise Misconfigured(
+            f"{file} exists already, and nothing was changed: replace it with --replace, or name another with --file. "
+            "If you wrote it and want to keep it, set ECOS_ECOSYSTEM to it, and run `ecos serve --poll`"
+        )
+    if not os.access(file.parent, os.W_OK | os.X_OK):
+        raise Misconfigured(
+            f"{file} cannot be written: name a file in a folder of yours with --file"
+        )
+
+
+def write(file: Path, answers: Answers, settings: Settings) -> None:
+    """A link in the place of ``file`` is replaced, not followed. Raises Misconfigured."""
+    folder, fresh = settings.data_dir, file.with_name(f"{file.name}.{os.getpid()}.new")
+    beside = folder.resolve().parent == file.parent.resolve()  # then the two can move together
+    saved = {
+        "ECOS_ECOSYSTEM": f"../{file.name}" if beside else str(file.absolute()),
+        "ECOS_POLL": "yes",
+    }
+    if settings.github_api_url != GITHUB_API:
+        saved["ECOS_GITHUB_API_URL"] = settings.github_api_url
+    make_folder(folder)
+    try:
+        with fresh.open("x", encoding="utf-8") as opened:
+            opened.write(answers.text())
+        fresh.replace(file)
+        write_private(settings_in(folder), renewed_text(folder, saved))
+    except OSError as error:
+        raise Misconfigured(
+            f"{error.filename or file} cannot be written ({error.strerror}): mend this, and run `ecos init --replace`"
+        ) from None
