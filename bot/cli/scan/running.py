@@ -25,6 +25,8 @@ from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.github.app_auth import ANONYMOUS, Token
 from bot.github.client import GithubkitClient
+from bot.github.own.attribution import Attribution
+from bot.github.own.port import Attributed
 from bot.orchestrator.say.log_text import when
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
@@ -88,7 +90,7 @@ class Reader:
     async def _github(self) -> AsyncIterator[ReadOnly]:
         api = self.settings.github_api_url
         async with GithubkitClient(api, self.token, timeout=TIMEOUT) as client:
-            yield ReadOnly(client, api, self.source)
+            yield ReadOnly(Attributed(client, Attribution()), api, self.source)
 
     async def _scan(
         self, folder: Path, targets: Sequence[Target], wanted: Callable[[Found], bool]

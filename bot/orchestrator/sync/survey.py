@@ -9,6 +9,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
+from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.objects import NOBODY
@@ -16,6 +17,7 @@ from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import InstallationRead, NotOffered
 from bot.orchestrator.decide.repository_recheck import is_served
 from bot.orchestrator.inputs.admission import SURVEYED, of_the_ecosystem
+from bot.orchestrator.inputs.name_lookup import served
 from bot.record.inbound import (
     Actor,
     InstallationChange,
@@ -24,7 +26,7 @@ from bot.record.inbound import (
     Source,
 )
 from bot.record.policy import Policy
-from bot.state.imports import is_scan
+from bot.state.imports import is_made_up, is_scan, outgrown
 from bot.state.model import Repository, State
 from bot.state.selection import selection_for
 from bot.vocabulary import InstallationId, RepoId, Visibility
@@ -157,8 +159,20 @@ def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
     )
 
 
-def after_scan(state: State) -> list[InstallationChanged]:
-    """Remove the made-up installations of a scan, with the repositories that the App did not take over.
+def await_app(found: Iterable[Found], state: State) -> None:
+    """Raise Outage while the App is missing for an owner that a token served: its claims and notes would be lost."""
+    installed = {one.installation.account.id for one in found if one.repositories}
+    for id_, account in sorted(state.installations.items()):
+        by_token = is_made_up(id_) and not is_scan(id_)
+        if by_token and account.id not in installed and account.login.casefold() in served(state):
+            raise Outage(
+                f"the App has no repository of {account.login}, which was served with a token: "
+                "install it there, or take that owner out of ecosystem.yml"
+            )
+
+
+def taken_over(state: State, *, as_user: bool) -> list[InstallationChanged]:
+    """Remove the made-up installations of a scan or a token, with the repositories that were not taken over.
 
     Public repositories that were only mentioned stay, since the App can read them too.
     """
@@ -178,7 +192,7 @@ def after_scan(state: State) -> list[InstallationChanged]:
             ),
         )
         for id_, account in sorted(state.installations.items())
-        if is_scan(id_)
+        if id_ in outgrown(state, as_user=as_user)
     ]
 
 
