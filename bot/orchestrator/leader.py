@@ -41,7 +41,7 @@ from bot.record.payload import (
     TermStarted,
     Unparked,
 )
-from bot.state.imports import outgrown
+from bot.state.imports import outgrown, with_unknown_rights
 
 
 class _Onlooker:
@@ -102,6 +102,7 @@ class Leader:
         context.scheduler.start(self._deciding.run())
         if self._taking_over:
             return
+        context.unknown_rights = with_unknown_rights(context.state)
         context.upgrading = lacks_entries(context.history, context.state)
         reconciling = (self._reconciling,) if context.limits.has_webhooks else ()
         for work in (self._importing, self._acting, *reconciling, EraseWorker(context)):

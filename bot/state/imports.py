@@ -11,7 +11,7 @@ from bot.record.listed import ImportAdvanced, ImportBegun, Query, Relatives
 from bot.state import deliveries
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import FOREVER, Index, InstallationId, Instant, RepoId, UserId
+from bot.vocabulary import FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
 
 TOKENS = 2**52
 ITEMS = "issues"
@@ -79,6 +79,12 @@ def outgrown(state: State, *, as_user: bool) -> list[InstallationId]:
 def scanned(state: State) -> bool:
     """Whether a scan filled this state, and no server has taken it over."""
     return any(map(is_scan, state.installations))
+
+
+def with_unknown_rights(state: State) -> set[RepoId]:
+    """The repositories with texts whose writers' rights a scan could not fetch."""
+    statements = state.statements.items() if SCANS.of(state) else ()
+    return {at.item.repo for at, one in statements if one.provenance.right is Permission.UNKNOWN}
 
 
 def first_imports(state: State) -> Iterator[RepoId]:

@@ -134,7 +134,9 @@ def _store(story: Story, options: Options) -> Store:
             f"--data: {key_in(options.data)} is no private key: delete it"
         ) from None
     store = seed(replace(story, starts=wall_clock()), Identity(files.APP_ID, public, secret))
-    tokens = files.tokens(options.data, (user.login for user in story.ecosystem.users))
+    persons = (owner for owner in story.ecosystem.owners if not owner.organization)
+    logins = [*(user.login for user in story.ecosystem.users), *(owner.login for owner in persons)]
+    tokens = files.tokens(options.data, logins)
     people = {text: store.logins[login.casefold()] for text, login in tokens.items()}
     installations = store.installations if options.app else Map()
     return replace(store, user_tokens=Map(people), installations=installations)

@@ -23,10 +23,12 @@ from bot.state.feature_tables.adoption import has_left
 from bot.state.feature_tables.sessions import Contents
 from bot.state.feature_tables.silence import silent_until
 from bot.state.pending import Pending, is_ahead
-from bot.vocabulary import Instant, UserId
+from bot.vocabulary import HOUR, Instant, UserId
 
 UPGRADE_PAUSE = 1_000
-"""Milliseconds between two checks whether the upgrade of the log has ended."""
+"""Milliseconds between two checks whether the upgrade of the log has ended, or the rights of a scan's texts are known."""
+RIGHTS_TIMEOUT = 2 * HOUR
+"""After this, writes go on without a repository whose import fails. GitHub's rate limit may stop one for an hour."""
 
 
 def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) -> Task | str:
@@ -59,13 +61,18 @@ def rested(action: Action, context: Context) -> Instant:
     row = row_of(action)
     waits = isinstance(action, Desired) and row.urgency is not Urgency.GATE
     silent = action.threads if waits and not has_left(action.item.repo, context.state) else ()
+    held = _awaits_rights(context) or (context.upgrading and isinstance(action, Desired))
     return max(
         row.rested(action, context),
         *(silent_until(one, context.state) for one in silent),
-        Instant(
-            context.now + UPGRADE_PAUSE if context.upgrading and isinstance(action, Desired) else 0
-        ),
+        Instant(context.now + UPGRADE_PAUSE if held else 0),
     )
+
+
+def _awaits_rights(context: Context) -> bool:
+    """Whether links from a scan are yet to be decided again. Until then, what ecos writes would lack them."""
+    due = any(repo in context.state.imports for repo in context.unknown_rights)
+    return due and context.now < context.since + RIGHTS_TIMEOUT
 
 
 def worded(task: Task, context: Context, sessions: Mapping[Message, Contents]) -> Task:

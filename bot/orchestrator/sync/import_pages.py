@@ -89,6 +89,7 @@ class Importer:
             await work.way.run_all(self._bodies, *self._other_lists())
         if lists.followed != lists.read:
             await self.entries.unknown_rights()
+            work.context.unknown_rights.discard(work.repo)
             if work.changed is None:
                 await self._follow()
             lists.followed = set(lists.read)

@@ -4,19 +4,24 @@ import asyncio
 import re
 import sys
 from collections.abc import AsyncIterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
 from immutables import Map
 
+from bot.app import Adapters
+from bot.github.port import Call, GitHub, Outcome
+from bot.config.settings import read_settings
+from bot.config.user_token import user_auth
 from bot.github.limits import Limits
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
+from bot.running import running
 from bot.state.imports import scanned
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
-from bot.vocabulary import Visibility
+from bot.vocabulary import Permission, Visibility
 from tests.cli.conftest import unstyled
 from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
 from tests.cli.scan.conftest import Shell, complaint
@@ -49,6 +54,16 @@ async def town(tmp_path: Path, run: Shell) -> AsyncIterator[Life]:
             one: life.environment[one] for one in ("ECOS_GITHUB_API_URL", "ECOS_DATA_DIR")
         }
         yield life
+
+
+@dataclass
+class Recording:
+    github: GitHub
+    calls: list[Call]
+
+    async def send(self, call: Call) -> Outcome:
+        self.calls.append(call)
+        return await self.github.send(call)
 
 
 def unheard(life: Life, *done: acts.Act) -> None:
@@ -130,6 +145,36 @@ async def test_a_server_goes_on_with_the_folder(
     assert "solo" not in run("status").out
     assert "of an App" in complaint(await asyncio.to_thread(run, "scan", "octo"), 2)
     assert (run("rebuild", "--check").code, run("log", "verify").code) == (0, 0)
+
+
+@pytest.mark.long
+async def test_polling_decides_unknown_rights_before_it_writes_and_reads_no_old_comment(
+    town: Life, run: Shell, tmp_path: Path
+) -> None:
+    """While the import of one repository fails, the roll-up in another must not go out without its links."""
+    (tmp_path / "here/ecosystem.yml").write_text(POLICY.replace("web#3", "api#1"))
+    assert (await asyncio.to_thread(run.scan, "octo", GH_TOKEN=RITA))["rights_unknown"]
+    rule = faults.Rule(faults.Status(502), "GET", "/repos/octo/web/collaborators", 2)
+    town.world.faults, town.world.journal[:] = faults.FaultPlan((rule,)), []
+    given = run.variables | {"ECOS_ECOSYSTEM": "ecosystem.yml", "ECOS_POLL": "yes", "ECOS_PORT": "0"}
+    settings = replace(read_settings(given), user=user_auth("github.com", given), crews=None)
+
+    calls: list[Call] = []
+    adapters = Adapters(github=lambda github: Recording(github, calls))
+
+    async with running(settings, UNPACED, adapters) as replica:
+        while not writes(town):
+            await asyncio.sleep(0.002)
+        rights = {one.provenance.right for one in replica.bot.state.statements.values()}
+        while not (posted := [c for c in town.world.store.comments.values() if "<!-- ecos:" in c.body]):
+            await asyncio.sleep(0.002)
+
+    assert Permission.UNKNOWN not in rights
+    assert "Styles" in posted[0].body
+    lists = [dict(call.query) for call in calls if call.path.endswith("/issues/comments")]
+    imports = [query for query in lists if query.get("direction") != "desc"]  # polls begin with the newest
+    assert len(imports) >= 3
+    assert all("since" in query for query in imports)
 
 
 @pytest.mark.long

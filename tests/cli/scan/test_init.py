@@ -1,0 +1,184 @@
+"""``ecos init``: its questions, its files, and what it refuses."""
+
+import io
+import json
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import httpx
+import jsonschema_rs
+import pytest
+import yaml
+
+from bot.config.policy import read_policy
+from bot.config.saved import with_saved
+from bot.config.settings import read_settings
+from bot.lab.sandbox import acts
+from bot.record.policy import Policy, Selection
+from bot.vocabulary import IssueRef
+from tests.cli.scan.conftest import Shell, complaint, git
+from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, Hub, at
+from tests.config.test_schema import schema
+
+FILE, SETTINGS = Path("ecosystem.yml"), Path(".ecos/ecos.env")
+OCTO = ("init", "--owner", "octo", "--yes")
+
+
+class Typed(io.StringIO):
+    def isatty(self) -> bool:
+        return True
+
+
+def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub: Hub) -> None:
+    git("init")
+
+    result = run.json(*OCTO)
+
+    expected = Policy(
+        ("octo",), masters=(IssueRef(API, 1),), propose_updates=False, selection=Selection()
+    )
+    settings = read_settings(with_saved({}))
+    assert settings.policy is not None
+    assert replace(settings.policy, checks=expected.checks) == expected
+    assert (settings.poll, settings.policy.checks.default) == (True, "observe")
+    jsonschema_rs.validate(schema("ecosystem.schema.json"), yaml.safe_load(FILE.read_text("utf-8")))
+    assert result["preview"]["on"] == "octo/api#1"
+    assert "Migration" in result["preview"]["comment"]
+    assert "sub-issues on GitHub: 2 · dependencies on GitHub: 2" in result["preview"]["adopted"]
+    assert {request.method for request in hub.requests} == {"GET"}
+    assert git("status", "--porcelain") == "?? ecosystem.yml\n"
+    assert not any(ANNA.encode() in f.read_bytes() for f in Path().rglob("*") if f.is_file())
+
+
+def test_it_asks_three_questions_and_again_after_a_mistake(
+    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run.scan("octo/lib")
+    monkeypatch.setattr(sys, "stdin", Typed("\n7\napi#7\nweb#3, 1\ny\n"))
+
+    told = run("init")
+
+    assert (told.code, told.err) == (0, "")
+    questions = ("should ecos serve? [octo]", "should get a roll-up", "Adopt ecos now? [y/N]")
+    assert [told.out.count(question) for question in questions] == [1, 3, 1]
+    assert "The list has no row 7" in told.out
+    assert "octo/api#7 is no issue" in told.out
+    assert "`ecos serve --poll`" in told.out
+    policy = read_policy(FILE)
+    assert (policy.masters, policy.adopted) == ((IssueRef(WEB, 3), IssueRef(API, 1)), ("octo",))
+
+
+def test_nothing_is_written_if_the_user_stops(
+    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sys, "stdin", Typed("\n"))
+
+    assert run("init", "--owner", "octo", "--name", "api").code == 130
+    assert not (FILE.exists() or SETTINGS.exists())
+
+
+def test_the_owner_of_the_token_is_proposed(run: Shell, hub: Hub) -> None:
+    result = run.json("init", "--yes", GH_TOKEN="ghp_solo")
+
+    assert (result["owners"], result["repositories"]) == (["solo"], ["solo/open", "solo/secret"])
+    assert (result["master_issues"], result["preview"]["comment"]) == ([], None)
+
+
+def test_an_outsiders_plan_is_listed_but_not_proposed(run: Shell, hub: Hub) -> None:
+    hub.act(acts.OpenIssue("otto", LIB, "Mine", number=3))
+    hub.act(acts.AddSubIssue("anna", LIB, 1, IssueRef(LIB, 3)))
+
+    result = run.json(*OCTO)
+
+    assert [plan["item"] for plan in result["plans"]] == ["octo/api#1", "octo/lib#3"]
+    assert result["master_issues"] == ["octo/api#1"]
+
+
+def test_a_later_scan_follows_the_selection_and_reads_only_changes(run: Shell, hub: Hub) -> None:
+    hub.act(acts.ArchiveRepository("anna", LIB))
+    run.scan("octo")
+
+    result = run.json(*OCTO, "--exclude", "W*", "--master", "none")
+    hub.take()
+    again = run.scan("octo")
+
+    assert (result["repositories"], result["left_out"]) == (["octo/api"], ["octo/lib", "octo/web"])
+    assert again["repositories"] == ["octo/api"]
+    assert all("since=" in path for path in hub.take() if "/issues/comments" in path)
+    assert run.json("status")["installed"] == 1
+
+
+def test_repositories_without_the_right_to_push_are_left_out(run: Shell, hub: Hub) -> None:
+    def read_only(request: httpx.Request) -> httpx.Response | None:
+        if not request.url.path.endswith("/repos"):
+            return None
+        listed = json.loads(hub.usual(request).content)
+        return httpx.Response(200, json=[r | {"permissions": {"push": False}} for r in listed])
+
+    hub.trouble = read_only
+
+    assert "the token may push to none" in complaint(run(*OCTO))
+
+
+def test_a_file_of_a_checkout_is_neither_used_nor_replaced(run: Shell, hub: Hub) -> None:
+    Path("elsewhere").write_text("owners: [octo]\nadopted: [octo]\n", "utf-8")
+    FILE.symlink_to("elsewhere")
+
+    assert "ecosystem.yml exists already" in complaint(run(*OCTO), 2)
+    assert (hub.requests, read_settings(with_saved({}), complete=False).policy) == ([], None)
+
+    result = run.json(*OCTO, "--replace", "--name", "lib")
+    assert "`adopted` lacks octo now" in result["warnings"][0]
+    assert (read_policy(FILE).adopted, read_policy(Path("elsewhere")).adopted) == ((), ("octo",))
+
+
+def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub) -> None:
+    SETTINGS.parent.mkdir()
+    SETTINGS.write_text("ECOS_PORT=9000\n", "utf-8")
+    SETTINGS.chmod(0o600)
+    Path("é é").mkdir()
+
+    run.json(*OCTO, "--name", "lib", "--file", "é é/mine.yml")
+    again = run(*OCTO)
+
+    settings = read_settings(with_saved({}))
+    assert (settings.port, settings.policy) == (9000, read_policy(Path("é é/mine.yml")))
+    assert "mine.yml exists already" in complaint(again, 2)
+
+
+@pytest.mark.usefixtures("hub")
+@pytest.mark.parametrize(
+    ("arguments", "variables", "code", "words"),
+    [
+        ("init", {}, 2, "no terminal to ask on: add --yes"),
+        ("init --yes", {"GH_TOKEN": ""}, 2, "gh auth login"),
+        ("init --yes", {"GH_TOKEN": "ghp_expired"}, 1, "may have expired"),
+        ("init --yes", {"ECOS_APP_ID": "7"}, 2, "ECOS_APP_ID is set"),
+        ("init --yes --file a.yml", {"ECOS_ECOSYSTEM": "b.yml"}, 2, "names another file"),
+        ("init --yes --file .", {}, 2, "is a folder"),
+        ("init --yes --file no/such.yml", {}, 2, "cannot be written"),
+        ("init --yes --owner octo/api", {}, 2, "--name selects repositories"),
+        ("init --yes --owner nobody", {}, 1, "shows no account nobody"),
+        ("init --yes --name ^api", {}, 2, "is no pattern"),
+        ("init --yes --owner octo --topic none", {}, 1, "No repository of octo is selected"),
+        ("init --yes --owner octo --name lib --master lib#9", {}, 1, "is no issue"),
+        ("init --yes --owner octo --name api --master lib#1", {}, 1, "not among the selected"),
+    ],
+)
+def test_a_mistake_is_told_and_no_policy_is_written(
+    run: Shell, arguments: str, variables: dict[str, str], code: int, words: str
+) -> None:
+    told = run(*arguments.split(), **variables)
+
+    assert (told.code, told.err.count("\n")) == (code, 1)
+    assert words in told.err
+    assert not (FILE.exists() or SETTINGS.exists())
+
+
+def test_it_goes_on_after_an_outage(run: Shell, hub: Hub) -> None:
+    hub.trouble = at("/issues/comments", BAD_GATEWAY)
+    assert "run `ecos init` again" in complaint(run(*OCTO))
+    hub.trouble = lambda _: None
+
+    assert run.json(*OCTO)["master_issues"] == ["octo/api#1"]

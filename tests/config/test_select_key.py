@@ -1,0 +1,74 @@
+"""The key ``select`` of ``ecosystem.yml``."""
+
+import pytest
+
+from bot.config.document import parse_document
+from bot.config.policy import doubts, policy_hash, policy_in
+from bot.errors import Misconfigured
+from bot.record.policy import Policy
+from bot.state.selection import Candidate, selects
+from bot.vocabulary import RepoName
+
+REPOSITORIES = (
+    Candidate(RepoName("acme", "API-core"), topics=("backend",)),
+    Candidate(RepoName("acme", "api-old"), archived=True),
+    Candidate(RepoName("acme", "linux"), fork=True, topics=("backend",)),
+    Candidate(RepoName("acme", "web")),
+    Candidate(RepoName("other", "api-docs")),
+)
+
+
+def read(text: str) -> Policy:
+    return policy_in(parse_document(f"owners: [acme, other]\n{text}", "ecosystem.yml"))
+
+
+@pytest.mark.parametrize(
+    ("select", "names"),
+    [
+        ("", "API-core api-old linux web api-docs"),
+        ("{}", "API-core web api-docs"),
+        ("{forks: yes, archived: true}", "API-core api-old linux web api-docs"),
+        ("{names: [Api-*]}", "API-core api-docs"),
+        ("{names: [ACME/api-*]}", "API-core"),
+        ("{names: [linux, api-old]}", "api-old linux"),
+        ("{topics: [Backend]}", "API-core"),
+        ("{topics: [backend], names: ['w?b'], forks: true}", "API-core linux web"),
+        ("{exclude: ['other/*', web], names: [web, '*']}", "API-core"),
+    ],
+)
+def test_what_is_selected(select: str, names: str) -> None:
+    selection = read(f"select: {select}").selection
+
+    assert [r.name.name for r in REPOSITORIES if selects(selection, r)] == names.split()
+
+
+@pytest.mark.parametrize(
+    ("select", "words"),
+    [
+        ("[api]", "must be a mapping"),
+        ("false", "must be a mapping"),
+        ("{name: [api]}", "unknown key 'name'; known are names"),
+        ("{names: api}", "must be a list"),
+        ("{names: ['^api.*$']}", "is no pattern"),
+        ("{names: [a/b/c]}", "is no pattern"),
+        ("{exclude: [*-old]}", "if this is a pattern, quote it"),
+        ("{names: [*]}", "if this is a pattern, quote it"),
+        ("{topics: [two words]}", "is no topic"),
+        ("{forks: maybe}", "must be one of true"),
+    ],
+)
+def test_a_mistake_is_named_with_its_line(select: str, words: str) -> None:
+    with pytest.raises(Misconfigured, match=f"line 2.*{words}"):
+        read(f"select: {select}")
+
+
+def test_a_file_without_the_key_keeps_its_hash() -> None:
+    assert policy_hash(read("")) == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
+    assert policy_hash(read("select: {}")) != policy_hash(read(""))
+
+
+def test_a_master_issue_that_cannot_be_selected_is_doubted() -> None:
+    masters = "master_issues: [acme/web#1]\n"
+
+    assert "leaves out" in next(doubts(read(f"{masters}select: {{names: [api]}}")))
+    assert not [*doubts(read(f"{masters}select: {{names: [api], topics: [backend]}}"))]

@@ -1,0 +1,148 @@
+"""From nothing to a roll-up with a user's token, and on into an App without a webhook. All are real processes."""
+
+import asyncio
+import json
+from asyncio.subprocess import PIPE
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+from bot.config.saved import read_saved
+from tests.end_to_end.admin.test_setup import on_github, told
+from tests.end_to_end.process import Served, begin, ecos, serving
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+STORY = """
+name: laptop
+ecosystem:
+  app: ecos
+  owners:
+    anna: {kind: user}
+  users: {tom: {}}
+  repositories:
+    anna/api:
+      visibility: public
+      roles: {tom: write}
+      issues:
+        - {number: 1, by: anna, title: Release, body: "- [ ] #2\\n- [ ] #3\\n- [ ] web#1"}
+        - {number: 2, by: anna, title: Schema}
+        - {number: 3, by: anna, title: Endpoint, body: "Part of #1"}
+        - {number: 4, by: tom, title: Add the endpoint, body: "Depends on web#1", pull: true}
+    anna/web:
+      visibility: public
+      issues: [{number: 1, by: anna, title: Form}]
+    anna/linux:
+      visibility: public
+      fork: true
+      issues: [{number: 1, by: anna, title: In a fork, body: "Part of api#1"}]
+acts:
+  - {at: 2026-03-02T09:00:00Z, by: anna, comment: "api#1", body: never played}
+expect: []
+"""
+COMMENTS = "/repos/anna/api/issues/1/comments"
+
+
+@asynccontextmanager
+async def github(folder: Path) -> AsyncIterator[tuple[httpx.AsyncClient, dict[str, str]]]:
+    """``ecos sandbox`` with no App: Anna's client, and her variables."""
+    (folder / "story.yml").write_text(STORY, "utf-8")
+    options = ("--story", str(folder / "story.yml"), "--data", str(folder / "sandbox"))
+    process = await begin({}, "sandbox", "--no-app", "--port", "0", *options)
+    try:
+        api = (await told(process, "API")).split()[1]
+        token = (folder / "sandbox/anna.token").read_text("utf-8")
+        headers = {"authorization": f"Bearer {token}"}
+        async with httpx.AsyncClient(base_url=api, headers=headers, trust_env=False, timeout=None) as anna:
+            yield anna, {"GH_TOKEN": token, "ECOS_GITHUB_API_URL": api}
+    finally:
+        process.terminate()
+        await process.communicate()
+
+
+async def shown(anna: httpx.AsyncClient, path: str, words: str, bot: Served) -> Any:
+    """The answer at ``path``, once it has these words."""
+    while words not in (answer := await anna.get(path)).text:
+        assert bot.process.returncode is None
+        await asyncio.sleep(0.2)
+    return answer.json()
+
+
+async def ready_over_mcp(token: str) -> str:
+    process = await begin({"ECOS_TOKEN": token}, "mcp", stdin=PIPE)
+    assert process.stdin is not None
+    client = {"name": "test", "version": "1"}
+    start = {"protocolVersion": "2025-06-18", "capabilities": {}, "clientInfo": client}
+    for message in (
+        {"id": 1, "method": "initialize", "params": start},
+        {"method": "notifications/initialized"},
+        {"id": 2, "method": "tools/call", "params": {"name": "ready", "arguments": {}}},
+    ):
+        process.stdin.write(json.dumps({"jsonrpc": "2.0"} | message).encode() + b"\n")
+    answer = await told(process, '"id":2')
+    process.stdin.close()
+    await process.communicate()
+    return answer
+
+
+@pytest.fixture(autouse=True)
+def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "here").mkdir()
+    monkeypatch.chdir(tmp_path / "here")
+
+
+async def test_from_nothing_to_a_roll_up(tmp_path: Path) -> None:
+    async with github(tmp_path) as (anna, variables):
+        code, out, err = await ecos(variables, "init", "--yes")
+        assert (code, err) == (0, "")
+        assert "Left out: 1 forked" in out
+        assert (await anna.get(COMMENTS)).json() == []
+
+        only_the_token = {"GH_TOKEN": variables["GH_TOKEN"], "ECOS_PORT": "0"}
+        async with serving(only_the_token, None, "--poll") as bot:
+            (roll_up,) = await shown(anna, COMMENTS, "0 of 3 done", bot)
+            assert roll_up["user"]["login"] == "anna"
+            assert (await anna.get("/repos/anna/api/issues/1/sub_issues")).json() == []
+
+            await anna.patch("/repos/anna/api/issues/2", json={"state": "closed"})
+            (updated,) = await shown(anna, COMMENTS, "1 of 3 done", bot)
+            assert updated["id"] == roll_up["id"]
+
+            assert "1 of 3 done" in (await ecos({}, "status", "api#1"))[1]
+            assert "Not saved" in (await ecos(variables, "scan", "anna"))[1]
+            token = (await ecos({}, "agent", "add", "ada", "--repositories", "api"))[1].strip()
+            assert "Endpoint" in await ready_over_mcp(token)
+            assert (await ecos({}, "adopt"))[0] == 0
+            await shown(anna, "/repos/anna/api/issues/1/sub_issues", "Endpoint", bot)
+
+
+async def test_the_folder_goes_on_into_an_app_without_a_webhook(tmp_path: Path) -> None:
+    async with github(tmp_path) as (anna, variables), httpx.AsyncClient(trust_env=False) as browser:
+        assert (await ecos(variables, "init", "--yes", "--adopt"))[0] == 0
+        async with serving(variables | {"ECOS_PORT": "0"}) as bot:
+            await shown(anna, COMMENTS, "0 of 3 done", bot)
+
+        process = await begin({}, "setup", "--port", "0", stdin=PIPE)
+        page = (await told(process, "http://127")).strip()
+        assert "&#34;active&#34;: false" in (await browser.get(page)).text
+        await browser.get(await on_github(browser, page))
+        out = (await process.communicate())[0].decode()
+        assert (process.returncode, "ecos serve --poll" in out, "proxy" in out) == (0, True, False)
+        saved = read_saved(Path(".ecos"))
+        assert saved["ECOS_POLL"] == "yes"
+        assert Path(saved["ECOS_ECOSYSTEM"]).samefile("ecosystem.yml")
+        install = next(word for word in out.split() if word.endswith("/installations/new"))
+        await browser.post(install, data={"account": "anna"})
+
+        async with serving({"ECOS_PORT": "0"}, None, "--poll") as bot:
+            head = (await anna.get("/repos/anna/api/pulls/4")).json()["head"]["sha"]
+            checks = f"/repos/anna/api/commits/{head}/check-runs"
+            (check,) = (await shown(anna, checks, "ecos / dependencies", bot))["check_runs"]
+            await anna.post("/repos/anna/api/issues/3/comments", json={"body": "/ecos help"})
+            thread = await shown(anna, "/repos/anna/api/issues/3/comments", "<!-- ecos:", bot)
+
+        assert (check["app"]["slug"], thread[-1]["user"]["login"]) == ("ecos-anna", "ecos-anna[bot]")
+        assert len((await anna.get(COMMENTS)).json()) == 1
