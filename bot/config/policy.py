@@ -15,7 +15,7 @@ from bot.config.values import quoted
 from bot.errors import Misconfigured
 from bot.record import codec
 from bot.record.policy import FileKind, Policy, Selection
-from bot.state.selection import Candidate, selects
+from bot.record.policy import Candidate, selects
 from bot.vocabulary import Language, RepoName
 
 _GROUPS = "[[gerivdb/Vault, gerivdb/WAZAA]]"

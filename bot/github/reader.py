@@ -32,7 +32,7 @@ from bot.github.sunset import ENDED, ended
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.listed import Relatives
 from bot.record.policy import Selection
-from bot.state.selection import selects
+from bot.record.policy import selects
 from bot.vocabulary import (
     ROLES,
     InstallationId,

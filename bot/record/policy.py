@@ -2,6 +2,7 @@
 
 import re
 from enum import StrEnum
+from fnmatch import fnmatchcase
 
 from bot.frozen import dataclass
 from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoId, RepoName
@@ -75,6 +76,41 @@ class Selection:
     exclude: tuple[str, ...] = ()
     forks: bool = False
     archived: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Candidate:
+    """What a selection looks at in a repository."""
+
+    name: RepoName
+    fork: bool = False
+    archived: bool = False
+    topics: tuple[str, ...] = ()
+
+
+def selects(selection: Selection | None, repository: Candidate) -> bool:
+    """Whether ecos serves ``repository``. Scans, surveys, polling and webhooks all ask here.
+
+    A name without wildcards selects a fork or an archived repository too.
+    """
+    if selection is None:
+        return True
+    if any(_matches(pattern, repository.name) for pattern in selection.exclude):
+        return False
+    matching = [pattern for pattern in selection.names if _matches(pattern, repository.name)]
+    if any("*" not in pattern and "?" not in pattern for pattern in matching):
+        return True
+    if (repository.fork and not selection.forks) or (
+        repository.archived and not selection.archived
+    ):
+        return False
+    tagged = any(topic.casefold() in selection.topics for topic in repository.topics)
+    return bool(matching) or tagged or not (selection.names or selection.topics)
+
+
+def _matches(pattern: str, name: RepoName) -> bool:
+    """A pattern without an owner is for every owner."""
+    return fnmatchcase((str(name) if "/" in pattern else name.name).casefold(), pattern)
 
 
 @dataclass(frozen=True, slots=True)

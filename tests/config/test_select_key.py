@@ -6,7 +6,7 @@ from bot.config.document import parse_document
 from bot.config.policy import doubts, policy_hash, policy_in
 from bot.errors import Misconfigured
 from bot.record.policy import Policy
-from bot.state.selection import Candidate, selects
+from bot.record.policy import Candidate, selects
 from bot.vocabulary import RepoName
 
 REPOSITORIES = (
@@ -63,7 +63,9 @@ def test_a_mistake_is_named_with_its_line(select: str, words: str) -> None:
 
 
 def test_a_file_without_the_key_keeps_its_hash() -> None:
-    assert policy_hash(read("")) == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
+    assert (
+        policy_hash(read("")) == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
+    )
     assert policy_hash(read("select: {}")) != policy_hash(read(""))
 
 

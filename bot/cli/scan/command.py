@@ -30,7 +30,7 @@ from bot.config.variables import texts_of
 from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.state.repo_settings import masters
-from bot.state.selection import selects
+from bot.record.policy import selects
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop

@@ -30,7 +30,8 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
 from bot.state.imports import SCANS
 from bot.state.pending import is_ahead
-from bot.state.selection import selection_for, selects
+from bot.orchestrator.inputs.admission import selection_for
+from bot.record.policy import selects
 from bot.vocabulary import HOUR, Duration, Instant, RepoId
 
 BEGAN, MARK = f"{PREFIX}began", f"{PREFIX}complete"

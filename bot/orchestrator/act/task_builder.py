@@ -26,7 +26,7 @@ from bot.state.pending import Pending, is_ahead
 from bot.vocabulary import HOUR, Instant, UserId
 
 UPGRADE_PAUSE = 1_000
-"""Milliseconds between two checks whether the upgrade of the log has ended, or the rights of a scan's texts are known."""
+"""Milliseconds between two checks whether the upgrade of the log has ended, or a scan's rights are known."""
 RIGHTS_TIMEOUT = 2 * HOUR
 """After this, writes go on without a repository whose import fails. GitHub's rate limit may stop one for an hour."""
 

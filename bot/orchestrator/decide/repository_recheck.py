@@ -11,7 +11,7 @@ from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
 from bot.record.policy import Policy
 from bot.state.model import Repository, State
-from bot.state.selection import selection_for
+from bot.orchestrator.inputs.admission import selection_for
 from bot.vocabulary import InstallationId, RepoName
 
 

@@ -15,8 +15,10 @@ from bot.record.inbound import (
     RepositoryChange,
     RepositoryChanged,
 )
+from bot.record.policy import Policy, Selection
+from bot.state.imports import TOKENS
 from bot.state.model import State
-from bot.state.selection import Candidate, selects
+from bot.record.policy import Candidate, selects
 from bot.vocabulary import DeliveryId, InstallationId
 
 SURVEYED = DeliveryId("survey")
@@ -28,6 +30,15 @@ def admitted(inbound: Inbound, state: State, shown: Candidate | None = None) -> 
     return _is_of_an_owner(inbound, state) and (
         shown is None or selects(state.policy.selection, shown) or _is_followed(inbound, state)
     )
+
+
+def selection_for(policy: Policy, installation: InstallationId | None) -> Selection | None:
+    """``None``: every repository. Without ``select`` an App has those that it is installed in, and a user's token,
+    which reaches all, gets the defaults.
+    """
+    if policy.selection is None and installation is not None and installation >= TOKENS:
+        return Selection()
+    return policy.selection
 
 
 def awaits_survey(inbound: Inbound, state: State) -> bool:

@@ -28,7 +28,7 @@ from bot.record.inbound import (
 from bot.record.policy import Policy
 from bot.state.imports import is_made_up, is_scan, outgrown
 from bot.state.model import Repository, State
-from bot.state.selection import selection_for
+from bot.orchestrator.inputs.admission import selection_for
 from bot.vocabulary import InstallationId, RepoId, Visibility
 
 CHUNK = 200

@@ -75,7 +75,7 @@ def test_nothing_is_written_if_the_user_stops(
     monkeypatch.setattr(sys, "stdin", Typed("\n"))
 
     assert run("init", "--owner", "octo", "--name", "api").code == 130
-    assert not (FILE.exists() or SETTINGS.exists())
+    assert (FILE.exists(), SETTINGS.exists()) == (False, False)
 
 
 def test_the_owner_of_the_token_is_proposed(run: Shell, hub: Hub) -> None:
@@ -173,7 +173,7 @@ def test_a_mistake_is_told_and_no_policy_is_written(
 
     assert (told.code, told.err.count("\n")) == (code, 1)
     assert words in told.err
-    assert not (FILE.exists() or SETTINGS.exists())
+    assert (FILE.exists(), SETTINGS.exists()) == (False, False)
 
 
 def test_it_goes_on_after_an_outage(run: Shell, hub: Hub) -> None:

@@ -11,10 +11,10 @@ import pytest
 from immutables import Map
 
 from bot.app import Adapters
-from bot.github.port import Call, GitHub, Outcome
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
 from bot.github.limits import Limits
+from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
 from bot.running import running
@@ -38,6 +38,7 @@ from tests.cli.scan.hub import (
     populate,
     short,
 )
+from tests.end_to_end.process import until
 
 pytestmark = pytest.mark.anyio
 UNPACED = replace(LONG_TIMEOUTS, github=Limits(burst=100))
@@ -156,23 +157,30 @@ async def test_polling_decides_unknown_rights_before_it_writes_and_reads_no_old_
     assert (await asyncio.to_thread(run.scan, "octo", GH_TOKEN=RITA))["rights_unknown"]
     rule = faults.Rule(faults.Status(502), "GET", "/repos/octo/web/collaborators", 2)
     town.world.faults, town.world.journal[:] = faults.FaultPlan((rule,)), []
-    given = run.variables | {"ECOS_ECOSYSTEM": "ecosystem.yml", "ECOS_POLL": "yes", "ECOS_PORT": "0"}
+    given = run.variables | {
+        "ECOS_ECOSYSTEM": "ecosystem.yml",
+        "ECOS_POLL": "yes",
+        "ECOS_PORT": "0",
+    }
     settings = replace(read_settings(given), user=user_auth("github.com", given), crews=None)
 
     calls: list[Call] = []
     adapters = Adapters(github=lambda github: Recording(github, calls))
 
+    def posted() -> list[str]:
+        return [one.body for one in town.world.store.comments.values() if "<!-- ecos:" in one.body]
+
     async with running(settings, UNPACED, adapters) as replica:
-        while not writes(town):
-            await asyncio.sleep(0.002)
+        await until(lambda: bool(writes(town)))
         rights = {one.provenance.right for one in replica.bot.state.statements.values()}
-        while not (posted := [c for c in town.world.store.comments.values() if "<!-- ecos:" in c.body]):
-            await asyncio.sleep(0.002)
+        await until(lambda: bool(posted()))
 
     assert Permission.UNKNOWN not in rights
-    assert "Styles" in posted[0].body
+    assert "Styles" in posted()[0]
     lists = [dict(call.query) for call in calls if call.path.endswith("/issues/comments")]
-    imports = [query for query in lists if query.get("direction") != "desc"]  # polls begin with the newest
+    imports = [
+        query for query in lists if query.get("direction") != "desc"
+    ]  # polls begin with the newest
     assert len(imports) >= 3
     assert all("since" in query for query in imports)
 

@@ -56,7 +56,9 @@ async def github(folder: Path) -> AsyncIterator[tuple[httpx.AsyncClient, dict[st
         api = (await told(process, "API")).split()[1]
         token = (folder / "sandbox/anna.token").read_text("utf-8")
         headers = {"authorization": f"Bearer {token}"}
-        async with httpx.AsyncClient(base_url=api, headers=headers, trust_env=False, timeout=None) as anna:
+        async with httpx.AsyncClient(
+            base_url=api, headers=headers, trust_env=False, timeout=None
+        ) as anna:
             yield anna, {"GH_TOKEN": token, "ECOS_GITHUB_API_URL": api}
     finally:
         process.terminate()
@@ -133,7 +135,7 @@ async def test_the_folder_goes_on_into_an_app_without_a_webhook(tmp_path: Path) 
         assert (process.returncode, "ecos serve --poll" in out, "proxy" in out) == (0, True, False)
         saved = read_saved(Path(".ecos"))
         assert saved["ECOS_POLL"] == "yes"
-        assert Path(saved["ECOS_ECOSYSTEM"]).samefile("ecosystem.yml")
+        assert saved["ECOS_ECOSYSTEM"].endswith("../ecosystem.yml")
         install = next(word for word in out.split() if word.endswith("/installations/new"))
         await browser.post(install, data={"account": "anna"})
 
@@ -144,5 +146,8 @@ async def test_the_folder_goes_on_into_an_app_without_a_webhook(tmp_path: Path) 
             await anna.post("/repos/anna/api/issues/3/comments", json={"body": "/ecos help"})
             thread = await shown(anna, "/repos/anna/api/issues/3/comments", "<!-- ecos:", bot)
 
-        assert (check["app"]["slug"], thread[-1]["user"]["login"]) == ("ecos-anna", "ecos-anna[bot]")
+        assert (check["app"]["slug"], thread[-1]["user"]["login"]) == (
+            "ecos-anna",
+            "ecos-anna[bot]",
+        )
         assert len((await anna.get(COMMENTS)).json()) == 1

@@ -64,7 +64,9 @@ def test_what_is_not_selected_costs_no_request_and_leaves_no_text(way: str) -> N
     assert not [path for path in paths(harness) if "Vault" in path or "DevTools" in path]
     assert not any("secret" in text.casefold() for text in harness.words.values())
     lists = [path for path in paths(harness)[before:] if path.endswith(("/repos", "/repositories"))]
-    assert len(lists) <= (0 if way == "webhooks" else 1 + (HOUR // 6 + ROUND) // Polling().repositories)
+    assert len(lists) <= (
+        0 if way == "webhooks" else 1 + (HOUR // 6 + ROUND) // Polling().repositories
+    )
 
 
 @each_way
