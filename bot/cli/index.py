@@ -38,7 +38,6 @@ EVERYDAY = "Everyday commands"
 GROUPS: dict[str, tuple[Entry, ...]] = {
     EVERYDAY: (
         Entry("scan", "Find plans in repositories", "acme", "scan.command"),
-        Entry("init", "Set up ecos with your token", "--owner acme", "init.command"),
         Entry("status", "Show all plans, or one", "api#12", "plans"),
         Entry("brief", "Say what needs a person", "--since 7d", "plans"),
         Entry("ready", "List what can start", "api#12", TOOL),
@@ -46,6 +45,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("link", "Link two items", "web#7 depends-on api#12", COMMENT),
         Entry("why", "Explain an item's links", "web#7", "plans"),
         Entry("demo", "Try ecos, without GitHub", "", "lab"),
+        Entry("init", "Set up ecos with your token", "--owner acme", "init.command"),
         Entry("serve", "Run the bot", "", "admin"),
         Entry("doctor", "Check the set-up", "", "checkup"),
     ),

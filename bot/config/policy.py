@@ -14,8 +14,7 @@ from bot.config.file_keys import FileKeys, known_key
 from bot.config.values import quoted
 from bot.errors import Misconfigured
 from bot.record import codec
-from bot.record.policy import FileKind, Policy, Selection
-from bot.record.policy import Candidate, selects
+from bot.record.policy import Candidate, FileKind, Policy, Selection, selects
 from bot.vocabulary import Language, RepoName
 
 _GROUPS = "[[gerivdb/Vault, gerivdb/WAZAA]]"

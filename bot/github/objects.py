@@ -13,8 +13,8 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.record.comment import LARGEST
 from bot.record.listed import Relatives
-from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot
 from bot.record.policy import Candidate
+from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot
 from bot.text.section import without_sections
 from bot.text.skills import marks_from
 from bot.vocabulary import (

@@ -31,8 +31,7 @@ from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.github.sunset import ENDED, ended
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.listed import Relatives
-from bot.record.policy import Selection
-from bot.record.policy import selects
+from bot.record.policy import Selection, selects
 from bot.vocabulary import (
     ROLES,
     InstallationId,

@@ -5,8 +5,7 @@ import pytest
 from bot.config.document import parse_document
 from bot.config.policy import doubts, policy_hash, policy_in
 from bot.errors import Misconfigured
-from bot.record.policy import Policy
-from bot.record.policy import Candidate, selects
+from bot.record.policy import Candidate, Policy, selects
 from bot.vocabulary import RepoName
 
 REPOSITORIES = (

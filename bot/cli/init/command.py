@@ -27,8 +27,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
-from bot.record.policy import Selection
-from bot.record.policy import selects
+from bot.record.policy import Selection, selects
 from bot.vocabulary import IssueRef
 
 POLICY = "ECOS_ECOSYSTEM"

@@ -29,8 +29,8 @@ from bot.config.values import whole_number
 from bot.config.variables import texts_of
 from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
-from bot.state.repo_settings import masters
 from bot.record.policy import selects
+from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop

@@ -13,8 +13,8 @@ from bot.github import reader
 from bot.github.objects import Repository, instant, parse
 from bot.github.port import Answer, Call
 from bot.github.user_token import is_read_only
-from bot.record.snapshots import RepositorySnapshot
 from bot.record.policy import Candidate
+from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoName
 
 NEARBY_PAGES = 3

@@ -19,7 +19,7 @@ from bot.github.objects import instant
 from bot.github.port import Answer, Call, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.admission import of_the_ecosystem
+from bot.orchestrator.inputs.admission import of_the_ecosystem, selection_for
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import park
 from bot.orchestrator.runtime.limits import MOST_DOUBLINGS, Polling
@@ -28,10 +28,9 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.import_piece import Import, Job
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
+from bot.record.policy import selects
 from bot.state.imports import SCANS
 from bot.state.pending import is_ahead
-from bot.orchestrator.inputs.admission import selection_for
-from bot.record.policy import selects
 from bot.vocabulary import HOUR, Duration, Instant, RepoId
 
 BEGAN, MARK = f"{PREFIX}began", f"{PREFIX}complete"

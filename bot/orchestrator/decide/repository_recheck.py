@@ -5,13 +5,13 @@ from collections.abc import Awaitable, Callable
 from bot.errors import Outage
 from bot.github import reader
 from bot.github.port import Call, Outcome
+from bot.orchestrator.inputs.admission import selection_for
 from bot.orchestrator.inputs.incoming_text import has_left, is_imported
 from bot.orchestrator.inputs.needs import Asking, ask
 from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
 from bot.record.policy import Policy
 from bot.state.model import Repository, State
-from bot.orchestrator.inputs.admission import selection_for
 from bot.vocabulary import InstallationId, RepoName
 
 

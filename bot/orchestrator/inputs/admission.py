@@ -15,10 +15,9 @@ from bot.record.inbound import (
     RepositoryChange,
     RepositoryChanged,
 )
-from bot.record.policy import Policy, Selection
+from bot.record.policy import Candidate, Policy, Selection, selects
 from bot.state.imports import TOKENS
 from bot.state.model import State
-from bot.record.policy import Candidate, selects
 from bot.vocabulary import DeliveryId, InstallationId
 
 SURVEYED = DeliveryId("survey")

@@ -16,7 +16,7 @@ from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import InstallationRead, NotOffered
 from bot.orchestrator.decide.repository_recheck import is_served
-from bot.orchestrator.inputs.admission import SURVEYED, of_the_ecosystem
+from bot.orchestrator.inputs.admission import SURVEYED, of_the_ecosystem, selection_for
 from bot.orchestrator.inputs.name_lookup import served
 from bot.record.inbound import (
     Actor,
@@ -28,7 +28,6 @@ from bot.record.inbound import (
 from bot.record.policy import Policy
 from bot.state.imports import is_made_up, is_scan, outgrown
 from bot.state.model import Repository, State
-from bot.orchestrator.inputs.admission import selection_for
 from bot.vocabulary import InstallationId, RepoId, Visibility
 
 CHUNK = 200

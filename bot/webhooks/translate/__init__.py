@@ -5,8 +5,8 @@ Pure: no clock, no random numbers. It never raises anything but ``Malformed``, w
 
 from bot.frozen import dataclass
 from bot.record.inbound import Inbound
-from bot.record.text import Text
 from bot.record.policy import Candidate
+from bot.record.text import Text
 from bot.vocabulary import DeliveryId
 from bot.webhooks.translate.decoding import read, read_action
 from bot.webhooks.translate.nouns import TextCollector, Texts

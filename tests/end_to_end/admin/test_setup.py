@@ -13,7 +13,10 @@ from urllib.parse import urljoin
 import httpx
 import pytest
 
+from bot.config.folder import make_folder, settings_in
+from bot.config.saved import read_saved
 from bot.lab.sandbox.wire import Observer
+from bot.system.private_files import write_private
 from tests.cli.living import Life, sandbox
 from tests.end_to_end.process import begin, folded, serving, until
 from tests.programs import free_ports
@@ -121,6 +124,21 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
             there = (await browser.get(f"{dashboard}/sign-in")).headers["location"]
             back = await browser.get(f"{there}&as=anna", follow_redirects=True)
             assert "Sign out" in back.raise_for_status().text
+
+
+async def test_an_address_ends_the_polling_of_a_folder_without_an_app(tmp_path: Path) -> None:
+    make_folder(folder := tmp_path / "data")
+    write_private(settings_in(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
+    async with (
+        sandbox(tmp_path) as life,
+        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+        setting_up(life) as (process, page),
+    ):
+        await browser.get(await on_github(browser, page, name="mine"))
+        await process.communicate()
+
+    saved = read_saved(folder)
+    assert (process.returncode, saved["ECOS_POLL"], saved["ECOS_PORT"]) == (0, "no", "9000")
 
 
 async def test_org_is_refused_for_a_personal_account(tmp_path: Path) -> None:
