@@ -45,6 +45,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("link", "Link two items", "web#7 depends-on api#12", COMMENT),
         Entry("why", "Explain an item's links", "web#7", "plans"),
         Entry("demo", "Try ecos, without GitHub", "", "lab"),
+        Entry("init", "Set up ecos with your token", "--owner acme", "init.command"),
         Entry("serve", "Run the bot", "", "admin"),
         Entry("doctor", "Check the set-up", "", "checkup"),
     ),
@@ -96,7 +97,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("reject", "Discard a draft", "1f0c7a2e", COMMENT),
     ),
     "Running the bot": (
-        Entry("setup", "Make the GitHub App", "--url https://ecos.example.org", "new_app"),
+        Entry("setup", "Make the GitHub App", "--org acme", "new_app"),
         Entry("adopt", "Let ecos write roll-ups, labels and checks", "", COMMENT),
         Entry("leave", "Remove what ecos put on GitHub", "", "admin"),
         Entry("config", "Check a configuration file", "check ecosystem.yml", "admin"),
