@@ -174,6 +174,12 @@ def reviews_call(installation: InstallationId, pull: IssueRef) -> Call:
     return Call(installation, "GET", path, (("per_page", "100"),))
 
 
+def events_call(installation: InstallationId, issue: IssueRef) -> Call:
+    """https://docs.github.com/rest/issues/events#list-issue-events. Oldest first."""
+    path = f"{repository_path(issue.repo)}/issues/{issue.number}/events"
+    return Call(installation, "GET", path, (("per_page", "100"),))
+
+
 def editors_call(installation: InstallationId, nodes: Sequence[str]) -> Call:
     """REST does not say who edited a text, nor whether an item's text was edited."""
     body = {"query": EDITORS, "variables": {"ids": [*nodes]}}

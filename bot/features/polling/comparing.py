@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.features.polling.lists import NOT_MODIFIED
-from bot.github import listing, reader
+from bot.github import changes, listing, reader
 from bot.github.objects import ItemRead
 from bot.github.port import Answer, Call, Outcome
 from bot.orchestrator.sync.import_differences import (
@@ -20,10 +20,17 @@ from bot.orchestrator.sync.import_differences import (
 from bot.orchestrator.sync.import_piece import Import
 from bot.orchestrator.sync.import_relations import Relations
 from bot.record.comment import CommentKind, comment_of
-from bot.vocabulary import FOREVER, CommentId, Instant, IssueId
+from bot.record.link import Link
+from bot.vocabulary import FOREVER, CommentId, Instant, IssueId, Relation
 
 Pages = dict[Call, tuple[str, Call | None]]
 """The call for a page → its ETag, and the call for the next page."""
+_OTHER_END = {
+    (Relation.PART_OF, False): "parent_issue",
+    (Relation.PART_OF, True): "sub_issue",
+    (Relation.DEPENDS_ON, False): "blocked_by",
+}
+"""A relation, and whether it leads to the issue → the field of the issue's event that names the other end."""
 
 
 async def relations(work: Import, pages: Pages) -> None:
@@ -34,7 +41,7 @@ async def relations(work: Import, pages: Pages) -> None:
         etag, onward = pages.get(call, ("", None))
         outcome = await work.ask(replace(call, etag=etag))
         if not isinstance(outcome, Answer) or outcome.status != NOT_MODIFIED:
-            await Relations(work).compare(listing.read_items(outcome), FOREVER)
+            await Relations(work, _made_by_a_bot).compare(listing.read_items(outcome), FOREVER)
             assert isinstance(outcome, Answer), "it was read"
             onward = reader.next_page(first, outcome)
             pages[call] = outcome.headers.get("etag", ""), onward
@@ -46,7 +53,7 @@ async def deletions(work: Import) -> None:
     at = work.access, work.home.snapshot.name
     items = await listing.whole(work.ask, listing.items_call(*at), listing.read_items)
     await find_gone(work, FOREVER, {item.number: item for item in items})
-    await Relations(work).compare(items, Instant(0))
+    await Relations(work, _made_by_a_bot).compare(items, Instant(0))
     kept = {item.number: kept_comments(work, IssueId(work.repo, item.number)) for item in items}
     kinds = {comment_of(comment)[0] for comments in kept.values() for comment in comments}
     listed: set[CommentId] = set()
@@ -65,15 +72,36 @@ async def gone(work: Import, number: int) -> None:
         await look_for(work, item)
 
 
-async def transferred(work: Import, arrived: ItemRead) -> None:
-    """Find where an issue was before. GitHub does not say that, but its author and its time of creation stay."""
+async def transferred(work: Import, arrived: ItemRead) -> bool:
+    """Whether an issue has left another place. GitHub does not say which, but its author and time of creation stay."""
     origin, items = (arrived.created_at, arrived.author.id), work.state.items.values()
+    left = False
     for item in sorted(
         known.id for known in items if (known.created_at, known.author.id) == origin
     ):
         home = work.state.repositories.get(item.repo)
         if home is not None and home.installation is not None and item.repo != work.repo:
-            await look_for(replace(work, repo=item.repo), item)
+            left |= await look_for(replace(work, repo=item.repo), item) is None
+    return left
+
+
+async def _made_by_a_bot(work: Import, link: Link, other: IssueId) -> bool:
+    """A bot's relation is no link. Only the events of the issue say who made it."""
+    inward = other == link.source
+    field = _OTHER_END[link.relation, inward]
+    call = changes.events_call(work.access, work.ref((link.target if inward else link.source).number))
+    read = partial(changes.entries, shape=changes.IssueEvent, what="issue events")
+    try:
+        events = [event.read for event in await listing.whole(work.ask, call, read)]
+    except reader.NotOffered:
+        return False
+    makers = [
+        event.actor
+        for event in events
+        if event.event == f"{field}_added" and (end := getattr(event, field))
+        if (end.repository.id, end.number) == (other.repo, other.number)
+    ]
+    return bool(makers and makers[-1] and makers[-1].type == "Bot")
 
 
 def _ids(

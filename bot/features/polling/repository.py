@@ -68,6 +68,8 @@ class RepositoryPoll:
         self._page: dict[int, _Shown] = {}
         """The first page of the items, by number."""
         self._explained: dict[int, Instant] = {}
+        self._arrived: dict[int, Instant] = {}
+        """When issues were transferred here. Their comments come with them, maybe at a later poll."""
         self._items = ListReader(changes.ITEMS, _updated, since)
         self._comments = ListReader(changes.COMMENTS, _updated, since)
         self._line_comments = ListReader(changes.LINE_COMMENTS, _updated, since)
@@ -194,7 +196,10 @@ class RepositoryPoll:
     async def _hooks(self, work: Import, changed: Threads, since: Instant) -> list[Hook]:
         self._explained = {number: at for number, at in self._explained.items() if at >= since}
         for number, thread in changed.all.items():
+            thread.arrived = self._arrived.get(number, Instant(0))
             await threads.complete(work, thread, since)
+            if thread.arrived:
+                self._arrived[number] = thread.arrived
             thread.new = thread.new and not _is_logged(work, f"{number}/opened")
             thread.explained = max(self._explained.get(number, since), thread.last_act)
             self._explained[number] = thread.explained

@@ -61,11 +61,26 @@ async def complete(work: Import, thread: Thread, since: Instant) -> None:
         outcome = await work.ask(changes.pull_call(work.access, work.ref(read.number)))
         thread.pull = reader.if_present(outcome, Json, "a pull request")
         thread.comments += await _reviews(work, item, since) if thread.pull else ()
-    moved = any(event.read.event == "transferred" for event in thread.events)
-    if moved or (item not in work.state.items and read.created_at < since):
-        await comparing.transferred(work, read)
-    thread.new = read.created_at >= since and not moved and item not in work.state.moved.values()
+    moves = [instant(e.read.created_at) for e in thread.events if e.read.event == "transferred"]
+    unknown = item not in work.state.items and read.created_at < max(since, read.updated_at)
+    if (moves or unknown) and await comparing.transferred(work, read):
+        moves = moves or [read.updated_at]
+    thread.arrived = max((thread.arrived, *moves))
+    if any(comment.created_at < thread.arrived for comment in thread.comments):
+        _leave_out_carried(work, thread)
+    moved = thread.arrived or item in work.state.moved.values()
+    thread.new = read.created_at >= since and not moved
     thread.differs = _differences(work, thread)
+
+
+def _leave_out_carried(work: Import, thread: Thread) -> None:
+    """Drop the comments that were read before a transfer: `#8` in them meant an issue of the former repository."""
+    read = {origin.comment: known.at for origin, known in work.state.statements.items()}
+    thread.comments = [
+        comment
+        for comment in thread.comments
+        if read.get(comment.id, 0) < (comment.updated_at or comment.created_at)
+    ]
 
 
 def leave_out_known(work: Import, thread: Thread) -> None:

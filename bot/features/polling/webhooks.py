@@ -98,6 +98,7 @@ class Thread:
     """An item with its new comments and events. ``pull``: a pull request as itself.
 
     ``new``: it was opened since the last poll. ``explained``: when its newest comment or event was made.
+    ``arrived``: when it was transferred here.
     """
 
     item: Listed[ChangedItem]
@@ -108,6 +109,7 @@ class Thread:
     differs: Differences = Differences()
     new: bool = False
     explained: Instant = Instant(0)
+    arrived: Instant = Instant(0)
 
     @property
     def unexplained(self) -> bool:
@@ -276,7 +278,7 @@ def _comment(thread: Thread, comment: Written, window: Window) -> Hook:
     if review and not edited:
         payload["review"] = comment.json | {"updated_at": comment.json["submitted_at"]}
     name = f"comment/{comment.id}@{at or 0}" if edited else f"comment/{comment.id}"
-    old = not edited and comment.created_at < window.commands
+    old = not edited and comment.created_at < max(window.commands, thread.arrived)
     return Hook(name, at or comment.created_at, event, payload, listed=old)
 
 

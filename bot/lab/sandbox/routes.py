@@ -143,6 +143,7 @@ ROUTES = (
         "POST", _I + "/comments", comments.create, _WRITE, creates=True, act=acts.Comment,
         takes="body",
     ),
+    Route("GET", _I + "/events", events.list_of_issue, _READ),
     Route("GET", _I + "/timeline", issues.list_timeline, _READ),
     Route("GET", _I + "/sub_issues", relations.list_sub_issues, _ISSUES),
     Route(

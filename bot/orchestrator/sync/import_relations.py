@@ -4,7 +4,7 @@ A list of issues names each one's parent, and counts its parts and blockers. Mor
 differs from the state. GitHub does not say who made a relation, so that counts as done by its "ghost" account.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
 
 from bot.github import listing
@@ -26,13 +26,15 @@ from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoN
 
 RELATIONS = 50
 """The most relations that share an entry."""
+LeftOut = Callable[[Import, Link, IssueId], Awaitable[bool]]
+"""Whether a relation that the state lacks is not to be added. It gets the link, and its other end."""
 
 
 class Relations:
     """Its methods raise Outage when GitHub cannot answer now. ``_found``: what is not in the log yet."""
 
-    def __init__(self, work: Import) -> None:
-        self.work = work
+    def __init__(self, work: Import, left_out: LeftOut | None = None) -> None:
+        self.work, self._left_out = work, left_out
         self._found = Batch(work.state.applied)
         self._hidden: set[RepoName] = set()
         self._attempted: tuple[object, set[tuple[IssueId, ...]]] = (None, set())
@@ -102,6 +104,8 @@ class Relations:
         lost = work.repo in SCANS.of(work.state) and other not in work.state.items
         kept = away is not None and (away.native.ours or (away.native.theirs and not lost))
         if self._in_hand(link) or kept:
+            return
+        if self._left_out is not None and await self._left_out(work, link, other):
             return
         if self._may_be_removed(link, other):
             await self._check(link, present=True)

@@ -66,6 +66,12 @@ STORIES: dict[str, list[Step]] = {
         _act(acts.TransferIssue("anna", WAZAA, 31, FLUENCE)),
         _act(acts.DeleteIssue("anna", FLUENCE, 21)),
     ],
+    "an issue is transferred with its comments": [
+        lambda h: h.say("anna", "WAZAA#31", "/ecos link #30 as uses"),
+        lambda h: h.say("anna", "WAZAA#31", "Part of #29"),
+        _act(acts.TransferIssue("anna", WAZAA, 31, FLUENCE)),
+        lambda h: h.say("anna", "FLUENCE#21", "/ecos link #20"),
+    ],
     "a repository is renamed, then hidden": [
         lambda h: h.say("anna", "WAZAA#29", COMMAND),
         _act(acts.RenameRepository("anna", FLUENCE, "FLOW")),
@@ -201,6 +207,13 @@ def test_a_relation_that_no_list_shows_is_found_within_the_hour() -> None:
     harness.world.store = replace(store, relations=relations)
     harness.wait(HOUR + 60_000)
     assert harness.links() == set()
+
+
+def test_a_relation_that_a_bot_made_is_no_link_after_the_comparison_either() -> None:
+    harness = PollingHarness(polling=replace(SLOW_POLLING, wait=Duration(0), relations=HOUR))
+    harness.act(acts.Block("renobot", WAZAA, 31, place("FLUENCE#20")))
+    harness.act(acts.AddSubIssue("renobot", WAZAA, 31, place("WAZAA#29")))
+    assert harness.wait(3 * HOUR).links() == set()
 
 
 def test_what_was_deleted_while_ecos_was_stopped_is_found_within_a_day() -> None:

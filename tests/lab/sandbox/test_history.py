@@ -32,6 +32,14 @@ def test_issue_events_are_listed_newest_first_and_hide_what_the_caller_cannot_se
     assert b"Vault" not in person(world, "tom").call("GET", f"{REPO}/issues/events").body
 
 
+def test_the_events_of_one_issue_are_listed_oldest_first(world: World) -> None:
+    world.act(acts.Block("anna", WAZAA, 29, SECRET), START)
+    world.act(acts.AddLabel("tom", WAZAA, 30, "bug"), START)
+    world.act(acts.Unblock("anna", WAZAA, 29, SECRET), START)
+    events = person(world, "anna").json("GET", f"{REPO}/issues/29/events")
+    assert [event["event"] for event in events] == ["blocked_by_added", "blocked_by_removed"]
+
+
 def test_graphql_names_the_last_editor_of_the_texts_that_the_caller_sees(world: World) -> None:
     anna = person(world, "anna")
     comment = CommentId(world.act(acts.Comment("tom", WAZAA, 29, "first"), START).id)

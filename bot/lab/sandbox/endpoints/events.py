@@ -1,4 +1,6 @@
-"""The events of a repository's issues and pull requests, newest first."""
+"""The events of a repository's issues and pull requests."""
+
+from functools import partial
 
 from bot.lab.sandbox.call import Call, Outcome, can_see
 from bot.lab.sandbox.model.history import IssueEvent
@@ -11,11 +13,18 @@ from bot.lab.sandbox.shapes.user import node_id, simple_user
 
 
 def list_events(call: Call) -> Outcome:
+    """Newest first."""
     store = call.listed
     events = [
         event for event in store.history.events.get(call.repo.id, ()) if event.on in store.issues
     ]
-    return paged(call, events[::-1], lambda event: _event(call, event))
+    return paged(call, events[::-1], lambda event: _event(call, event) | {"issue": issue(store, store.issues[event.on])})
+
+
+def list_of_issue(call: Call) -> Outcome:
+    """Oldest first."""
+    item, events = call.issue().at, call.listed.history.events.get(call.repo.id, ())
+    return paged(call, [event for event in events if event.on == item], partial(_event, call))
 
 
 def _event(call: Call, event: IssueEvent) -> Json:
@@ -30,7 +39,7 @@ def _event(call: Call, event: IssueEvent) -> Json:
         "commit_id": None,
         "commit_url": None,
         "created_at": iso(event.made.at),
-        "issue": issue(store, store.issues[event.on]),
+        "performed_via_github_app": None,
     }
     if event.label is not None:
         shown["label"] = {"name": event.label, "color": "ededed"}
