@@ -89,7 +89,9 @@ async def _made_by_a_bot(work: Import, link: Link, other: IssueId) -> bool:
     """A bot's relation is no link. Only the events of the issue say who made it."""
     inward = other == link.source
     field = _OTHER_END[link.relation, inward]
-    call = changes.events_call(work.access, work.ref((link.target if inward else link.source).number))
+    call = changes.events_call(
+        work.access, work.ref((link.target if inward else link.source).number)
+    )
     read = partial(changes.entries, shape=changes.IssueEvent, what="issue events")
     try:
         events = [event.read for event in await listing.whole(work.ask, call, read)]

@@ -141,7 +141,9 @@ class Journal:
     def _bodies(self, effect: Json, at: int, *, ours: bool) -> None:
         if effect["kind"] in ("issue-opened", "issue-edited"):
             place = (effect["repo"], effect["number"])
-            self.bodies.setdefault(place, []).append(Body(at, _SEAL.sub("", effect["content"]), ours))
+            self.bodies.setdefault(place, []).append(
+                Body(at, _SEAL.sub("", effect["content"]), ours)
+            )
 
     def _changed(self, effect: Json, *, by_bot: bool) -> None:
         kind, number = effect["kind"], effect["id"]

@@ -12,6 +12,7 @@ from bot.lab.sandbox.model.records import User
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
+from bot.orchestrator.leader import Leader
 from bot.orchestrator.runtime.limits import Polling
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant, Permission, RepoId
@@ -88,7 +89,9 @@ class Polled:
                 if isinstance(entry, Acted) and effect.kind.startswith(_UNLISTED):
                     self._unlisted = entry.at
         self._noted, lag = len(self.world.journal), self.world.faults.stale_lists
-        issues, others = bot.replica.leader.worker(Poller).polled()
+        leader = bot.replica.leader
+        assert isinstance(leader, Leader), "a group of PBFT does not poll"
+        issues, others = leader.worker(Poller).polled()
         return issues <= self._changed + lag or bool(
             self._unlisted and others <= self._unlisted + lag
         )

@@ -29,7 +29,7 @@ TOKEN, APP = PollAs.TOKEN, PollAs.APP
 
 @dataclass(frozen=True)
 class Unequal:
-    """``unanswered``: the acts, by story, that get neither a reply nor a reaction. ``about``: other sentences that differ."""
+    """``unanswered``: the acts that get no reply and no reaction. ``about``: other sentences that differ."""
 
     why: str
     ways: tuple[PollAs, ...]
@@ -86,9 +86,10 @@ def _unanswer(evidence: Evidence, label: str) -> None:
         del journal.reactions[key]
 
 
-async def played(path: Path, folder: Path, poll: PollAs | None, unanswered: list[str]) -> Projection:
+async def played(
+    path: Path, folder: Path, poll: PollAs | None, unanswered: list[str]
+) -> Projection:
     story = load_story(path)
-    folder.mkdir()
     async with demo_run(story, folder, 0, Variant(poll=poll)) as stage:
         await stage.rest()
         cast = Cast(stage)
@@ -125,18 +126,26 @@ async def test_a_story_ends_as_with_webhooks(story: Path, way: PollAs, tmp_path:
 
     assert (unlisted(hooked - polled), unlisted(polled - hooked)) == ([], [])
     kinds = Counter(sentence.split()[0] for sentence in polled)
-    assert kinds["link"] and kinds["comment"]
+    assert min(kinds["link"], kinds["comment"]) > 0
     assert story != POLLED or (kinds["label"], kinds["verdict"], kinds["check"]) == (1, 1, 0)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("story", "way", "seed"),
-    [(SMALL, TOKEN, 1), (SMALL, APP, 2), (POLLED, TOKEN, 3), (DRAFTED, TOKEN, 4), (FIRST, TOKEN, 5)],
+    [
+        (SMALL, TOKEN, 1),
+        (SMALL, APP, 2),
+        (POLLED, TOKEN, 3),
+        (DRAFTED, TOKEN, 4),
+        (FIRST, TOKEN, 5),
+    ],
     ids=lambda value: getattr(value, "stem", None),
 )
 def test_under_chaos_it_ends_as_without(story: Path, way: PollAs, seed: int) -> None:
-    ended = demo("--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed), "--poll", way)
+    ended = demo(
+        "--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed), "--poll", way
+    )
 
     result = report(ended)
     assert (result["failures"], result["kills"], result["equal"]) == ([], 20, True)
@@ -162,7 +171,9 @@ STRUCK = {
 @pytest.mark.long
 @pytest.mark.parametrize("sabotage", STRUCK)
 def test_the_audit_finds_sabotage(sabotage: str) -> None:
-    ended = demo("--once", "--json", "--port", "0", "--story", SMALL, "--poll", "--sabotage", sabotage)
+    ended = demo(
+        "--once", "--json", "--port", "0", "--story", SMALL, "--poll", "--sabotage", sabotage
+    )
 
     failures = report(ended)["failures"]
     assert any(STRUCK[sabotage] in failure for failure in failures), failures

@@ -107,7 +107,10 @@ def shown(harness: ReplicaHarness, items: list[IssueRef]) -> dict[object, object
         outcome[where, "labels"] = sorted(harness.labels(where))
         if issue.branch is not None and issue.open:
             outcome[where, "verdicts"] = {
-                *((run.name, run.conclusion in PASSED) for run in store.checks_of(issue.branch.head)),
+                *(
+                    (run.name, run.conclusion in PASSED)
+                    for run in store.checks_of(issue.branch.head)
+                ),
                 *((s.context, s.state == "success") for s in store.statuses_of(issue.branch.head)),
             }
     return outcome

@@ -18,7 +18,11 @@ def list_events(call: Call) -> Outcome:
     events = [
         event for event in store.history.events.get(call.repo.id, ()) if event.on in store.issues
     ]
-    return paged(call, events[::-1], lambda event: _event(call, event) | {"issue": issue(store, store.issues[event.on])})
+    return paged(
+        call,
+        events[::-1],
+        lambda event: _event(call, event) | {"issue": issue(store, store.issues[event.on])},
+    )
 
 
 def list_of_issue(call: Call) -> Outcome:

@@ -55,7 +55,7 @@ def missing(store: Store, repo: RepoId, sha: str) -> tuple[Missing, ...]:
         reasons = [_why(run) for run in own[-1:]] + [
             _WHY[status.state] for status in statuses if status.is_of(rule.check) and not rule.app
         ]
-        why = next(filter(None, reasons), None) if reasons else "expected"
+        why: Why | None = next(filter(None, reasons), None) if reasons else "expected"
         if why is not None:
             found.append(Missing(rule.check, why))
     return tuple(found)
