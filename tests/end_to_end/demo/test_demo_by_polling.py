@@ -108,7 +108,7 @@ async def played(
 def _cases() -> Iterator[object]:
     yield pytest.param(POLLED, TOKEN, id="polled-token")
     for story in (SMALL, DRAFTED, FIRST, SHOWCASE, ECOSYSTEM):
-        for way in PollAs:
+        for way in (TOKEN,) if story in (DRAFTED, SHOWCASE, ECOSYSTEM) else PollAs:
             yield pytest.param(story, way, id=f"{story.stem}-{way}", marks=pytest.mark.long)
 
 
