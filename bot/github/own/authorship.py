@@ -90,9 +90,9 @@ class Authorship:
             self.journal.add_text(own.posted, own.seal.mac if own.seal else "")
 
     def repository(self, name: RepoName) -> str:
-        """What stands for a repository in the journal: if possible its id, which outlasts its name."""
-        known = self.state().meant(name)
-        return str(known.snapshot.id if known else name.folded())
+        """What stands for a repository in the journal: if possible its id, which outlasts its name and its leaving."""
+        state, folded = self.state(), name.folded()
+        return str(state.names.get(folded) or state.former.get(folded) or folded)
 
     def _has_its_id(self, text: Text) -> bool:
         """The ledger has the ids of roll-ups, also if the journal is lost."""
