@@ -81,7 +81,7 @@ from bot.record import codec
 from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS, App, Duty, Replica
 from bot.state.model import State
-from bot.system.checked_clock import CheckedClock
+from bot.system.checked_clock import TOLERANCE, CheckedClock
 from bot.system.clock import steady_clock, wall_clock
 from bot.system.garbage_collector import resting_collector
 from bot.system.supervisor import Supervisor
@@ -149,10 +149,10 @@ def _auth(
     return AppAuth(str(settings.app_id), key, machine)  # it learns GitHub's time by itself
 
 
-def _bounded(timeouts: Timeouts, settings: Settings) -> LoopLimits:
+def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None) -> LoopLimits:
     """The limits with the way to poll, and the budgets for language models from the settings."""
     polling = timeouts.polling if settings.poll else timeouts.slow_polling
-    limits = replace(timeouts.loop, polling=polling)
+    limits = replace(timeouts.loop, polling=polling, asleep=clock and TOLERANCE)
     if settings.pbft is not None:  # else a liar could park a cause by superseding its decision
         # and its replicas accept only what GitHub signed
         limits = replace(limits, superseded=sys.maxsize, polling=None)
@@ -190,9 +190,8 @@ class Bot:
         self.github = GithubkitClient(
             settings.github_api_url, _auth(settings, pbft, machine), timeout=timeouts.client_timeout
         )
-        client: GitHub = self.github
-        if settings.user is not None:
-            client = AsUser(client, lambda: owners(self.state))
+        self._user = AsUser(self.github, lambda: owners(self.state)) if settings.user else None
+        client: GitHub = self._user or self.github
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
@@ -208,7 +207,8 @@ class Bot:
         if settings.crews is not None:
             self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)
             self.performers[CREWS] = performer(self.crews, settings.crews.model)
-        github, folded = adapters.github(pages), self._folded
+        # GitHub makes no narrower token of a user's, so no worker can read pages then
+        github, folded = adapters.github(self._user or pages), self._folded
         self.sessions = self._sessions(adapters)
         self._ports = Ports(
             adapters.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
@@ -222,7 +222,7 @@ class Bot:
             self._ports,
             salt,
             Pacer(replace(timeouts.github, shared=settings.user is not None)),
-            _bounded(timeouts, settings),
+            _bounded(timeouts, settings, self.clock),
         )
         self.shell = self.replica.shell
         self._connect_operations(access)
@@ -250,6 +250,7 @@ class Bot:
         if (clock := self.clock) is not None:
             self.github.dated = clock.hear
             clock.ask, clock.corrected = self.github.ask_date, self.shell.clock_corrected
+            clock.ticked = self.shell.roused
 
     def _measure(self) -> None:
         self.registry = CollectorRegistry()
@@ -338,11 +339,20 @@ class Bot:
             further += (Route("/mcp", mcp), editors)
         return Router(endpoint, Starlette(routes=routes(health, operator) + further)), close
 
+    def polling(self) -> Mapping[str, Any]:
+        """As JSON. ``token``: where the user's comes from. ``writer``: the login, once GitHub has said it."""
+        polling, user = {**self.replica.polling()}, self.settings.user
+        app = polling.pop("app")
+        writer = self._user.login if self._user else app and f"{app}[bot]"
+        return {"token": user and user.source, "writer": writer, **polling}
+
     def _report(self) -> Mapping[str, Any]:
         more = {"signatures": asdict(self.meters.signatures), "messaging": self.messaging.report()}
         more["background"] = self.supervisor.report()
         if self.clock is not None:
             more["clock"] = self.clock.report()
+        if self.settings.poll:
+            more["polling"] = self.polling()
         return {"running": True, **more, **self.replica.report()}
 
     def _log_check(self) -> Check:

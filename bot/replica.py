@@ -81,7 +81,10 @@ class Replica:
         self._pacer = pacer
         self.app_id = app.id
         self._context = context = Context(ports, pacer, app.pages, limits)
-        self._around = around = GatherDependencies(lambda: context.state, salt, app.host)
+        self._around = around = GatherDependencies(
+            lambda: context.state, salt, app.host, webhooks=limits.has_webhooks
+        )
+        self.contact = context.contact
         self.fetched: Callable[[Attempt, bytes], None] = lambda *_: None
         self._own_endpoint = self._endpoint(WebhookSettings(app.id, ()), lambda *_: None)
         inbox = Inbox(app.id, handles, self.accounted_for, self._take)
@@ -150,6 +153,20 @@ class Replica:
             "ending": context.notices.ending,
             "refused": [[*what, count] for what, count in sorted(context.notices.refused.items())],
             "allowances": [asdict(one) for one in self._pacer.allowances(now)],
+        }
+
+    def polling(self) -> Mapping[str, Any]:
+        """How far polling is, as JSON. ``app``: the App's name, once GitHub has said it."""
+        contact, known = self.contact, self.state.repositories
+        polled, app = contact.polled(), self._around.app or self.state.app
+        failing = (repo for repo in polled if repo in contact.failing and not contact.offline)
+        return {
+            "app": app and app.slug,
+            "repositories": len(polled),
+            "read_until": contact.read_until or None,
+            "unreachable": contact.unreachable,
+            "unreachable_since": contact.lost_at if contact.offline else None,
+            "failing": {str(known[repo].snapshot.name): contact.failing[repo] for repo in failing},
         }
 
     def recover(self) -> None:

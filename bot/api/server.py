@@ -1,5 +1,6 @@
 """The listening socket, and an HTTP server that leaves signals to the code that runs the replica."""
 
+import errno
 import socket
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -25,6 +26,8 @@ def listen(host: str, port: int, names: str = "ECOS_HOST, ECOS_PORT") -> socket.
         return socket.create_server((host, port), family=family, backlog=BACKLOG)
     except OSError as error:
         reason = error.strerror or str(error)
+        if error.errno == errno.EADDRINUSE:
+            reason = f"Address already in use: set {names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
         raise Misconfigured(f"{names}: cannot listen on {host} port {port}: {reason}") from None
 
 

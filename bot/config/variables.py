@@ -7,6 +7,7 @@ from pathlib import Path
 from bot.config.messaging import QUEUES
 from bot.config.research import ARXIV_API, CROSSREF_API
 
+USER_TOKENS = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
 DATA_DIR = ".ecos"
 KEY, KEY_PATH = "ECOS_PRIVATE_KEY", "ECOS_PRIVATE_KEY_PATH"

@@ -2,6 +2,7 @@
 
 import asyncio
 import hmac
+import os
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -51,9 +52,16 @@ async def serving(
 
 
 def cookie_key(settings: Settings) -> bytes:
-    """Whoever has only the client secret must not be able to sign cookies."""
+    """Whoever has only the client secret must not be able to sign cookies.
+
+    With a user's token there is no key to derive it from, so it is random, and sign-ins end with the process.
+    """
     assert settings.dashboard is not None
     private = "".join(settings.private_key.split()).encode()
     if settings.pbft is not None:  # a replica lacks the App's key
         private = settings.pbft.key
-    return hmac.digest(private, f"dashboard {settings.dashboard.client_secret}".encode(), "sha256")
+    return hmac.digest(
+        private or os.urandom(32),
+        f"dashboard {settings.dashboard.client_secret}".encode(),
+        "sha256",
+    )

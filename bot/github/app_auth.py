@@ -36,6 +36,7 @@ TOKEN_LONGEST = Duration(59 * 60_000)
 SKEW_NOTICED = Duration(30_000)
 REREAD = Duration(10_000)
 """How often a user's token is looked for while GitHub refuses it."""
+_REFUSED = "is refused and may have expired"
 
 _NO_KEY = "is no private key in PEM"
 _FLAWS = (
@@ -92,6 +93,11 @@ def given_token(value: str, variable: str) -> Token:
     return Token(value.strip(), Instant(0))
 
 
+def is_refusal(reason: str) -> bool:
+    """Whether ``reason`` says that GitHub refuses the user's token."""
+    return _REFUSED in reason
+
+
 class UserAuth:
     """A user's token from ``source``. ``read`` returns the token that is there now, and may block."""
 
@@ -102,18 +108,20 @@ class UserAuth:
         read: Callable[[], Token | None],
         now: Callable[[], Instant],
     ) -> None:
-        self.token, self._read, self._now = token, read, now
+        self.token, self.source, self._read, self._now = token, source, read, now
         remedy = "run `gh auth login`" if source == "gh" else "replace it, and start ecos again"
-        self.refusal = f"the token from {source} is refused and may have expired: {remedy}"
+        self.refusal = f"the token from {source} {_REFUSED}: {remedy}"
         self._read_at = Instant(0)
+        self._reading = asyncio.Lock()
 
     async def renewed(self, refused: Token) -> bool:
-        """Whether there is another token than the ``refused`` one by now."""
-        if self.token is refused and abs(self._now() - self._read_at) >= REREAD:
-            self._read_at = self._now()
-            with suppress(Misconfigured):
-                current = await asyncio.to_thread(self._read)
-                self.token = current or refused
+        """Whether there is another token than the ``refused`` one by now. Concurrent callers share one look."""
+        async with self._reading:
+            if self.token is refused and abs(self._now() - self._read_at) >= REREAD:
+                self._read_at = self._now()
+                with suppress(Misconfigured):
+                    current = await asyncio.to_thread(self._read)
+                    self.token = current or refused
         return self.token.value != refused.value
 
 

@@ -30,6 +30,8 @@ LARGE = 8_000_000
 LARGE_SECONDS = 120.0
 """The time limit for a large answer once it is its turn; a usual one has that of the client."""
 MOST_REDIRECTS = 3
+SHORTEST_TOKEN = 8
+"""A shorter one is no secret, and may be any word of an answer."""
 CONNECT_SECONDS = 5.0
 KEEPALIVE_SECONDS = 4.0
 """Shorter than any server's (uvicorn: 5 s), or a POST may use a connection that is just being closed."""
@@ -235,7 +237,10 @@ class GithubkitClient:
         etag = raw.headers.get("etag")
         if etag and raw.content and raw.status == 200 and cached:
             self._etags.put(key, Remembered(etag, raw.headers, raw.content))
-        return Answer(raw.status, raw.headers, _decoded(raw.content))
+        body = _decoded(raw.content)
+        if raw.status >= 300 or (isinstance(body, dict) and "errors" in body):
+            body = _decoded(_without(token, raw.content))
+        return Answer(raw.status, raw.headers, body)
 
     async def _exchange(
         self, call: Call, url: httpx.URL, headers: dict[str, str], progress: _Progress
@@ -292,6 +297,13 @@ def _decoded(content: bytes | None) -> Any:
         return json.loads(content) if content else None
     except (ValueError, RecursionError):
         return None
+
+
+def _without(token: Token, error: bytes | None) -> bytes | None:
+    """A server or a proxy may quote the request in its ``error``, which goes into the ledger."""
+    if error is None or len(token.value) < SHORTEST_TOKEN:
+        return error
+    return error.replace(token.value.encode(), b"(removed)")
 
 
 def _refused(outcome: Outcome) -> TypeGuard[Answer]:

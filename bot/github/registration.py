@@ -16,15 +16,17 @@ HOOK = "/app/hook/config"
 INSTALLATIONS = "/app/installations"
 RATE_LIMIT = "/rate_limit"
 DELIVERIES = "/app/hook/deliveries"
-_PATHS = frozenset({APP, HOOK, INSTALLATIONS, RATE_LIMIT, DELIVERIES})
+USER = "/user"
+SCOPES, EXPIRY = "x-oauth-scopes", "github-authentication-token-expiration"
+_PATHS = frozenset({USER, APP, HOOK, INSTALLATIONS, RATE_LIMIT, DELIVERIES})
 _REPOSITORY = re.compile(r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII)
 
-_HEADERS = ("date",)
+_HEADERS = ("date", SCOPES, EXPIRY)
 _PAGE = (("per_page", "100"),)
 
 
 def may_ask(path: str) -> bool:
-    """Whether ``path`` may be requested: what concerns the App, a repository itself, and the rules of its branches.
+    """Whether ``path`` may be requested: the App, the user, a repository itself, and the rules of its branches.
 
     https://docs.github.com/rest/apps, https://docs.github.com/rest/rate-limit, https://docs.github.com/rest/repos/rules
     """

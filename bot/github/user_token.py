@@ -32,6 +32,11 @@ class AsUser:
         self._user: Json = {}
         self._accounts: dict[InstallationId, Json] = {}
 
+    @property
+    def login(self) -> str | None:
+        """The user's, once GitHub has said it."""
+        return self._user.get("login")
+
     async def send(self, call: Call) -> Outcome:
         if call.path == "/app":
             return Answer(200, body={"id": STAND_IN, "slug": SLUG})

@@ -10,6 +10,7 @@ import structlog
 
 from bot.log.port import Fence
 from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.recovery import last_active
 from bot.record.entry import Committed
 from bot.record.fact import OperatorAnswered
 from bot.record.message import Message
@@ -142,6 +143,8 @@ class Shell:
                 _logger.info("leading", term=fence.term, replica=fence.replica)
             self._context.fence = fence
             self._context.recall()
+            if self._context.contact.polls:
+                self._context.was_away(last_active(self._context.history, self._context.now))
             self._leader.begin(persistent=True)
 
     def _begin_anew(self) -> None:

@@ -63,6 +63,10 @@ def token_installation(owner: UserId) -> InstallationId:
     return InstallationId(TOKENS + owner)
 
 
+def is_of_token(installation: InstallationId) -> bool:
+    return installation >= TOKENS
+
+
 def is_scan(installation: InstallationId | None) -> bool:
     return installation is not None and installation < 0
 

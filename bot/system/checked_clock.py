@@ -30,7 +30,8 @@ class CheckedClock:
     """Any thread may read it. ``steady``: milliseconds of a clock that never jumps; it may stand still while the
     machine sleeps. ``logged``: the time of the log's last entry, from which it counts until GitHub has answered.
 
-    Set ``ask`` to a function that makes GitHub answer. ``corrected`` is called after the time has jumped.
+    Set ``ask`` to a function that makes GitHub answer. ``corrected`` is called after the time has jumped, and
+    ``ticked`` at each comparison.
     """
 
     def __init__(
@@ -42,9 +43,10 @@ class CheckedClock:
         self._machine, self._steady, self._logged = machine, steady, logged
         self._offset = min(machine(), logged() or machine()) - steady()
         self._new = logged() is None
-        self._heard = self._doubted = self._refuted = False
+        self._heard = self._doubted = self._refuted = self._warned = False
         self.ask: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
         self.corrected: Callable[[], None] = lambda: None
+        self.ticked: Callable[[], None] = lambda: None
         self.fault: str | None = None
 
     def __call__(self) -> Instant:
@@ -85,6 +87,7 @@ class CheckedClock:
             if not self._heard:
                 self._count_from_log()
             self._note_doubt()
+            self.ticked()
             rounds = rounds + 1 if self._doubted or not self._heard else 0
             if rounds in FIRST_ASKS or (rounds and not rounds % ASK_EVERY):
                 await self.ask()
@@ -103,16 +106,22 @@ class CheckedClock:
             self._new = False
 
     def _note_doubt(self) -> None:
+        """A jump ahead is usually a sleep or a stop, so it gets a warning only if GitHub disagrees.
+
+        An answer from before the doubt does not count: it may have waited in the socket.
+        """
         ahead, log = self.ahead, structlog.get_logger()
-        if ahead and not self._doubted:
+        if bool(ahead) != self._doubted:
+            self._doubted, self._refuted = bool(ahead), False
+        if not self._warned and (ahead < 0 or (ahead and self._refuted)):
+            self._warned = True
             log.warning(
                 "the machine's clock is in doubt: ecos keeps its own time until GitHub confirms it",
                 seconds_ahead=ahead // 1000,
             )
-        elif self._doubted and not ahead:
+        elif self._warned and not ahead:
+            self._warned = False
             log.info("ecos follows the machine's clock again")
-            self._refuted = False
-        self._doubted = bool(ahead)
 
     def _set(self, now: int) -> None:
         before, self._offset = self(), now - self._steady()

@@ -9,8 +9,9 @@ from pathlib import Path
 import click
 import structlog
 
-from bot.app import Adapters
+from bot.app import Adapters, Bot
 from bot.cli.admin.supervised import end_with_parent, supervised
+from bot.cli.client.service import as_whom
 from bot.cli.terminal import pass_settings
 from bot.cluster.group.local import Shared
 from bot.config.folder import make_folder
@@ -72,7 +73,8 @@ def serve(
     if settings.poll and file is not None:
         raise Misconfigured("A group needs webhooks: leave out --poll, and unset ECOS_POLL")
     if not settings.app_id:
-        settings = replace(settings, user=user_auth(settings.github_host, environment))
+        hide = click.get_current_context().obj.redaction.add
+        settings = replace(settings, user=user_auth(settings.github_host, environment, hide))
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)
     for name, advice in misspelt(environment):
@@ -95,7 +97,11 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
             click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
             if replica.dashboard:
                 click.echo(f"Dashboard: {replica.dashboard}")
-            await _until(stop, replica)
+            introducing = asyncio.create_task(_introduce(replica.bot))
+            try:
+                await _until(stop, replica)
+            finally:
+                introducing.cancel()
     except (Outage, OSError) as error:
         if not started:
             raise
@@ -105,6 +111,16 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
         if isinstance(cause, Misconfigured):  # a restart does not help
             raise cause from None
         raise BrokenInvariant(f"the bot stopped: {error}") from error
+
+
+async def _introduce(bot: Bot) -> None:
+    """Say that ecos polls and, once GitHub has answered, as whom it writes."""
+    if not bot.settings.poll:
+        return
+    click.echo(f"It polls {bot.settings.github_host} for changes, and needs no webhook.")
+    while (polling := bot.polling())["writer"] is None:  # noqa: ASYNC110 nothing signals that
+        await asyncio.sleep(0.5)
+    click.echo(f"It writes {as_whom(polling)}.")
 
 
 async def _until(stop: asyncio.Event, replica: Running) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 
 import click
 
-from bot.cli.checkup import deliveries, machine, registration
+from bot.cli.checkup import deliveries, machine, polling, registration
 from bot.cli.checkup.crews import crews
 from bot.cli.checkup.dashboard import dashboard
 from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
@@ -19,7 +19,7 @@ from bot.cli.checkup.registration import Ask, Registered, registered
 from bot.cli.checkup.runtime import before_start, messaging, runtime
 from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
 from bot.cli.client.loopback import speak
-from bot.cli.client.service import bot_report, served, unserved
+from bot.cli.client.service import bot_report, has_token, served, unserved
 from bot.cli.output.formatting import counted, show_result
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import ledger_in
@@ -94,22 +94,29 @@ def _findings(
     ``member``: its name in a PBFT group.
     """
     yield machine.disk(environment)
-    if _needs_no_app(environment):
+    report = bot_report(environment)
+    if "polling" not in report and _needs_no_app(environment):
         yield from _of_scan(environment)
         return
     keyless = member not in (None, EXECUTOR_NAME)
     replica = list(machine.replica(environment))
     running = all(one.verdict is Status.OK for one in replica)
-    yield from [fault] if fault else machine.settings(environment, running, keyless=keyless)
+    way = polling.way_of(environment, report)
+    asks = running and not report.get("polling", {}).get("unreachable")
+    yield from (
+        [fault]
+        if fault
+        else machine.settings(environment, running, keyless=keyless, unused=way.unused)
+    )
     ask, app = cache(partial(_ask, environment)), None
     with suppress(Outage, UserMistake):  # `_github` says why
-        app = registered(ask, keyless=keyless) if running else None
+        app = registered(ask, keyless=keyless) if asks and not way.token else None
     yield from dashboard(environment, app)
     state, grouped = None, False
     try:
         with opened_ledger(environment) as history:
             state, grouped = recover(history), history.meta("group") is not None and not member
-            report = bot_report(environment)
+            report = bot_report(environment)  # not older than the state
             yield from machine.ledger(history, state)
             yield from _service(state, report, app)
             yield from _report(state, history, report, running=running)
@@ -118,7 +125,12 @@ def _findings(
     yield from machine.files(environment)
     yield from replica
     yield from runtime(environment)
-    yield from _github(environment, ask, state, keyless) if running else before_start(environment)
+    yield from polling.progress(report)
+    if asks:
+        yield from _github(environment, ask, state, way, keyless)
+    elif not running:
+        yield from before_start(environment)
+        yield from polling.token_to_start(environment) if way.token and not fault else ()
     if keyless:
         there = "deliveries, webhook, installations, policy and crews"
         yield skip("executor", f"run `ecos doctor` there for {there}")
@@ -135,16 +147,23 @@ def _problems(found: Iterable[Finding]) -> Iterator[Finding]:
 
 
 def _github(
-    environment: Mapping[str, str], ask: Ask, state: State | None, keyless: bool
+    environment: Mapping[str, str], ask: Ask, state: State | None, way: polling.Way, keyless: bool
 ) -> Iterator[Finding]:
     owners = name_lookup.owners(state or State())
     try:
-        yield from registration.registration(ask, owners, wall_clock, keyless=keyless)
+        if way.token:
+            yield from polling.user(ask, state or State())
+            yield from gates(ask, None, state or State())
+            return
+        yield from registration.registration(
+            ask, owners, wall_clock, keyless=keyless, polls=way.polls
+        )
         app = registered(ask, keyless=keyless)
         if app is not None and state is not None and not keyless:
             yield from gates(ask, app.number, state)
-            with opened_ledger(environment) as history:
-                yield from deliveries.listed(ask, app.number, history, state)
+            if not way.polls:
+                with opened_ledger(environment) as history:
+                    yield from deliveries.listed(ask, app.number, history, state)
     except (Misconfigured, Outage, UserMistake) as error:
         yield warn("GitHub", f"not all was checked: {error}")
 
@@ -176,6 +195,8 @@ def _service(state: State, report: Mapping[str, Any], app: Registered | None) ->
     if nobody is not None:
         say = warn if report.get("surveyed") is False else wrong
         yield say("service", f"nobody is served: {nobody}")
+    elif report.get("running") and has_token(state, report):
+        yield ok("service", f"for {', '.join(served(state))}")
     elif app is not None and app.installed is not None:
         gone = ", ".join(one for one in served(state) if one.casefold() not in app.installed)
         if gone:
@@ -216,7 +237,7 @@ def _wait(wait: Wait, now: int) -> Finding:
 
 def _signatures(report: Mapping[str, Any]) -> Iterator[Finding]:
     known = report.get("signatures")
-    if known is None:
+    if known is None or "polling" in report:
         return
     if not known["valid"] and not known["wrong"]:
         yield skip("signatures", "no webhook came since the start, so the secret was not tried")

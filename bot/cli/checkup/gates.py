@@ -37,8 +37,8 @@ class _Rule(Shape):
     parameters: _Parameters | None = None
 
 
-def gates(ask: Ask, app: int, state: State) -> Iterator[Finding]:
-    """A line for each repository with ``checks: gate``. ``app``: the number of ecos's App."""
+def gates(ask: Ask, app: int | None, state: State) -> Iterator[Finding]:
+    """A line for each repository with ``checks: gate``. ``app``: the number of ecos's App, if it has one."""
     for repo, known in sorted(state.repositories.items()):
         if known.installation is not None and level_of(state, repo) is CheckLevel.GATE:
             name = known.snapshot.name
@@ -52,7 +52,7 @@ def gates(ask: Ask, app: int, state: State) -> Iterator[Finding]:
                 )
 
 
-def _gate(ask: Ask, app: int, name: RepoName, installation: InstallationId) -> Finding:
+def _gate(ask: Ask, app: int | None, name: RepoName, installation: InstallationId) -> Finding:
     about = f"gate {name}"
     try:
         home = parse(answered(ask(f"/repos/{name}", installation)), _Repository, "a repository")
@@ -70,16 +70,17 @@ def _gate(ask: Ask, app: int, name: RepoName, installation: InstallationId) -> F
             f"no ruleset requires the check {DEPENDENCIES!r} on {branch}, so it stops nobody, unless a branch "
             "protection rule does: add it in the repository's settings, under Rules",
         )
-    if None in apps:
+    if None in apps and app is not None:
         return warn(
             about,
             f"{DEPENDENCIES!r} may come from any App: choose ecos as its source in the ruleset",
         )
-    if others := ", ".join(str(one) for one in apps if one != app):
+    if others := ", ".join(str(one) for one in apps if one not in (app, None)):
+        ecos, source = (f"is {app}", "ecos") if app else ("has none", '"any source"')
         return warn(
             about,
-            f"{DEPENDENCIES!r} must come from the App {others}, and ecos is {app}, so no pull request can merge: "
-            "choose ecos as its source in the ruleset",
+            f"{DEPENDENCIES!r} must come from the App {others}, and ecos {ecos}, so no pull request can merge: "
+            f"choose {source} as its source in the ruleset",
         )
     return ok(about, f"{branch} requires {DEPENDENCIES!r}")
 

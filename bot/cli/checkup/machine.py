@@ -3,7 +3,7 @@ people's texts or a secret, and whether the bot runs."""
 
 import os
 import shutil
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 from shlex import join, quote
 
@@ -29,14 +29,18 @@ _SOUND = {"ECOS_APP_ID": "1", KEY: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 
 
 def settings(
-    environment: Mapping[str, str], running: bool, *, keyless: bool = False
+    environment: Mapping[str, str],
+    running: bool,
+    *,
+    keyless: bool = False,
+    unused: Collection[str] = (),
 ) -> Iterator[Finding]:
     """One line for each setting. A running bot has its own settings, so missing ones are only a warning then.
 
-    ``keyless``: for a PBFT replica.
+    ``keyless``: for a PBFT replica. ``unused``: the variables that the bot does without.
     """
     say = warn if running else wrong
-    for name in (row.name for row in VARIABLES if row.name != KEY_PATH):
+    for name in (row.name for row in VARIABLES if row.name not in (KEY_PATH, *unused)):
         if name.startswith(("ECOS_DASHBOARD_", "ECOS_CLIENT_")):
             continue  # see dashboard.py
         given = (KEY, KEY_PATH) if name == KEY else (name,)

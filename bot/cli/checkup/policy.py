@@ -7,10 +7,11 @@ from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.cli.checkup.registration import Registered
 from bot.config.policy import check_change, doubts, losses, policy_hash, read_policy
 from bot.errors import Misconfigured
+from bot.state.imports import is_of_token
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef
 
-_MEND = "check the name, or install ecos there"
+_MEND = "check the name, and that the App or the token reaches it"
 
 
 def policy(
@@ -61,7 +62,9 @@ def _owners(owners: Sequence[str], state: State, app: Registered | None) -> Iter
     listed = app.installed if app else None
     logged = {account.login.casefold() for account in state.installations.values()}
     for owner in owners:
-        if owner.casefold() not in (logged if listed is None else listed):
+        if owner.casefold() not in logged and any(map(is_of_token, state.installations)):
+            yield warn(f"owner {owner}", "not served: check the name, and start ecos again")
+        elif owner.casefold() not in (logged if listed is None else listed):
             words = (
                 "ecos is not installed there, or suspended: install the App, or unlist the owner"
             )

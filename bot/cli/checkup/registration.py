@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
 from typing import Any
 
+from msgspec.structs import replace
+
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.errors import Outage
 from bot.github.app_auth import BACK_DATED, SKEW_NOTICED
@@ -60,11 +62,17 @@ def registered(ask: Ask, *, keyless: bool) -> Registered | None:
 
 
 def registration(
-    ask: Ask, owners: frozenset[str], now: Callable[[], Instant], *, keyless: bool = False
+    ask: Ask,
+    owners: frozenset[str],
+    now: Callable[[], Instant],
+    *,
+    keyless: bool = False,
+    polls: bool = False,
 ) -> Iterator[Finding]:
     """All lines about the App. ``owners``: those whose events are handled, case-folded; if empty, all are.
 
-    ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself.
+    ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself. An App that
+    ``polls`` needs no webhook and no events.
     """
     answer = ask(APP, None)
     at = Instant(answer.get("at", now()))  # the bot signs by its own clock
@@ -76,11 +84,14 @@ def registration(
         yield wrong("GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{where}")
         yield skip("App", "its permissions, events, webhook and deliveries were not checked")
         if "date" in answer.get("headers", ()):  # a wrong clock is one cause of a refusal
-            yield _clock(answer, at)
+            yield clock(answer, at)
         return
     yield ok("GitHub", f"the App is {app.slug}, number {app.id}")
-    yield _clock(answer, at)
+    yield clock(answer, at)
     yield from _permissions(app.permissions or {})
+    if polls:
+        yield from _installations(ask, owners, replace(app, events=()))
+        return
     yield from _events(app.events or ())
     if not keyless:
         yield from _hook(ask(HOOK, None))
@@ -182,7 +193,7 @@ def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> I
         )
     if not pending:
         yield ok(about, "has accepted all that the App asks for")
-    yield _rate(f"rate limit of {login}", ask(RATE_LIMIT, grant.id))
+    yield rate(f"rate limit of {login}", ask(RATE_LIMIT, grant.id))
 
 
 def _not_accepted(grant: Grant, app: App) -> Iterator[str]:
@@ -208,7 +219,7 @@ class _Limits(Shape):
     resources: _Resources
 
 
-def _rate(about: str, answer: GitHubAnswer) -> Finding:
+def rate(about: str, answer: GitHubAnswer) -> Finding:
     try:
         core = parse(answered(answer), _Limits, "the rate limit").resources.core
     except Outage as outage:
@@ -217,14 +228,15 @@ def _rate(about: str, answer: GitHubAnswer) -> Finding:
     return say(about, f"{core.remaining} of {core.limit} requests left this hour")
 
 
-def _clock(answer: GitHubAnswer, at: Instant) -> Finding:
+def clock(answer: GitHubAnswer, at: Instant, *, signs: bool = True) -> Finding:
+    """Only an App ``signs`` with the time."""
     try:
         theirs = parsedate_to_datetime(answer["headers"].get("date", ""))
     except ValueError:
         return warn("clock", "cannot be checked: GitHub named no date")
     off = (at - round(theirs.timestamp() * 1000)) / 1000
     words = f"{off:+.0f} s from GitHub's"
-    if abs(off) * 1000 >= BACK_DATED:
+    if signs and abs(off) * 1000 >= BACK_DATED:
         return wrong(
             "clock",
             f"{words}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP",

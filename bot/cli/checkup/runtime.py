@@ -55,7 +55,7 @@ def clock(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
     times = f"the machine's clock says {machine}, and ecos goes by {own}"
     if report["refuted"]:
         yield wrong("time", f"{times}, since GitHub disagrees: set the machine's clock")
-    else:
+    elif not bot_state.get("polling", {}).get("unreachable"):  # else it has slept, and is offline
         yield warn("time", f"{times} until GitHub confirms it: check the clock and the network")
 
 

@@ -6,7 +6,9 @@ from typing import Any
 from bot.cli.client.loopback import speak
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.say.log_text import when
 from bot.orchestrator.why.waits import STOPPED, SURVEY
+from bot.state.imports import is_of_token
 from bot.state.model import State
 
 TIMEOUT = 5.0
@@ -21,6 +23,30 @@ def bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
         return {}
     except (Outage, Misconfigured):
         return STOPPED
+
+
+def as_whom(polling: Mapping[str, Any]) -> str:
+    """``polling``: that part of the running bot's report."""
+    writer, source = polling["writer"], polling["token"]
+    if source is None:
+        return f"as {writer or 'the App'}"
+    return f"{f'as @{writer}' if writer else 'in your name'}, with the token from {source}"
+
+
+def how_far(polling: Mapping[str, Any]) -> str:
+    if polling["unreachable"]:
+        return f"waits since {when(polling['unreachable_since'])}: {polling['unreachable']}"
+    if polling["read_until"] is None:
+        return "is catching up"
+    count = polling["repositories"]
+    return f"has read {count} {'repository' if count == 1 else 'repositories'} up to {when(polling['read_until'])}"
+
+
+def has_token(state: State, report: Mapping[str, Any]) -> bool:
+    """Whether ecos runs with a user's token, or last did."""
+    if report.get("running"):
+        return bool(report.get("polling", {}).get("token"))
+    return any(map(is_of_token, state.installations))
 
 
 def served(state: State) -> tuple[str, ...]:
@@ -41,6 +67,10 @@ def unserved(state: State, report: Mapping[str, Any]) -> str | None:
     if suspended:
         return f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account"
     why = report.get("delays", {}).get(SURVEY)
+    if has_token(state, report):
+        if why is not None or report.get("surveyed") is False:
+            return "GitHub has not listed your repositories yet"
+        return f"GitHub knows none of the policy's owners ({', '.join(state.policy.owners)}): correct `owners`"
     if why is not None:
         return f"GitHub did not say where the App is installed ({why['why']})"
     if report.get("surveyed") is False:

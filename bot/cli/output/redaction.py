@@ -7,7 +7,7 @@ from typing import Any
 from bot.config.crews import KEY_FILE, model_secrets
 from bot.config.given import webhook_secrets
 from bot.config.values import is_path
-from bot.config.variables import KEY, KEY_PATH
+from bot.config.variables import KEY, KEY_PATH, USER_TOKENS
 from bot.crews.settings import HIDDEN
 
 _SECRETS = re.compile(
@@ -63,5 +63,5 @@ def secrets_of(environment: Mapping[str, str]) -> tuple[str, ...]:
     paths = (environment.get(name, "").strip() for name in (KEY_PATH, KEY_FILE))
     misplaced = (path for path in paths if not is_path(path))
     webhook = webhook_secrets(environment)
-    keys = (environment.get(name, "").strip() for name in (KEY, "ECOS_CLIENT_SECRET"))
+    keys = (environment.get(name, "").strip() for name in (KEY, "ECOS_CLIENT_SECRET", *USER_TOKENS))
     return (*webhook, *keys, *misplaced, *model_secrets(environment))

@@ -7,7 +7,7 @@ import click
 
 from bot.cli.checkup.policy import mistaken_files
 from bot.cli.client.ledger import Opened, opened
-from bot.cli.client.service import bot_report, served, unserved
+from bot.cli.client.service import as_whom, bot_report, how_far, served, unserved
 from bot.cli.output.formatting import plain, read_time, show, show_result, wants_json
 from bot.cli.output.markdown import on_terminal, show_markdown
 from bot.cli.scan.report import Report
@@ -74,6 +74,7 @@ def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
         "served": served(found.state),
         "unserved": unserved(found.state, report or {}),
         "waits": tuple(waits(found.state, found.history, report)),
+        "polling": (report or {}).get("polling"),
         "mistakes": dict(mistaken_files(found.state)),
     }
     return _with_words(plain(overview(found.state)) | plain(more), found)
@@ -90,6 +91,11 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
     nobody = unserved(found.state, report or {})
     serves = f"nobody: {nobody}" if nobody else ", ".join(served(found.state))
     yield f"  serves      {serves}", bool(nobody)
+    if polling := (report or {}).get("polling"):
+        yield f"  writes      {as_whom(polling)}", False
+        yield f"  polling     {how_far(polling)}", bool(polling["unreachable"])
+        for name, why in polling["failing"].items():
+            yield f"              {name} fails: {why}", True
     if report and "group" in report:
         yield f"  group       {report['group_summary']}", True
     yield f"  links       {now.links}, {now.confirmed} of them confirmed", False

@@ -71,10 +71,12 @@ class DigestWriter(FeatureWorker):
             planned = DIGESTS.of(context.state).items()
             first = min(((due, item) for item, due in planned if item not in waiting), default=None)
             at = Instant(max(first[0], context.since + CATCHING_UP)) if first else None
-            if first and at and at <= context.now:
+            if not (first and at and at <= context.now):
+                await changed.wait(at)
+            elif context.has_read(first[0], first[1].repo):
                 await self._propose(*first)
             else:
-                await changed.wait(at)
+                await changed.wait(context.next_poll())
 
     async def _propose(self, due: Instant, item: IssueId) -> None:
         """The rules run in a thread. They read no texts."""

@@ -61,9 +61,12 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             yield from _given_up(inbound, state)
             claims = CLAIMS.of(state)
             items = [one for one in _concerned(inbound.item, state) if one in claims]
-            if items and not inbound.imported and inbound.source.sender.id != situation.me:
+            if inbound.imported:  # it was found late, and may be older than the last sign of life
+                items = [one for one in items if claims[one].seen < inbound.comment.updated_at]
+            if items and inbound.source.sender.id != situation.me:
                 yield from _alive(items, inbound.source.sender, state)
-                if not inbound.edited and not any(one.reading.placed for one in situation.heard):
+                new = not (inbound.edited or inbound.imported)
+                if new and not any(one.reading.placed for one in situation.heard):
                     yield from _addressed(items, inbound, state)
         case ItemWritten(item=ItemSnapshot(kind=ItemKind.ISSUE)) if inbound.item.id in state.items:
             yield from _issue(inbound, situation)

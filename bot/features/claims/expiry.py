@@ -1,7 +1,8 @@
 """Automatic changes of a claim: it goes into review, ends with its pull request, or expires."""
 
+from bot.features.claims.absence import extension, missed
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
-from bot.features.claims.inbounds import ClaimDue
+from bot.features.claims.inbounds import ClaimDue, ClaimInterrupted
 from bot.features.claims.messages import ClaimEnding, ClaimLost
 from bot.orchestrator.inputs.adoption import adopted
 from bot.orchestrator.inputs.decision import NOTHING, Decision
@@ -34,11 +35,16 @@ GRACE = Duration(5 * 60_000)
 """No claim expires for this long after a start, since its holder could not reach ecos before."""
 PAUSE = Duration(1_000)
 """The interval between two checks of all claims."""
+LATE = Duration(5 * 60_000)
+"""With polling, a warning that is later than this extends the claim, so that its holder has the usual time to react."""
+Timed = ClaimDue | ClaimInterrupted
 
 
 def checked(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, ThreadLeft) and inbound.item in CLAIMS.of(situation.known):
         return Decision((ClaimEnded(inbound.item, End.REMOVED),))
+    if isinstance(inbound, ClaimInterrupted):
+        return Decision(extension(inbound, situation.known))
     if not isinstance(inbound, ClaimDue):
         return NOTHING
     item, state, now = inbound.item, situation.known, situation.now
@@ -126,24 +132,41 @@ class ClaimWatcher(FeatureWorker):
     async def run(self) -> None:
         context, scheduler = self._context, self._context.scheduler
         changed = context.watch(lambda state: state if CLAIMS.of(state) else None)
+        context.watch(lambda _: context.since, changed)
         while True:
             if due := self._due():
                 await scheduler.together([self._propose(one) for one in due])
             looked, claims = context.now, CLAIMS.of(context.state).values()
             times = (*map(_next_time, claims), Instant(context.since + GRACE) if claims else None)
+            if context.contact.polls and any(at and at <= looked for at in times[:-1]):
+                times += (context.next_poll(),)
             await changed.wait(
                 min((at for at in times if at and at > looked - PAUSE), default=None)
             )
             await scheduler.sleep_until(Instant(looked + PAUSE))
 
-    def _due(self) -> list[ClaimDue]:
+    def _due(self) -> list[Timed]:
         """The claims that need a decision and do not wait for one already."""
         context, now = self._context, self._context.now
-        waiting = {one.item for one in context.inbounds.values() if isinstance(one, ClaimDue)}
+        waiting = {one.item for one in context.inbounds.values() if isinstance(one, Timed)}
         items = sorted(one for one in CLAIMS.of(context.state) if one not in waiting)
-        every = (ClaimDue(item, now >= context.since + GRACE) for item in items)
-        return [one for one in every if changes(one, context.state, now)]
+        return [due for item in items if (due := self._need(item, now)) is not None]
 
-    async def _propose(self, due: ClaimDue) -> None:
+    def _need(self, item: IssueId, now: Instant) -> Timed | None:
+        """With polling, a claim's time stands still until the holder's signs of life were read."""
+        context, state = self._context, self._context.state
+        due, claim = ClaimDue(item, now >= context.since + GRACE), CLAIMS.of(state)[item]
+        if context.contact.polls:
+            if periods := missed(item, state, context.absences):
+                return ClaimInterrupted(item, periods)
+            wake = _next_time(claim)
+            if wake is not None and wake <= now:
+                if not context.has_read(Instant(0) if claim.holder.agent else wake, item.repo):
+                    due, now = ClaimDue(item, may_expire=False), Instant(wake - 1)
+                elif claim.stage is Stage.CLAIMED and now - wake > LATE:
+                    return ClaimInterrupted(item, ((wake, now),))
+        return due if changes(due, state, now) else None
+
+    async def _propose(self, due: Timed) -> None:
         cause = f"claim:{due.item.repo}/{due.item.number}@{self._context.state.applied}"
         await self._context.propose(Received(due), cause)

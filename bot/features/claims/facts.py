@@ -59,6 +59,15 @@ class ClaimRenewed(Fact):
     lasting: Duration | None = None
 
 
+@kind("claim-extended")
+class ClaimExtended(Fact):
+    """The claim gains the time ``by``, which ecos was away before ``upto``."""
+
+    item: IssueId
+    by: Duration
+    upto: Instant
+
+
 @kind("claim-staged")
 class ClaimStaged(Fact):
     item: IssueId
@@ -136,7 +145,14 @@ def _renew(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> Non
     if claim := CLAIMS.of(branch).get(fact.item):
         stage = Stage.CLAIMED if claim.stage is Stage.ENDING else claim.stage
         renewed = replace(claim, lasting=fact.lasting or claim.lasting, seen=now, stage=stage)
+        renewed = replace(renewed, extra=Duration(0), extended_at=Instant(0))
         CLAIMS.put(branch, fact.item, renewed, index)
+
+
+def _extend(branch: State, fact: ClaimExtended, index: Index, now: Instant) -> None:
+    if claim := CLAIMS.of(branch).get(fact.item):
+        extended = replace(claim, extra=Duration(claim.extra + fact.by), extended_at=fact.upto)
+        CLAIMS.put(branch, fact.item, extended, index)
 
 
 def _stage(branch: State, fact: ClaimStaged, index: Index, now: Instant) -> None:
@@ -190,6 +206,7 @@ def _consent(branch: State, fact: ConsentChanged, index: Index, now: Instant) ->
 FOLDS = (
     Fold(ItemClaimed, _claim),
     Fold(ClaimRenewed, _renew),
+    Fold(ClaimExtended, _extend),
     Fold(ClaimStaged, _stage),
     Fold(ClaimEnded, _end),
     Fold(LapsesCleared, lambda branch, fact, index, now: LAPSES.drop(branch, fact.item, index)),

@@ -6,7 +6,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.policy import Agent
 from bot.state.feature_tables.claims import Holder
-from bot.vocabulary import Duration, Index, IssueId, RepoId, TextId
+from bot.vocabulary import Duration, Index, Instant, IssueId, RepoId, TextId
 
 
 class Verb(StrEnum):
@@ -58,3 +58,11 @@ class ClaimDue(FeatureInbound):
 
     item: IssueId
     may_expire: bool
+
+
+@kind("claim-interrupted")
+class ClaimInterrupted(FeatureInbound):
+    """``periods``: from when to when ecos could not hear or warn the holder."""
+
+    item: IssueId
+    periods: tuple[tuple[Instant, Instant], ...]

@@ -4,7 +4,13 @@ from functools import partial
 
 from bot.features.claims import facts
 from bot.features.claims.filing import BUDGET
-from bot.features.claims.inbounds import AgentChanged, ClaimDue, ClaimRefused, WorkCalled
+from bot.features.claims.inbounds import (
+    AgentChanged,
+    ClaimDue,
+    ClaimInterrupted,
+    ClaimRefused,
+    WorkCalled,
+)
 from bot.features.claims.messages import (
     ClaimedEarly,
     ClaimEnding,
@@ -135,6 +141,13 @@ SENTENCES = (
     ),
     LogDescription(AgentChanged, lambda one, log: f"the operator changed the agent {one.name}"),
     LogDescription(ClaimDue, lambda one, log: f"the claim of {log.item(one.item)} needs a look"),
+    LogDescription(
+        ClaimInterrupted, lambda one, log: f"ecos was away while {log.item(one.item)} was claimed"
+    ),
+    LogDescription(
+        facts.ClaimExtended,
+        lambda one, log: f"the claim of {log.item(one.item)} lasts {one.by // 60_000} min longer",
+    ),
     LogDescription(
         facts.ItemClaimed, lambda one, log: f"{one.holder} claimed {log.item(one.item)}"
     ),

@@ -55,7 +55,7 @@ class FileWatcher(FeatureWorker):
             if outage is not None:
                 again = context.put_off(KEY, str(outage), failures)
                 failures += 1
-                await self._due.wait(again)
+                await context.contact.rest(self._due, again)
                 continue
             failures = 0
             times = (again for _, again in self._looks.values())

@@ -112,6 +112,9 @@ class Poller(FeatureWorker):
         if pace.beside_webhooks:
             self._since = Instant(max(self._began, min(marked, context.now - pace.deletions)))
             await context.scheduler.sleep_until(Instant(context.now + pace.wait))
+        else:  # `ecos doctor` sees by it how ecos last ran
+            await context.propose(Reconciled(context.state.reconciled), MARK)
+        context.contact.check, context.contact.polled = self._doubt, self._polled
         context.watch(lambda state: state.repositories, self._check)
         context.scheduler.start(self._compare("relations", pace.relations, self._relations))
         context.scheduler.start(self._compare("deletions", pace.deletions, self._deletions))
@@ -131,9 +134,7 @@ class Poller(FeatureWorker):
         if self._listing not in (None, summary) or (self._listing is None and self._lacks(listed)):
             context.survey_wanted()
         self._listing, paused = summary, not self._may_ask()
-        if context.unreachable:
-            context.unreachable = None
-            context.warn("GitHub answers again")
+        context.github_answered()
         self._listed_at = context.now
         if paused:
             self._fall_behind()
@@ -161,9 +162,16 @@ class Poller(FeatureWorker):
         return self._context.surveyed and {*listed} != {*self._context.state.repositories}
 
     def _lose(self, outage: Outage) -> None:
-        if not self._context.unreachable:
-            self._context.warn(f"{outage}; ecos keeps trying, and then catches up")
-        self._context.unreachable, self._listed_at = str(outage), Instant(0)
+        self._context.contact.lose(str(outage), self._context.now)
+        self._listed_at = Instant(0)
+
+    def _doubt(self) -> None:
+        """A call failed: the list of repositories shows whether that is an outage."""
+        if self._listed_at and self._context.now >= self._listed_at + self._pace.active:
+            self._check.set()
+
+    def _polled(self) -> dict[RepoId, Instant]:
+        return {repo: s.poll.polled for repo, s in self._served.items() if self._is_polled(repo)}
 
     async def _serve(self, listed: dict[RepoId, PushedRepository]) -> None:
         context, first = self._context, not self._served
@@ -222,6 +230,7 @@ class Poller(FeatureWorker):
                 await served.wake.wait(due)
             elif await self._attempt(repo, partial(self._poll, repo, served)):
                 failures = 0
+                context.contact.failing.pop(repo, None)
             else:
                 served.again = Instant(
                     context.now + min(context.limits.first_retry << failures, HOUR)
@@ -249,19 +258,18 @@ class Poller(FeatureWorker):
 
     async def _attempt(self, repo: RepoId, job: Job) -> bool:
         """Whether ``job`` succeeded. After a failure, the list of repositories shows whose it is."""
-        context, name = self._context, f"polling of {self._served[repo].listed.snapshot().name}"
+        context = self._context
         try:
             await job()
         except Outage as outage:
             if self._may_ask():
-                again = Instant(context.now + self._pace.quiet)
-                context.delays.note(name, str(outage), again, context.now)
-            if context.now >= self._listed_at + self._pace.active:
-                self._check.set()
+                context.contact.failing[repo] = str(outage)
+            self._doubt()
             return False
         except Exception as error:  # noqa: BLE001 whatever it is, the other repositories go on
             if self._is_polled(repo):  # else it left meanwhile
                 park(context, error, "polling")
+                context.contact.failing[repo] = "a bug in ecos, see `ecos parked`"
             return False
         return True
 

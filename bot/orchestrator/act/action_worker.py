@@ -61,10 +61,11 @@ class ActionWorker:
         self._agenda.fill()
 
     async def run(self) -> None:
-        """Start the due actions: replies to people first, then in log order, one for each target."""
+        """Start the due actions: replies to people first, then in log order, one for each target; none offline."""
+        contact = self._context.contact
         while True:
             wake = None
-            if (me := self._me()) is not None:
+            if (me := self._me()) is not None and not contact.offline:
                 while (action := self._agenda.take(self._context.now)) is not None:
                     self._context.scheduler.start(self._act(action, me))
                     # if the pacer holds this one back, no text is rendered for the next of its kind
@@ -73,7 +74,7 @@ class ActionWorker:
                 wake = min(
                     (*self._agenda.wakes(), *self._importing.stalls(), *behind), default=None
                 )
-            await self._due.wait(wake)
+            await contact.rest(self._due, wake)
 
     def look(self) -> None:
         """Wake the worker, since an action may be due."""
@@ -162,6 +163,7 @@ class ActionWorker:
         run = ActionRun(context, task, pending.cause, settling, background, self._lost)
         task = replace(task, send=run.send)
         end: End
+        since = context.since
         try:
             end = await settle(task) if settling else await perform(task)
             if isinstance(end, Performed) and _was_restored(task) and not run.began:
@@ -178,6 +180,8 @@ class ActionWorker:
             park(context, error, "writing", task.action.item)
             end, refused = GivenUp(_broke(error), run.began), None
         else:
+            if isinstance(end, GivenUp) and end.status is None and context.since > since:
+                end = Postponed(end.reason, context.now, end.uncertain)  # it ran through a sleep
             refused = None if settling else _refused(task, known, end)
         await self._write_down(task.id, pending, end, refused)
         if isinstance(task.action, Reply):
@@ -200,22 +204,26 @@ class ActionWorker:
             again = Instant(context.now + context.limits.renamed)
             end = Postponed("404: its repository may have moved", again, end.uncertain)
             refused = None
-        if isinstance(end, GivenUp) or (isinstance(end, Postponed) and not end.usual):
-            self._warn(action, pending, end.reason)
+        if isinstance(end, GivenUp):
+            self._warn(action, pending, end.reason, context.warn)
+        elif isinstance(end, Postponed) and not end.usual:
+            self._warn(action, pending, end.reason, context.contact.warn)
         elif isinstance(end, Performed) and end.refusal is not None:
-            self._warn(action, pending, end.refusal)
+            self._warn(action, pending, end.refusal, context.warn)
         entry = _entry(action, pending.cause, context.term, end)
         if not isinstance(entry, SettledEntry):
             entry = replace(entry, at=context.now, refused=refused)
         with context.locks.held(evolve.writes(context.state, entry)):
             await context.propose(entry, pending.cause)
 
-    def _warn(self, action: ActionId, pending: Pending, reason: str) -> None:
+    def _warn(
+        self, action: ActionId, pending: Pending, reason: str, warn: Callable[[str], None]
+    ) -> None:
         """Warn once for each kind of action and reason: a feature that a GitHub server lacks fails each time."""
         warning = (kind_of(pending.action), reason)
         if warning not in self._warned:
             self._warned.add(warning)
-            self._context.warn(f"action {action}: {reason}; see `ecos why {action}`")
+            warn(f"action {action}: {reason}; see `ecos why {action}`")
 
 
 def _was_restored(task: Task) -> bool:

@@ -153,7 +153,7 @@ class DecisionWorker:
         return waiting if waiting is not None and waiting.parked is None else None
 
     async def _sleep(self, pause: Duration) -> None:
-        await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
+        await self._context.rest(Instant(self._context.now + pause))
 
     async def _decide(self, cause: str) -> None:
         """Retry until the log shows ``cause`` as decided, parked or superseded."""
@@ -209,10 +209,8 @@ class DecisionWorker:
         let_in = context.state.let_in(source.installation if source else None)
         if work.failures == 0:
             work.since = context.now
-        if (
-            context.now - max(self._failing_since(work.cause, work.since, work.failures), let_in)
-            >= context.limits.outage
-        ):
+        since = max(self._failing_since(work.cause, work.since, work.failures), let_in)
+        if context.now - since >= context.limits.outage and not context.contact.offline:
             return await self._park(work.cause, OUTAGE + reason)
         again = context.put_off(work.cause, reason, work.failures)
         work.failures += 1
@@ -220,7 +218,7 @@ class DecisionWorker:
 
     def _failing_since(self, cause: str, first: Instant, failures: int) -> Instant:
         """Since when ``cause`` has been failing. ``first``: the first of the ``failures`` that this leader saw."""
-        return first
+        return max(first, self._context.since)
 
     def _disputed(self, work: _Work, reason: str) -> Duration:
         """The pause after the other PBFT replicas got another result. Usually they know a newer entry."""

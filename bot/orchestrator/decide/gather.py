@@ -23,7 +23,7 @@ from bot.record.detail import Detail, Details
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
 from bot.record.text import Text
-from bot.state.imports import is_scan
+from bot.state.imports import is_of_token, is_scan
 from bot.state.model import State
 from bot.vocabulary import (
     CommentId,
@@ -66,7 +66,7 @@ class GatherDependencies:
     """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
 
     ``rights``: a cache for the repositories that are being imported, managed by the import. If ``fetches`` is false,
-    items that an imported text names are not fetched.
+    items that an imported text names are not fetched. Without ``webhooks``, the App needs no events.
     """
 
     state: Callable[[], State]
@@ -75,6 +75,7 @@ class GatherDependencies:
     app: AppSeen | None = None
     rights: dict[RepoId, Rights] = field(default_factory=dict)
     fetches: bool = True
+    webhooks: bool = True
 
 
 async def gather(
@@ -109,7 +110,7 @@ async def gather(
     if (doubt := relation_recheck.question(inbound, state)) is not None:
         found.append(await _related(asking, *doubt))
     if examined and (lacks := await _lacks(asking, own)) is not None:
-        found.append(lacks)
+        found.append(lacks if around.webhooks else Lacks(lacks.permissions))
     asked = Asked(
         inbound,
         tuple(questions.commands),
@@ -185,6 +186,8 @@ async def _lacks(asking: Asking, installation: InstallationId | None) -> Lacks |
     """The permissions and events that ecos needs and does not have in ``installation``; ``None`` if it cannot know."""
     if installation is None:
         return None
+    if is_of_token(installation):  # GitHub does not say what a token may do
+        return Lacks()
     (outcome,) = await _ask(asking, (grant_call(installation),))
     try:
         return read_lacks(outcome)

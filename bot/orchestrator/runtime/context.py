@@ -5,6 +5,7 @@ proposed or sent.
 """
 
 import asyncio
+from collections import deque
 from collections.abc import AsyncIterator, Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -22,6 +23,7 @@ from bot.log.port import Fence
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.orchestrator.inputs.text_parsing import fetched, parsed, unread
 from bot.orchestrator.runtime.call_queue import CallQueue
+from bot.orchestrator.runtime.contact import Contact
 from bot.orchestrator.runtime.delays import Delays
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.locks import Locks
@@ -42,7 +44,7 @@ from bot.record.text import Place, Text
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import is_ahead
-from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, Term, TextId
+from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
 GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """Changes after which texts may be erased."""
@@ -56,6 +58,11 @@ BUSY_PAUSE = 0.05
 CONFIRMED = Duration(250)
 """A write that is delayed by more than this, by a new token, a slow connection or a freeze, confirms the lead again."""
 
+BRIEF = Duration(60_000)
+"""A shorter absence changes nothing."""
+ABSENCES = 100
+"""So many are remembered. Each is in the log soon after it has ended, if it matters."""
+
 
 @dataclass(slots=True)
 class _Watch:
@@ -65,11 +72,12 @@ class _Watch:
 
 
 class Context:
-    """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, or when its clock was
-    last corrected. ``inbounds``: the inbound of each waiting cause; ``leaving``: the causes among them that may erase
+    """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, came back from an
+    absence, or had its clock corrected. ``absences``: from when to when it was stopped, asleep or offline.
+    ``inbounds``: the inbound of each waiting cause; ``leaving``: the causes among them that may erase
     texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``EarlierEntries``.
     ``shut_out`` is called with an installation that gives no token, ``clock_set_back`` when all waits must restart.
-    ``broken`` is done when this replica must end. ``unreachable``: why polling does not reach GitHub, if so.
+    ``broken`` is done when this replica must end.
     ``behind_until``: how long refreshes wait at most for polling, which calls ``caught_up`` if it ends earlier.
     """
 
@@ -92,7 +100,8 @@ class Context:
         self.notices = Notices(ports.warn)
         self.shut_out: Callable[[InstallationId], None] = lambda _: None
         self.survey_wanted: Callable[[], None] = lambda: None
-        self.unreachable: str | None = None
+        self.contact = Contact(ports.warn, polls=not limits.has_webhooks)
+        self.absences: deque[tuple[Instant, Instant]] = deque(maxlen=ABSENCES)
         self.behind_until = Instant(0)
         self.caught_up: Callable[[], None] = lambda: None
         self.clock_set_back: Callable[[], None] = lambda: None
@@ -111,10 +120,10 @@ class Context:
     def begin(self, *, persistent: bool) -> None:
         """Cancel all coroutines, the persistent ones only if ``persistent``. All pending work is in the log."""
         self.scheduler.cancel(persistent=persistent)
+        self._watches: list[_Watch] = []
         self.since = self.now
         self.locks = Locks(self.scheduler)
         self.outgoing = CallQueue(self._pacer, self.scheduler, lambda: self.now)
-        self._watches: list[_Watch] = []
 
     def recall(self) -> None:
         """Have the pacer count what was written before this replica began to lead."""
@@ -144,12 +153,41 @@ class Context:
         """The current time. After a small step back of the clock, it stands still until the clock catches up."""
         reported = self._ports.now()
         if reported >= self._latest:
-            self._latest = reported
+            before, self._latest = self._latest, reported
+            if self.limits.asleep and before and reported - before > self.limits.asleep:
+                self.was_away(self.contact.lost_at if self.contact.offline else before)
         elif is_ahead(self._latest, reported):
             self._pacer.set_back(Duration(self._latest - reported))
             self._latest = reported
             self.clock_set_back()
         return self._latest
+
+    def was_away(self, left: Instant) -> None:
+        """Note an absence that ends now. Watches of ``since`` hear of it."""
+        if self._latest - left >= BRIEF:
+            self.absences.append((left, self._latest))
+            self.since = self._latest
+            self.scheduler.soon(self.recorded)
+
+    def github_answered(self) -> None:
+        """Called by the poller each time that GitHub has listed the repositories."""
+        now = self.now
+        if self.contact.offline:
+            self.was_away(self.contact.lost_at)
+        self.contact.answered(now)
+
+    def has_read(self, until: Instant, repo: RepoId) -> bool:
+        """Whether polling has read the changes ``until`` then and of the last absence, and works in ``repo``."""
+        contact = self.contact
+        if not contact.polls:
+            return True
+        works = not contact.offline and repo not in contact.failing
+        return works and contact.read_until >= max(until, self.since)
+
+    def next_poll(self) -> Instant:
+        """When to ask :meth:`has_read` again."""
+        assert self.limits.polling is not None, "asked only while polling is behind"
+        return Instant(self.now + self.limits.polling.retry)
 
     @property
     def term(self) -> Term:
@@ -162,8 +200,13 @@ class Context:
         wait = self.limits.pause(failures)
         again = Instant(self.now + wait)
         self.delays.note(work, why, again, self.now)
-        self.warn(f"{name or work}: {why}; asked again in {wait / 1000:.0f} s")
+        self.contact.warn(f"{name or work}: {why}; asked again in {wait / 1000:.0f} s")
         return again
+
+    async def rest(self, again: Instant) -> None:
+        """Wait for the retry time ``again``, or for the end of an outage."""
+        if again > self.now:
+            await self.contact.rest(Signal(self.scheduler), again)
 
     def standing(self, place: Place, content: str) -> TextId | None:
         """The text of the item's title or body if that is known to be ``content``.

@@ -60,7 +60,8 @@ class Limits:
     ``renamed``: the retry delay of a reply after a 404; the names of repositories are looked up meanwhile. ``thumbs``:
     how often a proposal is polled for reactions. ``redraft``: the delay between a change of its facts and a new draft
     of a section, so that a burst leads to one draft. ``expiry``: how long a proposal waits for an answer. ``run``,
-    ``day``: the model budget of one draft, and of all drafts of a day (UTC).
+    ``day``: the model budget of one draft, and of all drafts of a day (UTC). ``asleep``: after so long without a look
+    at the clock, the machine has slept; only where something looks more often.
     """
 
     first_retry: Duration = Duration(1_000)
@@ -81,6 +82,7 @@ class Limits:
     gathering: int = 64
     acting: int = 4
     polling: Polling | None = None
+    asleep: Duration | None = None
     timeouts: WriteTimeouts = field(default_factory=WriteTimeouts)
 
     @property

@@ -11,7 +11,7 @@ from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.entry import Committed
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten
-from bot.record.payload import Decided, Received
+from bot.record.payload import Decided, PolicyAdopted, Received, TermStarted
 from bot.state import snapshot
 from bot.state.fold import evolve
 from bot.state.model import State
@@ -100,3 +100,13 @@ def snapshot_of(state: State) -> Snapshot:
     blob = snapshot.save(state)
     digest = StateHash(sha256(blob).hexdigest())
     return Snapshot(state.applied, evolve.FOLD_VERSION, digest, blob)
+
+
+def last_active(history: Reading, now: Instant) -> Instant:
+    """The time of the last entry that no start wrote. ecos was stopped then or later; ``now`` if it never ran."""
+    starting = (codec.kind_of(TermStarted), codec.kind_of(PolicyAdopted))
+    for index in range(history.head().index, 0, -1):
+        committed = history.entry(Index(index))
+        if committed is not None and committed.entry.kind not in starting:
+            return committed.entry.recorded_at
+    return now

@@ -234,7 +234,7 @@ class ImportWorker:
         name = f"import of {self.context.state.repositories[repo].snapshot.name}"
         again = self.context.put_off(import_work(repo), reason, progress.failures, name)
         progress.failures += 1
-        await self.context.scheduler.sleep_until(again)
+        await self.context.rest(again)
 
     def _moved(self) -> None:
         for work in self._works.values():

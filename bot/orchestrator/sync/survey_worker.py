@@ -64,7 +64,7 @@ class SurveyWorker:
                 again, failures = context.put_off(SURVEY, str(outage), failures), failures + 1
                 self._wanted, self._deciding = True, False
                 self.opened()
-                await context.scheduler.sleep_until(again)
+                await context.rest(again)
                 continue
             failures, self._looked_at = 0, context.now
             for one in found:

@@ -17,6 +17,7 @@ from bot.vocabulary import Instant
 
 SURVEY = "survey"
 AT_WORK = "in progress"
+OFFLINE = "it goes on when GitHub answers again"
 STOPPED: Mapping[str, Any] = {"running": False}
 _NOUNS = {
     WaitKind.EVENTS: ("event to decide", "events to decide"),
@@ -56,6 +57,8 @@ def _why(group: Backlog, state: State, history: Reading, report: Mapping[str, An
     if report == STOPPED:
         return "ecos does not answer: does `ecos serve` run?"
     report = report or {}
+    if report.get("polling", {}).get("unreachable"):
+        return OFFLINE
     calls = ("read", "write") if group.what is WaitKind.UPDATES else ("read",)
     held = report.get("held", {})
     until = max((held.get(f"{call} {group.home}", 0) for call in calls), default=0)

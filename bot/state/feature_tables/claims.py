@@ -64,7 +64,10 @@ class Stage(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """``token``: the index of the claim's entry. ``seen``: the last sign of life. ``pull``: the one in review."""
+    """``token``: the index of the claim's entry. ``seen``: the last sign of life. ``pull``: the one in review.
+
+    ``extra``: the time that it gained since ``seen`` because ecos was away, counted up to ``extended_at``.
+    """
 
     holder: Holder
     token: Index
@@ -72,12 +75,14 @@ class Claim:
     seen: Instant
     stage: Stage = Stage.CLAIMED
     pull: IssueId | None = None
+    extra: Duration = Duration(0)
+    extended_at: Instant = Instant(0)
 
     @property
     def until(self) -> Instant | None:
         """When the claim expires without a sign of life; ``None`` in a stage in which it does not expire."""
         expires = self.stage in (Stage.CLAIMED, Stage.ENDING)
-        return Instant(self.seen + self.lasting) if expires else None
+        return Instant(self.seen + self.lasting + self.extra) if expires else None
 
 
 @dataclass(frozen=True, slots=True)

@@ -60,7 +60,8 @@ class Staffing:
                         await self.follow()
             except (Outage, UserMistake, TimeoutError) as error:
                 why = str(error) or "no answer in time"
-                self._ports.warn(f"offers are not up to date: {why}; tried again in {PAUSE} s")
+                warn = self.roster.calls.replica.contact.warn
+                warn(f"offers are not up to date: {why}; tried again in {PAUSE} s")
                 await asyncio.sleep(PAUSE)
 
     async def follow(self) -> None:

@@ -51,10 +51,15 @@ class ProposalWatcher(FeatureWorker):
         context, look_at = self._context, None
         while (draft := OPEN.of(context.state).get(name)) is not None:
             lapses = Instant(max(draft.at, self._shown_at(draft)) + context.limits.expiry)
+            call = self._thumbs(draft)
             if lapses <= context.now:
+                if not context.has_read(lapses, draft.item.repo):
+                    await self._looks[name].wait(context.next_poll())
+                    continue
+                if call is not None and context.contact.polls:  # ecos may have been away for days
+                    await self._look(name, call)
                 await self._say(f"crew:{name}:lapsed", DraftLapsed(name, draft.item))
                 return
-            call = self._thumbs(draft)
             if call is not None:
                 look_at = look_at or self._next(draft)
                 if look_at <= context.now:

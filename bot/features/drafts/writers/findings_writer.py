@@ -12,7 +12,6 @@ from bot.features.drafts.quoting import place_of
 from bot.features.drafts.table import SECTIONS, Draft
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.draft_writer import DraftWriter
-from bot.orchestrator.runtime.scheduler import Signal
 from bot.record.draft import Purpose
 from bot.record.session import Note, NoteKind, SessionId
 from bot.record.text import Text, salted
@@ -20,7 +19,7 @@ from bot.state.feature_tables.sessions import SESSIONS, Contents, Session, logge
 from bot.text.address import visible
 from bot.text.escape import inert
 from bot.text.templates import Macros, Markdown
-from bot.vocabulary import DraftId, Instant, TextId
+from bot.vocabulary import DraftId, TextId
 
 KINDS = (NoteKind.DECISION, NoteKind.FINDING)
 """The kinds of notes, by priority if not all fit."""
@@ -91,9 +90,7 @@ class FindingsWriter(DraftWriter):
             try:
                 report, texts = await self._read(name, draft)
             except Outage as outage:
-                pause = context.limits.pause(next(failures))
-                context.warn(f"draft {name}: {outage}; asked again in {pause / 1000:.0f} s")
-                await Signal(context.scheduler).wait(Instant(context.now + pause))
+                await context.rest(context.put_off(f"draft {name}", str(outage), next(failures)))
             else:
                 await self._report(report, texts)
                 return
