@@ -165,7 +165,7 @@ class Replica:
         return {
             "app": app and app.slug,
             "repositories": len(polled),
-            "read_until": contact.read_until or None,
+            "read_until": (contact.read_until or None) if self._context.surveyed else None,
             "unreachable": contact.unreachable,
             "unreachable_since": contact.lost_at if contact.offline else None,
             "failing": {str(known[repo].snapshot.name): contact.failing[repo] for repo in failing},

@@ -63,6 +63,7 @@ COMMITTED = Answer(202, "committed")
 NOT_OURS = Answer(204, "ignored")
 NOT_LISTED = Answer(204, "not-listed")
 UNSIGNED = Answer(401, "unsigned", "the signature is missing or wrong\n")
+NO_SECRET = Answer(401, "refused", "ecos polls GitHub, and takes no webhooks\n")
 WRONG_METHOD = Answer(405, "wrong-method", "send deliveries with POST\n")
 TOO_MUCH = Answer(413, "too-large", "the delivery is too large for the log\n")
 AWAY = Answer(503, "unavailable", "not committed: please deliver again\n")
@@ -114,6 +115,8 @@ class WebhookEndpoint:
         """The body, or why it was not read to its end."""
         if scope["method"] != "POST":
             return WRONG_METHOD
+        if not self.hook.secrets:
+            return NO_SECRET
         if claimed(headers.get(b"x-hub-signature-256", b"")) is None:
             return UNSIGNED
         hook = self.hook

@@ -24,6 +24,7 @@ SECRETS = {
     "ECOS_PRIVATE_KEY": "s3cret-pem",
     "ECOS_WEBHOOK_SECRET": "s3cret-hook",
     "GITHUB_TOKEN": "s3cret-github",
+    "GH_TOKEN": "s3cret-gh",
     "REDIS_URL": "redis://s3cret",
     "OPENAI_API_KEY": "s3cret-model",
     "OTEL_EXPORTER_OTLP_ENDPOINT": "http://s3cret",

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from email.utils import formatdate
 
 import pytest
+from structlog.testing import capture_logs
 
 from bot.system import checked_clock as checked
 from bot.system.checked_clock import CheckedClock
@@ -129,3 +130,25 @@ async def test_without_github_a_member_counts_on_from_what_it_copies_and_keeps_a
         await asyncio.sleep(0)
     running.cancel()
     assert (seen, clock()) == ([NOW - DAY, *[NOW - HOUR] * 7], NOW)
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(("github", "warnings"), [(None, 0), (NOW + DAY, 0), (NOW, 1)])
+async def test_a_jump_ahead_gets_a_warning_only_if_github_disagrees(
+    monkeypatch: pytest.MonkeyPatch, github: int | None, warnings: int
+) -> None:
+    monkeypatch.setattr(checked, "INTERVAL", 0)
+    clock = (machine := Machine()).start(NOW)
+    machine.wall += DAY
+    clock.hear(date(NOW))  # it waited in the socket
+
+    async def ask() -> None:
+        clock.hear(None if github is None else date(github))
+
+    clock.ask = ask
+    with capture_logs() as logs:
+        running = asyncio.create_task(clock.run())
+        for _ in range(20):
+            await asyncio.sleep(0)
+        running.cancel()
+    assert len(logs) == warnings

@@ -37,6 +37,8 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
 
 _NEED_A_START = ("ledger", "replica", "service", "waits")
+_ALWAYS = ("polling", "writes")
+"""These are shown even if they are in order."""
 STALLED = Duration(15 * 60_000)
 """Work that has waited for longer, for no known reason, gives a warning."""
 
@@ -81,6 +83,7 @@ def _lines(found: Sequence[Finding], *, everything: bool) -> Iterator[str]:
     for status in Status:
         lines = [str(one) for one in found if one.verdict is status]
         if status is Status.OK and lines and not everything:
+            yield from (str(row) for row in found if row.verdict is status and row.about in _ALWAYS)
             yield f"{status:<5}  {counted(len(lines), 'check')} passed: `ecos doctor --all` shows them"
         else:
             yield from lines
@@ -116,7 +119,6 @@ def _findings(
     try:
         with opened_ledger(environment) as history:
             state, grouped = recover(history), history.meta("group") is not None and not member
-            report = bot_report(environment)  # not older than the state
             yield from machine.ledger(history, state)
             yield from _service(state, report, app)
             yield from _report(state, history, report, running=running)

@@ -14,8 +14,9 @@ from bot.cli.plans.workflow import annotate, pull_of, summarize
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
+from bot.config.user_token import token_for
 from bot.errors import Misconfigured, UserMistake
-from bot.github.app_auth import given_token
+from bot.github.app_auth import Token, given_token
 from bot.github.client import GithubkitClient
 from bot.github.limits import is_limit
 from bot.github.own.attribution import Attribution
@@ -67,12 +68,12 @@ def check_command(
 ) -> int:
     """Say what a pull request waits for, without the App.
 
-    It says the same as the App's check `ecos / dependencies`, needs only a token in GITHUB_TOKEN, and writes nothing.
-    In a workflow, the pull request is that of the event. The exit code is 1 if the level is `gate` and something is
-    open. docs/checks.md#without-the-app has the GitHub Action.
+    It says the same as the App's check `ecos / dependencies`, needs only a token (GITHUB_TOKEN, or else GH_TOKEN or
+    that of `gh`), and writes nothing. In a workflow, the pull request is that of the event. The exit code is 1 if the
+    level is `gate` and something is open. docs/checks.md#without-the-app has the GitHub Action.
     """
     settings = _settings(environment)
-    token = given_token(environment.get("GITHUB_TOKEN", ""), "GITHUB_TOKEN")
+    token = _token(settings, environment)
     ref = _meant(pull, settings) if pull else pull_of(environment)
     with asking(GithubkitClient(settings.github_api_url, token)) as ask:
         runs, notes = _checked(ref, level, settings, _retrying(_attributing(ask)))
@@ -93,6 +94,13 @@ def _settings(environment: Environment) -> Settings:
     api = environment.get("GITHUB_API_URL", "").strip()
     named = {"ECOS_GITHUB_API_URL": api} if api else {}
     return read_settings({**environment, **named}, complete=False)
+
+
+def _token(settings: Settings, environment: Environment) -> Token:
+    """Without the variable of a workflow, the user's own, as for ``ecos serve --poll``."""
+    given = environment.get("GITHUB_TOKEN", "")
+    own = None if given.strip() else token_for(settings.github_host, environment)[0]
+    return own or given_token(given, "GITHUB_TOKEN")
 
 
 def _meant(words: str, settings: Settings) -> IssueRef:
@@ -129,7 +137,7 @@ def _retrying(ask: Ask) -> Ask:
             return outcome
         if outcome.status == 401:
             raise Misconfigured(
-                "GITHUB_TOKEN: GitHub refuses it; it may have expired, so give a new one"
+                "GITHUB_TOKEN: GitHub refuses it, or the token in its place; it may have expired, so give a new one"
             )
         if outcome.status == 403 and path.endswith("/permission"):
             return Answer(404)
