@@ -157,7 +157,7 @@ def _auth(
 def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None) -> LoopLimits:
     """The limits with the way to poll, and the budgets for language models from the settings."""
     polling = timeouts.polling if settings.poll else timeouts.slow_polling
-    limits = replace(timeouts.loop, polling=polling, asleep=clock and TOLERANCE)
+    limits = replace(timeouts.loop, polling=polling, asleep=TOLERANCE if clock else None)
     if settings.pbft is not None:  # else a liar could park a cause by superseding its decision
         # and its replicas accept only what GitHub signed
         limits = replace(limits, superseded=sys.maxsize, polling=None)
@@ -374,7 +374,7 @@ class Bot:
         if self.clock is not None:
             more["clock"] = self.clock.report()
         if self.settings.poll:
-            more["polling"] = self.polling()
+            more["polling"] = {**self.polling()}
         return {"running": True, **more, **self.replica.report()}
 
     def _log_check(self) -> Check:

@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 from bot.errors import Misconfigured, Outage
 from bot.github.limits import is_limit
 from bot.github.objects import instant, parse
-from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.port import REFUSED, Answer, Call, NoAnswer, NoToken, Outcome
 from bot.system.tasks import cancel
 from bot.vocabulary import Duration, InstallationId, Instant
 
@@ -36,7 +36,6 @@ TOKEN_LONGEST = Duration(59 * 60_000)
 SKEW_NOTICED = Duration(30_000)
 REREAD = Duration(10_000)
 """How often a user's token is looked for while GitHub refuses it."""
-_REFUSED = "is refused and may have expired"
 
 _NO_KEY = "is no private key in PEM"
 _FLAWS = (
@@ -93,11 +92,6 @@ def given_token(value: str, variable: str) -> Token:
     return Token(value.strip(), Instant(0))
 
 
-def is_refusal(reason: str) -> bool:
-    """Whether ``reason`` says that GitHub refuses the user's token."""
-    return _REFUSED in reason
-
-
 class UserAuth:
     """A user's token from ``source``. ``read`` returns the token that is there now, and may block."""
 
@@ -110,7 +104,7 @@ class UserAuth:
     ) -> None:
         self.token, self.source, self._read, self._now = token, source, read, now
         remedy = "run `gh auth login`" if source == "gh" else "replace it, and start ecos again"
-        self.refusal = f"the token from {source} {_REFUSED}: {remedy}"
+        self.refusal = f"the token from {source} {REFUSED}: {remedy}"
         self._read_at = Instant(0)
         self._reading = asyncio.Lock()
 

@@ -16,7 +16,7 @@ from bot.config.values import yes_or_no
 from bot.config.variables import KEY, KEY_PATH, texts_of
 from bot.errors import Misconfigured, Outage
 from bot.features.polling.worker import MARK
-from bot.github.app_auth import is_refusal
+from bot.github.port import REFUSED
 from bot.github.registration import EXPIRY, RATE_LIMIT, SCOPES, USER
 from bot.orchestrator.runtime.recovery import recover
 from bot.state.model import State
@@ -58,7 +58,7 @@ def progress(report: Mapping[str, Any]) -> Iterator[Finding]:
     if polling is None:
         return
     if why := polling["unreachable"]:
-        say = wrong if is_refusal(why) else warn
+        say = wrong if REFUSED in why else warn
         yield say("polling", f"{how_far(polling)}; ecos keeps trying, and then catches up")
         yield skip("GitHub", "not asked, since it does not answer the bot")
         return

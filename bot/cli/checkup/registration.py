@@ -1,12 +1,10 @@
 """Checks the App on GitHub: permissions, events, webhook, installations, rate limits and clock. The bot asks GitHub."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
 from typing import Any
-
-from msgspec.structs import replace
 
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.errors import Outage
@@ -27,6 +25,8 @@ GitHubAnswer = Mapping[str, Any]
 """GitHub's answer as the bot returns it: ``status``, ``headers`` and ``body``, or ``reason``."""
 Ask = Callable[[str, int | None], GitHubAnswer]
 """Lets the bot request a path from GitHub, as the App or as one of its installations."""
+Events = Collection[str]
+"""Those of the App that an installation has to accept."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,13 +89,10 @@ def registration(
     yield ok("GitHub", f"the App is {app.slug}, number {app.id}")
     yield clock(answer, at)
     yield from _permissions(app.permissions or {})
-    if polls:
-        yield from _installations(ask, owners, replace(app, events=()))
-        return
-    yield from _events(app.events or ())
+    yield from () if polls else _events(app.events or ())
     if not keyless:
-        yield from _hook(ask(HOOK, None))
-        yield from _installations(ask, owners, app)
+        yield from () if polls else _hook(ask(HOOK, None))
+        yield from _installations(ask, owners, app, () if polls else app.events or ())
 
 
 def _permissions(held: Mapping[str, str]) -> Iterator[Finding]:
@@ -159,7 +156,7 @@ def _hook(answer: GitHubAnswer) -> Iterator[Finding]:
         yield warn("webhook, certificate", "GitHub does not check it: enable SSL verification")
 
 
-def _installations(ask: Ask, owners: frozenset[str], app: App) -> Iterator[Finding]:
+def _installations(ask: Ask, owners: frozenset[str], app: App, events: Events) -> Iterator[Finding]:
     answer = ask(INSTALLATIONS, None)
     try:
         grants = parse(answered(answer), list[Grant], "installations")
@@ -169,10 +166,12 @@ def _installations(ask: Ask, owners: frozenset[str], app: App) -> Iterator[Findi
     if not grants:
         yield wrong("installations", "none: install the App")
     for grant in grants:
-        yield from _installation(grant, ask, owners, app)
+        yield from _installation(grant, ask, owners, app, events)
 
 
-def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> Iterator[Finding]:
+def _installation(
+    grant: Grant, ask: Ask, owners: frozenset[str], app: App, events: Events
+) -> Iterator[Finding]:
     login = actor(grant.account).login
     about = f"installation {login}"
     if grant.suspended_at is not None:
@@ -183,7 +182,7 @@ def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> I
     if owners and login.casefold() not in owners:
         yield warn(about, "the policy does not list this owner: its events are ignored")
         return
-    pending = tuple(_not_accepted(grant, app))
+    pending = tuple(_not_accepted(grant, app, events))
     for name in pending:
         say = warn if name.partition(":")[0] in OPTIONAL else wrong
         kind = "permission" if ":" in name else "event"
@@ -196,12 +195,12 @@ def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> I
     yield rate(f"rate limit of {login}", ask(RATE_LIMIT, grant.id))
 
 
-def _not_accepted(grant: Grant, app: App) -> Iterator[str]:
+def _not_accepted(grant: Grant, app: App, subscribed: Events) -> Iterator[str]:
     """What ecos needs and the App asks for, and the installation does not give yet."""
     for name in lacking(grant.permissions):
         if name not in lacking(app.permissions or {}):
             yield f"{name}: {PERMISSIONS[name]}"
-    heard, subscribed = grant.events, app.events or ()
+    heard = grant.events
     if heard is not None:
         yield from (event for event in EVENTS if event in subscribed and event not in heard)
 

@@ -7,7 +7,7 @@ retries by itself.
 from collections import deque
 from collections.abc import Callable, Mapping
 
-from bot.github.app_auth import is_refusal
+from bot.github.port import REFUSED
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.vocabulary import Instant, RepoId
 
@@ -57,9 +57,9 @@ class Contact:
         self._held.clear()
         if before is None:
             self.lost_at = now
-        if before is None or (is_refusal(why) and not is_refusal(before)):
+        if before is None or (REFUSED in why and REFUSED not in before):
             self._warn(f"{why}; ecos keeps trying, and then catches up")
-        elif is_refusal(before):
+        elif REFUSED in before:
             self.unreachable = before
 
     def answered(self, now: Instant) -> None:

@@ -21,12 +21,12 @@ from bot.dashboard.service import cookie_key
 from bot.github.app_auth import REREAD
 from bot.github.client import GithubkitClient
 from bot.github.port import Answer, Call, NoAnswer
-from bot.lab.sandbox import wire
+from bot.lab.sandbox import acts, wire
 from bot.lab.sandbox.world import World
 from bot.running import running
 from bot.state.feature_tables.claims import CLAIMS
 from bot.system.clock import steady_clock, wall_clock
-from bot.vocabulary import HOUR, Instant
+from bot.vocabulary import HOUR, Instant, RepoName
 from tests.cli.living import LONG_TIMEOUTS, WAZAA, Life, sandbox, settled
 from tests.cli.scan.test_token import fake_gh
 from tests.end_to_end.process import ecos, inherited, serving
@@ -187,6 +187,10 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
 async def test_a_day_with_a_token_leaves_it_nowhere(tmp_path: Path) -> None:
     async with laptop_in(tmp_path) as laptop, httpx.AsyncClient(trust_env=False) as http:
         life = laptop.life
+        for repo, number in ((WAZAA, 29), (RepoName("gerivdb", "FLUENCE"), 20)):
+            life.world.act(
+                acts.Comment("anna", repo, number, "So it is polled often"), wall_clock()
+            )
         async with serving(laptop.settings(*APP), None, "--poll") as served:
             levels = await laptop.doctor(until="has read 2 repositories")
             assert levels["wrong"] + levels["warn"] + levels["skip"] == []
@@ -204,8 +208,8 @@ async def test_a_day_with_a_token_leaves_it_nowhere(tmp_path: Path) -> None:
 
             laptop.echoes = {}
             laptop.accept(SECOND)
-            (refused,) = (await laptop.doctor(until="gh auth login"))["wrong"]
-            assert refused.startswith("polling: waits since")
+            (refused,) = (await laptop.doctor(until="waits since"))["wrong"]
+            assert "run `gh auth login`" in refused
             assert "gh auth login" in await laptop.run("status")
             laptop.sign_in(SECOND)
             life.say("anna", "/ecos doctor")
