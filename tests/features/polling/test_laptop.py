@@ -21,6 +21,7 @@ from bot.dashboard.service import cookie_key
 from bot.github.app_auth import REREAD
 from bot.github.client import GithubkitClient
 from bot.github.port import Answer, Call, NoAnswer
+from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.lab.sandbox import acts, wire
 from bot.lab.sandbox.world import World
 from bot.running import running
@@ -123,7 +124,7 @@ async def test_the_client_picks_up_a_renewed_token_and_it_is_hidden_from_then_on
     monkeypatch.setattr("bot.config.user_token.wall_clock", lambda: wall_clock() + ahead[0])
     async with laptop_in(tmp_path) as laptop:
         auth = user_auth("github.example", {}, hidden.add)
-        async with GithubkitClient(laptop.life.box.api_url, auth, timeout=60) as client:
+        async with GithubkitClient(laptop.life.box.api_url, auth, timeout=CLIENT_TIMEOUT) as client:
             laptop.accept(SECOND)
             refused = await client.send(who)
             laptop.sign_in(SECOND)
@@ -196,6 +197,7 @@ async def test_a_day_with_a_token_leaves_it_nowhere(tmp_path: Path) -> None:
             assert levels["wrong"] + levels["warn"] + levels["skip"] == []
             assert "writes: as @anna, with the token from gh" in levels["ok"]
             assert "ok     polling: ecos asks GitHub" in await laptop.run("doctor")
+            agent = json.loads(await laptop.run("agent", "add", "ada", "--as", "anna", "--json"))
             laptop.scopes = "public_repo"
             assert "private repositories are left out" in (await laptop.doctor())["warn"][0]
 
@@ -212,14 +214,13 @@ async def test_a_day_with_a_token_leaves_it_nowhere(tmp_path: Path) -> None:
             assert "run `gh auth login`" in refused
             assert "gh auth login" in await laptop.run("status")
             laptop.sign_in(SECOND)
-            life.say("anna", "/ecos doctor")
+            life.say("anna", "/ecos doctor\n/ecos agent ada")
             await until(laptop.replies)
             assert any("Nothing to fix" in c.body for c in life.world.store.comments.values())
 
             api = {"ECOS_GITHUB_API_URL": life.box.api_url}
             _, _, complaint = await ecos(laptop.terminal | api, "check", "gerivdb/WAZAA#29")
             assert "pull request" in complaint, "it has read the issue with the token from gh"
-            agent = json.loads(await laptop.run("agent", "add", "ada", "--as", "anna", "--json"))
             assert "You hold" in await mcp(http, served.url, agent["token"], "next")
             signed = {"x-hub-signature-256": sign(b"{}", b"")}
             hook = await http.post(f"{served.url}/webhooks", content=b"{}", headers=signed)
