@@ -102,12 +102,21 @@ def pbft_member(environment: Mapping[str, str]) -> str | None:
 
 def is_scanned(environment: Mapping[str, str]) -> bool:
     """Whether a scan filled the data folder, and no server has gone on with it."""
+    return (app := _last_app(environment)) is not None and app.scans
+
+
+def is_served_as_user(environment: Mapping[str, str]) -> bool:
+    """Whether the last server on the data folder had a user's token."""
+    return (app := _last_app(environment)) is not None and app.as_user
+
+
+def _last_app(environment: Mapping[str, str]) -> AppSeen | None:
     if not _exists(ledger_to_read(data_dir(environment))):
-        return False
+        return None
     with opened_ledger(environment) as history:
         newest = history.newest("decided")
     decided = codec.decode(newest.entry) if newest else None
-    return isinstance(decided, Decided) and decided.observed.app.scans
+    return decided.observed.app if isinstance(decided, Decided) else None
 
 
 @contextmanager

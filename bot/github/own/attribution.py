@@ -7,10 +7,9 @@ import json
 from datetime import datetime
 from typing import Any, TypeVar
 
-import msgspec
-
+from bot.errors import Outage
 from bot.github.changes import IssueEvent, Json
-from bot.github.objects import Account, Id, Shape, instant
+from bot.github.objects import Account, Id, Shape, instant, parse
 from bot.github.own.authorship import Authorship, Deed, Text, Writer
 from bot.github.own.deeds import Deeds, edited, split
 from bot.github.own.seal import SIGN, seal_in
@@ -18,7 +17,7 @@ from bot.github.thumbs import Reaction
 from bot.github.user_token import ACCOUNT
 from bot.record.observed import STAND_IN
 from bot.text.section import without_sections
-from bot.vocabulary import IssueRef, UserId
+from bot.vocabulary import Instant, IssueRef, UserId
 
 T = TypeVar("T")
 ANOTHER = ACCOUNT | {"id": STAND_IN - 1}
@@ -41,18 +40,27 @@ class _Text(Shape):
     closed_at: datetime | None = None
 
 
+class _Editor(Shape, rename="camel"):
+    database_id: UserId
+
+
 class _Edit(Shape, rename="camel"):
+    editor: _Editor
     body: str
     last_edited_at: datetime
 
 
 class Attribution:
-    """``user``: whose token is in use now, once that is known. Its methods raise Outage if the journal fails."""
+    """Its methods raise Outage if the journal fails. ``user``: whose token is in use now, once that is known.
+
+    ``inherited``: the comments that an App has seen of those written with a token: the end of the path → their time.
+    """
 
     def __init__(self, authorship: Authorship | None = None) -> None:
         self.authorship = authorship or Authorship()
         self.deeds = Deeds(self.authorship.repository)
         self.user: UserId | None = None
+        self.inherited: dict[str, Instant] = {}
 
     def answer(self, path: str, body: Any) -> Any:
         """The body of an answer to ``path``; the same object if ecos did nothing in it."""
@@ -71,7 +79,8 @@ class Attribution:
 
     def webhook(self, payload: bytes) -> bytes:
         """An App gets the texts that were written with a token, too."""
-        if self.authorship.journal is None and SIGN.encode() not in payload:
+        journal = self.authorship.journal
+        if not (journal and journal.users) and SIGN.encode() not in payload:
             return payload
         try:
             event = json.loads(payload)
@@ -91,8 +100,11 @@ class Attribution:
 
     def _text(self, shown: Json) -> Json:
         """A comment loses its seal, so it reads as an App's. An issue keeps it: ecos writes its body back."""
-        body = shown.get("body")
-        marked = isinstance(body, str) and SIGN in body
+        match shown:
+            case {"body": str(body), "user": {"type": "User"}}:
+                marked = "<!-- ecos:" in body
+            case _:
+                marked = False
         if not (marked or self._is_user(shown.get("user"))) or (text := text_in(shown)) is None:
             return {}
         match self.authorship.writer(text):
@@ -101,6 +113,8 @@ class Attribution:
             case Writer.ANOTHER:
                 return {"user": ANOTHER}
             case Writer.ECOS:
+                if self.user is None and text.comment:
+                    self.inherited[text.places[-1]] = text.created
                 unsealed = {"body": text.seal.removed()} if text.seal and text.comment else {}
                 return {"user": self._account(), **unsealed}
 
@@ -132,13 +146,14 @@ class Attribution:
         return {"user": self._account()} if self._did(deed) else {}
 
     def _edit(self, node: Json) -> Json:
-        match node["editor"], _read(node, _Edit):
-            case {"databaseId": int(by)}, _Edit(body, last_edited_at):
-                at, me = instant(last_edited_at), self._account()
-                if self._did(Deed(UserId(by), edited(body), at, at)):
-                    login = me["login"].removesuffix("[bot]")
-                    return {"editor": {"__typename": "Bot", "login": login, "databaseId": me["id"]}}
-        return {}
+        edit = _read(node, _Edit)
+        if edit is None:
+            return {}
+        at, me = instant(edit.last_edited_at), self._account()
+        if not self._did(Deed(edit.editor.database_id, edited(edit.body), at, at)):
+            return {}
+        login = me["login"].removesuffix("[bot]")
+        return {"editor": {"__typename": "Bot", "login": login, "databaseId": me["id"]}}
 
     def _did(self, deed: Deed) -> bool:
         return self.authorship.writer(deed) is Writer.ECOS
@@ -181,8 +196,8 @@ def item_of(shown: object) -> IssueRef | None:
 
 def _read(shown: object, shape: type[T]) -> T | None:
     try:
-        return msgspec.convert(shown, shape)
-    except (msgspec.ValidationError, UnicodeEncodeError):
+        return parse(shown, shape, "an author")
+    except Outage:
         return None
 
 

@@ -97,6 +97,8 @@ class Context:
         self.stopping = False
         self.delays = Delays()
         self.surveyed = self.upgrading = False
+        self.unknown_rights: set[RepoId] = set()
+        """The repositories with texts of a scan that must be decided again before ecos writes."""
         self.notices = Notices(ports.warn)
         self.shut_out: Callable[[InstallationId], None] = lambda _: None
         self.survey_wanted: Callable[[], None] = lambda: None
