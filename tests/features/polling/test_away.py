@@ -7,15 +7,17 @@ from unittest.mock import patch
 
 import pytest
 
+from bot.features.awareness.facts import DigestDue
 from bot.features.claims.tools.arguments import Claim
 from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.lab.sandbox.direct import Port
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.orchestrator.runtime.recovery import recover
-from bot.record.payload import Failed, Parked
+from bot.record.payload import Failed, Parked, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, Duration, Instant
 from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.drafts import test_drafts as drafts
 from tests.features.polling.harness import ROUND
 from tests.replica.virtual import Course
 
@@ -26,8 +28,8 @@ RARELY = Polling(active=Duration(MINUTE))
 
 
 class Laptop(AgentHarness):
-    def __init__(self, polling: Polling = RARELY) -> None:
-        limits = Limits(polling=polling, asleep=Duration(3 * MINUTE))
+    def __init__(self) -> None:
+        limits = Limits(polling=RARELY, asleep=Duration(3 * MINUTE))
         super().__init__(course=Course(limits=limits))
 
     def sleep(self, duration: int) -> None:
@@ -228,3 +230,32 @@ def test_an_app_without_a_webhook_needs_no_events(laptop: Laptop) -> None:
     laptop.wait(ROUND)
 
     assert laptop.said(PLAN) == ["Nothing to fix in gerivdb/WAZAA."]
+
+
+def test_a_proposal_that_was_approved_during_a_long_sleep_does_not_expire(laptop: Laptop) -> None:
+    laptop.rewrite("anna", PLAN, drafts.PLAN)
+    laptop.say("anna", "FLUENCE#20", f"Part of {PLAN}")
+    laptop.wait(ROUND).say("anna", PLAN, drafts.DOCS)
+    laptop.wait(ROUND).sleep(DAY)
+    (proposal,) = (c for c in laptop.own_comments(PLAN) if drafts.proposals(laptop)[0] in c.body)
+    laptop.react("anna", proposal.id, "+1")
+    laptop.sleep(20 * DAY)
+    with failing():
+        laptop.wait(MINUTE)
+    laptop.wait(3 * ROUND)
+
+    assert drafts.section(laptop) is not None
+
+
+def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:
+    def digests() -> int:
+        received = (entry for entry in laptop.payloads() if isinstance(entry, Received))
+        return sum(isinstance(entry.inbound, DigestDue) for entry in received)
+
+    laptop.say("anna", PLAN, "/ecos digest")
+    laptop.wait(ROUND).sleep(8 * DAY)
+    with failing():
+        laptop.wait(HOUR)
+    assert digests() == 0
+    laptop.wait(15 * MINUTE)
+    assert digests() == 1
