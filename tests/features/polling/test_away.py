@@ -107,7 +107,7 @@ def test_a_failure_that_is_no_outage_is_still_reported(laptop: Laptop) -> None:
     assert [line for line in laptop.warnings if "502" in line and "asked again" in line]
 
 
-@pytest.mark.parametrize("asleep", [True, pytest.param(False, marks=pytest.mark.long)])
+@pytest.mark.parametrize("asleep", [True, False])
 def test_two_days_away_give_nothing_up(laptop: Laptop, asleep: bool) -> None:
     laptop.say("anna", PLAN, "/ecos help")
     laptop.say("tom", CHORE, "/ecos link DevTools#162")
