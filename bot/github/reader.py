@@ -27,7 +27,7 @@ from bot.github.objects import (
     parse,
     unexpected,
 )
-from bot.github.port import Answer, Call, NoToken, Outcome
+from bot.github.port import REFUSED, Answer, Call, NoToken, Outcome
 from bot.github.sunset import ENDED, ended
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.listed import Relatives
@@ -256,6 +256,8 @@ def spoken(outcome: Outcome, what: str) -> Answer:
     if isinstance(outcome, NoToken):
         return Answer(403)  # without a token, GitHub shows nothing
     if not isinstance(outcome, Answer):
+        if REFUSED in outcome.reason:
+            raise Outage(outcome.reason)
         raise Outage(f"GitHub gave no answer when asked for {what}: {outcome.reason}")
     if is_limit(outcome):
         raise Outage(f"GitHub's rate limit stands before {what}")

@@ -68,9 +68,9 @@ def check_command(
 ) -> int:
     """Say what a pull request waits for, without the App.
 
-    It says the same as the App's check `ecos / dependencies`, needs only a token (GITHUB_TOKEN, or else GH_TOKEN or
-    that of `gh`), and writes nothing. In a workflow, the pull request is that of the event. The exit code is 1 if the
-    level is `gate` and something is open. docs/checks.md#without-the-app has the GitHub Action.
+    It says the same as the App's check `ecos / dependencies`, needs only a token in GITHUB_TOKEN, and writes nothing.
+    In a workflow, the pull request is that of the event. The exit code is 1 if the level is `gate` and something is
+    open. docs/checks.md#without-the-app has the GitHub Action.
     """
     settings = _settings(environment)
     token = _token(settings, environment)

@@ -113,8 +113,12 @@ def test_two_days_away_give_nothing_up(laptop: Laptop, asleep: bool) -> None:
     laptop.say("tom", CHORE, "/ecos link DevTools#162")
     with failing(method="POST"), failing(path="/tom/permission"):
         laptop.wait(ROUND)
-        while not laptop.calls:  # one is under way when the lid closes
-            laptop.step()
+        laptop.effects.clear()
+        while not any(
+            isinstance(call, Call) and call.path.endswith("/29/comments") and call.writes
+            for call in laptop.effects
+        ):
+            laptop.step()  # the reply is under way when the lid closes
         assert laptop.state.waiting
         assert laptop.state.outbox
         (laptop.sleep if asleep else lambda _: None)(2 * DAY)
